@@ -5,7 +5,6 @@ import io.tenon.api.consensus.ConfState;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -96,6 +95,6 @@ record Membership(List<ClusterMember> members, SortedSet<Long> removed, Optional
     }
 
     private static List<ClusterMember> sorted(List<ClusterMember> members) {
-        return members.stream().sorted(Comparator.comparing(ClusterMember::id, Long::compareUnsigned)).toList();
+        return members.stream().sorted((one, other) -> Long.compareUnsigned(one.id(), other.id())).toList();
     }
 }

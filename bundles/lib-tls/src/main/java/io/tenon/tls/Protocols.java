@@ -81,6 +81,10 @@ public record Protocols(List<String> versions, List<String> ciphers) {
      * out, since such lists are often copied and longer than they need to be.
      */
     private static List<String> supported(List<String> ciphers) throws TlsException {
+        if (ciphers.isEmpty()) {
+            // A member without TLS would load all of the JDK's TLS to start.
+            return List.of();
+        }
         List<String> known = Arrays.asList(defaultContext().getSupportedSSLParameters().getCipherSuites());
         List<String> suites = new ArrayList<>();
         for (String each : ciphers) {

@@ -3,7 +3,6 @@ package io.tenon.v2store;
 import io.tenon.api.v2.V2Error;
 import io.tenon.api.v2.V2Event;
 import io.tenon.api.v2.V2Node;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -29,11 +28,17 @@ final class NodeTree {
 
     private StoreNode root = emptyRoot();
     private final TreeSet<StoreNode> expiring =
-            new TreeSet<>(Comparator.<StoreNode>comparingLong(node -> node.expireNanos).thenComparing(StoreNode::comparePaths));
+            new TreeSet<>(NodeTree::compareExpiry);
     private long index;
     /** Written by the apply loop, read by any thread. */
     private volatile long bytes;
     private int longPaths;
+
+    /** Written out, because the JVM would have to make the classes of a composed comparator at each start. */
+    private static int compareExpiry(StoreNode one, StoreNode other) {
+        int order = Long.compare(one.expireNanos, other.expireNanos);
+        return order == 0 ? StoreNode.comparePaths(one, other) : order;
+    }
 
     /** Receives every node that a change affects. */
     interface Changes {

@@ -1,5 +1,7 @@
 package io.tenon.wal;
 
+import com.google.protobuf.ByteString;
+import io.tenon.api.consensus.ConfState;
 import io.tenon.api.consensus.Entry;
 import io.tenon.api.consensus.HardState;
 import io.tenon.api.consensus.Snapshot;
@@ -8,6 +10,8 @@ import io.tenon.api.loop.Loop;
 import io.tenon.spi.log.LogAppend;
 import io.tenon.spi.log.LogIdentity;
 import io.tenon.spi.log.LogLocation;
+import io.tenon.spi.log.LogRecovery;
+import io.tenon.spi.state.Handover;
 import io.tenon.wal.disk.DiskFile;
 import io.tenon.wal.disk.WalDisk;
 import io.tenon.wal.format.RecordMessages;
@@ -17,6 +21,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -48,6 +53,7 @@ final class LogWriter implements Loop {
     private DiskFile file;
     private HardState state;
     private long snapshotIndex;
+    private long snapshotTerm;
     private long releasedIndex;
 
     /** Callbacks of the batch that is being encoded. */
@@ -65,7 +71,7 @@ final class LogWriter implements Loop {
         this.location = location;
         this.resources = resources;
         identity = recovered.identity();
-        preallocator = new SegmentPreallocator(disk, location, resources.background());
+        preallocator = new SegmentPreallocator(disk, location, resources.background(), recovered.tail().next());
         segmentPurger = new SegmentPurger(disk, location, recovered, resources.background());
         segment = recovered.held().getLast().segment();
         file = recovered.tail().file();
@@ -73,6 +79,7 @@ final class LogWriter implements Loop {
         offsetIndex = recovered.offsetIndex();
         state = recovered.recovery().hardState();
         snapshotIndex = recovered.recovery().snapshot().index();
+        snapshotTerm = recovered.recovery().snapshot().term();
         view = offsetIndex.view();
     }
 
@@ -191,7 +198,10 @@ final class LogWriter implements Loop {
         offsetIndex.snapshot(snapshot.index(), snapshot.term());
         boolean newTerm = snapshot.term() > state.term();
         encodeState(new HardState(newTerm ? snapshot.term() : state.term(), newTerm ? 0 : state.vote(), Math.max(state.commit(), snapshot.index())));
-        snapshotIndex = Math.max(snapshotIndex, snapshot.index());
+        if (snapshot.index() > snapshotIndex) {
+            snapshotIndex = snapshot.index();
+            snapshotTerm = snapshot.term();
+        }
         syncNeeded = true;
         onDurable.add(durable);
     }
@@ -265,19 +275,54 @@ final class LogWriter implements Loop {
     /** Writes the waiting work and closes the files. Called after the last step. */
     void close() throws IOException {
         try {
-            int count;
-            do {
-                count = failed ? 0 : work();
-            } while (count > 0);
+            writeWaiting();
         } finally {
-            closed = true;
-            try {
-                file.close();
-                preallocator.close();
-            } finally {
-                segmentPurger.close();
-            }
+            closeFiles();
         }
+    }
+
+    private void writeWaiting() {
+        int count;
+        do {
+            count = failed ? 0 : work();
+        } while (count > 0);
+    }
+
+    private void closeFiles() throws IOException {
+        closed = true;
+        try {
+            file.close();
+            preallocator.close();
+        } finally {
+            segmentPurger.close();
+        }
+    }
+
+    /** As {@link #close}, and returns the state for the next session, unless this log has failed. Everything in it is durable. */
+    Optional<Handover> handOver() throws IOException {
+        try {
+            writeWaiting();
+            if (failed) {
+                return Optional.empty();
+            }
+            // The newest commit index may have been written without a sync.
+            sync();
+            Optional<SegmentPreallocator.Prepared> next = preallocator.takeBegun();
+            if (next.isPresent()) {
+                next.get().close();
+            }
+            return Optional.of(LogHandover.write(opened(next)));
+        } finally {
+            closeFiles();
+        }
+    }
+
+    /** The log as the next session is to find it. */
+    private RecoveredLog opened(Optional<SegmentPreallocator.Prepared> next) {
+        Snapshot snapshot = new Snapshot(snapshotIndex, snapshotTerm, ConfState.EMPTY, ByteString.EMPTY);
+        LogRecovery now = new LogRecovery(snapshot, state, offsetIndex.firstIndex(), offsetIndex.lastIndex(), offsetIndex.lastTerm(), 0);
+        return new RecoveredLog(identity, now, offsetIndex, new RecoveredLog.Tail(file, records.offset(), records.crcValue(), next),
+                segmentPurger.held(), segmentPurger.unneeded());
     }
 
     /** Requests to the writer, in one order. */

@@ -2,6 +2,9 @@ package io.tenon.wal;
 
 import io.tenon.api.consensus.Entry;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /**
  * The entries of the log and their places, as a replay of its records in order gives them. The writer updates it as it encodes records;
@@ -70,6 +73,40 @@ final class OffsetIndex {
     private long lastIndex;
     private long baseTerm;
 
+    OffsetIndex() {
+        // An empty log, which begins with entry 1.
+    }
+
+    /**
+     * Continues with the content of another index.
+     *
+     * @param columns  of {@link #columns}
+     * @param segments that it refers to, by their sequence
+     */
+    OffsetIndex(List<long[]> columns, Map<Long, Segment> segments) {
+        long[] range = columns.get(0);
+        firstIndex = range[0];
+        lastIndex = range[1];
+        baseTerm = range[2];
+        termCount = columns.get(1).length;
+        termStarts = Arrays.copyOf(columns.get(1), Math.max(termCount, SMALLEST));
+        terms = Arrays.copyOf(columns.get(2), Math.max(termCount, SMALLEST));
+        pointCount = columns.get(3).length;
+        points = new Point[Math.max(pointCount, SMALLEST)];
+        for (int i = 0; i < pointCount; i++) {
+            Segment segment = segments.get(columns.get(4)[i]);
+            points[i] = new Point(columns.get(3)[i], segment, columns.get(5)[i], (int) columns.get(6)[i]);
+        }
+    }
+
+    /** The whole content: first and last index with the term before them; where terms begin, and which; points by index, segment, offset and checksum. */
+    List<long[]> columns() {
+        List<Point> all = Arrays.asList(points).subList(0, pointCount);
+        return List.of(new long[] {firstIndex, lastIndex, baseTerm}, Arrays.copyOf(termStarts, termCount), Arrays.copyOf(terms, termCount),
+                all.stream().mapToLong(Point::index).toArray(), all.stream().mapToLong(point -> point.segment().sequence()).toArray(),
+                all.stream().mapToLong(Point::offset).toArray(), all.stream().mapToLong(Point::crcBefore).toArray());
+    }
+
     long firstIndex() {
         return firstIndex;
     }
@@ -81,6 +118,11 @@ final class OffsetIndex {
     /** Term of the last entry, or of the snapshot when there is none after it. */
     long lastTerm() {
         return termCount == 0 ? baseTerm : terms[termCount - 1];
+    }
+
+    /** The last point in a segment; empty if no entry of the log lies there. */
+    Optional<Point> lastPointIn(Segment segment) {
+        return pointCount > 0 && points[pointCount - 1].segment() == segment ? Optional.of(points[pointCount - 1]) : Optional.empty();
     }
 
     /** The number of terms among its entries. */

@@ -4,6 +4,7 @@ import io.tenon.spi.log.LogIdentity;
 import io.tenon.spi.log.LogRecovery;
 import io.tenon.wal.disk.DiskFile;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * An opened log: its content, and the state that its writer continues with.
@@ -18,7 +19,8 @@ record RecoveredLog(LogIdentity identity, LogRecovery recovery, OffsetIndex offs
      *
      * @param offset where the next record goes; all zeros from there on
      * @param crc    the running checksum there
+     * @param next   the file for the next segment, if the session before had prepared it
      */
-    record Tail(DiskFile file, long offset, int crc) {
+    record Tail(DiskFile file, long offset, int crc, Optional<SegmentPreallocator.Prepared> next) {
     }
 }

@@ -22,9 +22,13 @@ final class SegmentPreallocator {
     /** A file of zeros under a temporary name, locked. */
     record Prepared(Path path, DiskFile file, Closeable lock) {
 
-        void discard(WalDisk disk) throws IOException {
+        void close() throws IOException {
             file.close();
             lock.close();
+        }
+
+        void discard(WalDisk disk) throws IOException {
+            close();
             disk.delete(path);
         }
     }
@@ -32,12 +36,14 @@ final class SegmentPreallocator {
     private final WalDisk disk;
     private final LogLocation location;
     private final BackgroundExecutor background;
-    private Optional<CompletableFuture<Prepared>> next = Optional.empty();
+    private Optional<CompletableFuture<Prepared>> next;
 
-    SegmentPreallocator(WalDisk disk, LogLocation location, BackgroundExecutor background) {
+    /** @param prepared by the session before */
+    SegmentPreallocator(WalDisk disk, LogLocation location, BackgroundExecutor background, Optional<Prepared> prepared) {
         this.disk = disk;
         this.location = location;
         this.background = background;
+        next = prepared.map(CompletableFuture::completedFuture);
     }
 
     /** Begins to prepare the file for a segment; nothing happens when that was begun before. */
@@ -66,9 +72,13 @@ final class SegmentPreallocator {
         }
     }
 
+    /** The name of the file for a segment until it is used, which is etcd's. A leftover is overwritten when its name is needed next. */
+    static Path path(LogLocation location, long sequence) {
+        return location.walDirectory().resolve(sequence % 2 + ".tmp");
+    }
+
     private Prepared make(long sequence) {
-        // etcd's names for it; a leftover is overwritten when its name is needed next.
-        Path path = location.walDirectory().resolve(sequence % 2 + ".tmp");
+        Path path = path(location, sequence);
         try {
             DiskFile file = disk.create(path);
             try {
@@ -95,10 +105,18 @@ final class SegmentPreallocator {
         }
     }
 
-    /** Deletes the prepared file; a failed preparation no longer matters. The background must still run. */
+    /** Takes the file if its preparation was begun, and waits for it; a failed one no longer matters. The background must still run. */
+    Optional<Prepared> takeBegun() {
+        Optional<Prepared> made = next.flatMap(begun -> begun.handle((file, failed) -> Optional.ofNullable(file)).join());
+        next = Optional.empty();
+        return made;
+    }
+
+    /** Deletes the prepared file. */
     void close() throws IOException {
-        if (next.isPresent() && next.get().handle((made, failed) -> failed == null).join()) {
-            take(0).discard(disk);
+        Optional<Prepared> unused = takeBegun();
+        if (unused.isPresent()) {
+            unused.get().discard(disk);
         }
     }
 }

@@ -79,6 +79,16 @@ final class SegmentPurger {
         }
     }
 
+    /** The segments that opening the log needs, oldest first. */
+    List<Segment.Locked> held() {
+        return List.copyOf(held);
+    }
+
+    /** The segments before them that are not removed yet, oldest first. */
+    List<Segment> unneeded() {
+        return List.copyOf(unneeded);
+    }
+
     void close() throws IOException {
         for (Segment.Locked segment : held) {
             segment.lock().close();

@@ -184,7 +184,7 @@ final class WalRecovery {
             // pages for saved: no later sync saves them unless they are written again.
             copy(file, file, scan.endOffset());
             file.sync();
-            return new RecoveredLog.Tail(file, scan.endOffset(), scan.crc());
+            return new RecoveredLog.Tail(file, scan.endOffset(), scan.crc(), Optional.empty());
         } catch (IOException failed) {
             file.close();
             throw failed;

@@ -11,9 +11,11 @@ import io.tenon.spi.log.LogIdentity;
 import io.tenon.spi.log.LogLocation;
 import io.tenon.spi.log.LogRecovery;
 import io.tenon.spi.log.LogSession;
+import io.tenon.spi.state.Handover;
 import io.tenon.wal.disk.WalDisk;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -106,17 +108,35 @@ final class WalSession implements LogSession {
 
     @Override
     public void close() {
+        end(() -> {
+            writer.close();
+            return Optional.empty();
+        });
+    }
+
+    @Override
+    public Optional<Handover> handOver() {
+        return end(writer::handOver);
+    }
+
+    /** The last work of the writer. */
+    private interface Ending {
+        Optional<Handover> run() throws IOException;
+    }
+
+    private Optional<Handover> end(Ending ending) {
         if (closed) {
-            return;
+            return Optional.empty();
         }
         closed = true;
         handle.close();
         // An interrupt would close the channel under the last write.
         boolean interrupted = Thread.interrupted();
         try {
-            writer.close();
+            return ending.run();
         } catch (IOException failed) {
             LOG.error("log in {} did not close cleanly", location.walDirectory(), failed);
+            return Optional.empty();
         } finally {
             resources.background.close();
             if (interrupted) {

@@ -11,6 +11,7 @@ import io.tenon.spi.log.LogIdentity;
 import io.tenon.spi.log.LogLocation;
 import io.tenon.spi.log.LogSession;
 import io.tenon.spi.log.LogStore;
+import io.tenon.spi.state.Handover;
 import io.tenon.wal.disk.DiskFile;
 import io.tenon.wal.disk.LocalDisk;
 import io.tenon.wal.disk.WalDisk;
@@ -98,7 +99,15 @@ public final class WalStore implements LogStore, MetricSource {
 
     @Override
     public LogSession open(LogLocation location, LoopHost loops) throws LogException {
-        RecoveredLog recovered = new WalRecovery(disk, location).run();
+        return begin(new WalRecovery(disk, location).run(), location, loops);
+    }
+
+    @Override
+    public Optional<LogSession> takeOver(LogLocation location, Handover state, LoopHost loops) {
+        return new LogHandover(disk, location).open(state).map(recovered -> begin(recovered, location, loops));
+    }
+
+    private LogSession begin(RecoveredLog recovered, LogLocation location, LoopHost loops) {
         return new WalSession(disk, location, recovered, new WalSession.Resources(backgrounds.get(), loops, times));
     }
 

@@ -24,8 +24,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A random load of appends, overwrites, states, snapshots, cuts and releases, crashed at every single operation of the disk. What comes
- * back must be the log as it was after some record, and not before the last one that was reported as durable.
+ * A random load of appends, overwrites, states, snapshots, cuts, releases and new sessions, crashed at every single operation of the disk. What
+ * comes back must be the log as it was after some record, and not before the last one that was reported as durable.
  */
 class CrashTest {
     private static final int SEGMENT_BYTES = 1500;
@@ -158,9 +158,9 @@ class CrashTest {
             created = true;
             session = Optional.of(log);
             for (int step = 0; step < STEPS; step++) {
-                step(log);
+                step(session.orElseThrow());
             }
-            log.close();
+            session.orElseThrow().close();
         }
 
         void runUntilCrash() throws Exception {
@@ -186,6 +186,13 @@ class CrashTest {
                 case 2 -> {
                     term++;
                     append(log, overwriteFrom(), random.nextInt(4));
+                }
+                case 3 -> {
+                    session = Optional.of(walHarness.takeOver(log));
+                    // What a session finds is durable, whether it was handed over or read.
+                    acknowledged = history.size() - 1;
+                    check(session.get(), "another session");
+                    return;
                 }
                 default -> append(log, now().last() + 1, random.nextInt(10) < statesOfTen ? 0 : 1 + random.nextInt(4));
             }

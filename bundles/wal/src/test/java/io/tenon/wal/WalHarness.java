@@ -12,6 +12,7 @@ import io.tenon.spi.log.LogException;
 import io.tenon.spi.log.LogIdentity;
 import io.tenon.spi.log.LogLocation;
 import io.tenon.spi.log.LogSession;
+import io.tenon.spi.state.Handover;
 import io.tenon.testkit.ManualLoopHost;
 import io.tenon.wal.disk.WalDisk;
 import java.io.IOException;
@@ -66,6 +67,13 @@ final class WalHarness {
     LogSession reopen(LogSession log) throws LogException {
         log.close();
         return open();
+    }
+
+    /** Continues with the state of a log, or reads it when it hands nothing over. */
+    LogSession takeOver(LogSession log) throws LogException {
+        Optional<Handover> state = log.handOver();
+        Optional<LogSession> next = state.isPresent() ? store.takeOver(location, state.get(), loops) : Optional.empty();
+        return next.isPresent() ? next.get() : open();
     }
 
     /** Queues entries; nothing is written before the loop is stepped. */

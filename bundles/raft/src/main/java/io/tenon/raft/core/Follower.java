@@ -15,6 +15,8 @@ final class Follower implements Role {
     private long leader;
     /** Present while the transport says that the leader's process has ended, until the leader is heard again. */
     private Optional<EarlyCampaign> early = Optional.empty();
+    /** The highest index that was acknowledged to this term's leader. */
+    private long acknowledged;
 
     Follower(Member member, long leader) {
         this.member = member;
@@ -107,7 +109,13 @@ final class Follower implements Role {
             // Committed entries agree with every leader: answer with the commit index, so that they are not sent again.
             accepted(message, log.commit());
         } else if (log.matches(message.index(), message.logTerm())) {
-            accepted(message, log.accept(message));
+            long before = log.commit();
+            long agreed = log.accept(message);
+            // A leader that sends entries again, or nothing new, needs the answer.
+            boolean tellsCommitAlone = message.entries().isEmpty() && log.commit() > before;
+            if (!tellsCommitAlone || agreed > acknowledged || !member.options().has(RaftFeature.QUIET_COMMITS)) {
+                accepted(message, agreed);
+            }
         } else {
             LogMark hint = log.lastNotAbove(Math.min(message.index(), log.lastIndex()), message.logTerm());
             member.out().appendRefused(message.from(), member.term(), message.index(), hint);
@@ -135,6 +143,7 @@ final class Follower implements Role {
     }
 
     private void accepted(Message message, long index) {
+        acknowledged = Math.max(acknowledged, index);
         member.out().appendAccepted(message.from(), member.term(), index);
     }
 

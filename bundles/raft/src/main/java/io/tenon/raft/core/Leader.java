@@ -426,6 +426,10 @@ final class Leader implements Role {
             reads.postpone(request);
         } else if (member.configuration().isSoleVoter(member.id()) || (holdsLease && member.options().has(RaftFeature.LEASE_READS))) {
             answer(request, log.commit());
+        } else if (member.configuration().voters().isQuorum(id -> id == member.id() || id == request.origin())) {
+            // The member that asks followed this leader when it sent the request, so it had voted for no later one: as good as its answer to a
+            // heartbeat, but for this read alone, because earlier ones may have begun after that moment.
+            answer(request, log.commit());
         } else {
             reads.begin(request, log.commit(), member.id());
             heartbeat(request.context());

@@ -53,6 +53,11 @@ public record Outbox(Optional<SoftState> softState, Optional<HardState> hardStat
         return new Outbox(softState, hardState, readStates, entries, snapshot, committed, List.of(), all, durable, mustSync, loads, trace);
     }
 
+    /** The same outbox, but what it and all before it have for the log is synced. */
+    public Outbox synced() {
+        return new Outbox(softState, hardState, readStates, entries, snapshot, committed, messages, whenDurable, durable, true, loads, trace);
+    }
+
     /** True when there is something for the log: without it, {@code whenDurable} only waits for earlier stores. */
     public boolean hasStore() {
         return hardState.isPresent() || !entries.isEmpty() || snapshot.isPresent();

@@ -14,5 +14,10 @@ public enum RaftFeature {
      * A leader may answer reads without a round of heartbeats, but only while every election rule holds here and it has asked no member to take over;
      * else reads take a round. It is safe only if the rules hold on every voter, which no member can see, and if clocks drift less than the lease.
      */
-    LEASE_READS
+    LEASE_READS,
+    /**
+     * A follower does not answer an append that only tells it a new commit index, when it has acknowledged all entries up to there before. If that
+     * acknowledgement was lost, the leader learns of it after the next heartbeat. etcd's library answers each append.
+     */
+    QUIET_COMMITS
 }

@@ -14,13 +14,14 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Writes the data of an outbox to the log, and then releases the messages that waited for it. Writes become durable in the order of outboxes;
  * many may be in flight at once. Owned by the raft loop, but for {@link Store#run}.
  *
  * <p>A new commit index alone gets no write of its own: it goes with the next store, or at a tick. It may be lost in a crash, since a leader
- * sends it again.
+ * sends it again. The commit of a configuration change is synced at once.
  */
 final class OutboxWriter {
     /** Stores in flight to the disk; more proposals and messages are taken when some are durable. */
@@ -64,6 +65,8 @@ final class OutboxWriter {
     private final RaftCore core;
     private final MessageSink peers;
     private final Inbox<Store> done = new Inbox<>(2 * MOST_IN_FLIGHT);
+    /** Made once, as the steps need it each time: until a method is optimized, the JVM makes such an object by a native call. */
+    private final Consumer<Store> finish = this::finish;
     /** Oldest first: stores that the log has accepted, then those it has not accepted yet. */
     private final ArrayDeque<Store> inFlight = new ArrayDeque<>();
     private final ArrayDeque<Store> refused = new ArrayDeque<>();
@@ -104,12 +107,11 @@ final class OutboxWriter {
 
     /** Releases these messages when all earlier stores are durable. */
     private void afterAllBefore(List<Message> messages) {
-        Store last = refused.isEmpty() ? inFlight.peekLast() : refused.peekLast();
-        if (last == null) {
-            release(messages);
-        } else {
-            last.alsoRelease(messages);
-        }
+        last().ifPresentOrElse(last -> last.alsoRelease(messages), () -> release(messages));
+    }
+
+    private Optional<Store> last() {
+        return Optional.ofNullable(refused.isEmpty() ? inFlight.peekLast() : refused.peekLast());
     }
 
     private void begin(Store store) {
@@ -122,7 +124,7 @@ final class OutboxWriter {
 
     /** Finishes durable stores and offers refused ones to the log again; returns how many stores it handled. */
     int proceed() {
-        int finished = done.drain(this::finish, MOST_IN_FLIGHT);
+        int finished = done.drain(finish, MOST_IN_FLIGHT);
         while (!refused.isEmpty() && log.append(refused.peek().append)) {
             inFlight.add(refused.remove());
         }

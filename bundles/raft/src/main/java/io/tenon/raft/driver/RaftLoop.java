@@ -8,9 +8,11 @@ import io.tenon.api.consensus.Entry;
 import io.tenon.api.consensus.EntryType;
 import io.tenon.api.consensus.HardState;
 import io.tenon.api.consensus.LogMark;
+import io.tenon.api.consensus.Message;
 import io.tenon.api.consensus.PeerProgress;
 import io.tenon.api.consensus.Proposal;
 import io.tenon.api.consensus.Proposal.DropReason;
+import io.tenon.api.consensus.ReadIndexReply;
 import io.tenon.api.consensus.Snapshot;
 import io.tenon.api.loop.Loop;
 import io.tenon.api.loop.LoopHost;
@@ -18,6 +20,7 @@ import io.tenon.raft.core.Input;
 import io.tenon.raft.core.Outbox;
 import io.tenon.raft.core.RaftCore;
 import io.tenon.raft.core.StepResult;
+import io.tenon.raft.core.TraceEvent;
 import io.tenon.spi.consensus.CommitSink;
 import io.tenon.spi.consensus.ConsensusStart;
 import io.tenon.spi.consensus.MessageSink;
@@ -71,6 +74,10 @@ final class RaftLoop implements Loop {
     private final ForwardedProposals forwarded;
     private final ReadIndexRounds reads;
     private final Ticker ticker;
+    /** Consumers of the inboxes, made once: until a method is optimized, the JVM makes such an object by a native call. */
+    private final Consumer<Message> receiveMessage;
+    private final Consumer<Proposal> gatherProposal = this::gather;
+    private final Consumer<ReadIndexReply> gatherRead;
     private final LongAdder lateHeartbeats = new LongAdder();
     private final int electionTicks;
     private final DiskStallMonitor stall;
@@ -121,6 +128,8 @@ final class RaftLoop implements Loop {
         loops = start.loops();
         forwarded = new ForwardedProposals(core, start.electionTicks());
         reads = new ReadIndexRounds(core, id, start.random().nextLong(), start.electionTicks());
+        receiveMessage = forwarded::receive;
+        gatherRead = reads::gather;
         ticker = new Ticker(start.loops(), start.heartbeatMillis());
         stall = new DiskStallMonitor(core, writer, start.electionTicks());
         electionTicks = start.electionTicks();
@@ -297,7 +306,7 @@ final class RaftLoop implements Loop {
         if (writer.isBehind()) {
             return 0;
         }
-        int work = inboxes.messages.drain(forwarded::receive, MOST_MESSAGES_A_STEP);
+        int work = inboxes.messages.drain(receiveMessage, MOST_MESSAGES_A_STEP);
         // The size also counts messages that are still being put in and could not be drained.
         if (inboxes.messages.size() == 0) {
             behindOutbox.addAll(behindMessages);
@@ -306,7 +315,7 @@ final class RaftLoop implements Loop {
         work += takeProposals();
         // While all rounds are in use, reads wait and share the next one.
         if (reads.hasRoom()) {
-            work += inboxes.reads.drain(reads::gather, RaftDriver.MOST_READS);
+            work += inboxes.reads.drain(gatherRead, RaftDriver.MOST_READS);
             reads.begin();
         }
         return work;
@@ -329,7 +338,7 @@ final class RaftLoop implements Loop {
         int taken = 0;
         int chunk;
         do {
-            chunk = inboxes.proposals.drain(this::gather, PROPOSAL_CHUNK);
+            chunk = inboxes.proposals.drain(gatherProposal, PROPOSAL_CHUNK);
             taken += chunk;
         } while (chunk == PROPOSAL_CHUNK && taken < MOST_PROPOSALS_A_STEP && proposalBytes < MOST_PROPOSAL_BYTES_A_STEP);
         proposeGathered();
@@ -401,22 +410,36 @@ final class RaftLoop implements Loop {
         }
     }
 
+    private static boolean hasConfChange(List<Entry> entries) {
+        for (Entry entry : entries) {
+            if (entry.type() != EntryType.NORMAL) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private void carryOut(Outbox outbox) {
         if (!outbox.messages().isEmpty()) {
             peers.send(outbox.messages());
         }
-        outbox.trace().forEach(trace::write);
+        for (TraceEvent event : outbox.trace()) {
+            trace.write(event);
+        }
         if (outbox.snapshot().isPresent()) {
             restoring = Optional.of(outbox);
             // The snapshot replaces the entries to load, and the log may no longer have them.
             loads.clear();
         } else {
-            writer.store(outbox);
+            // Removed members end when they learn of it. Who loses power then and forgets the commit needs their votes.
+            writer.store(hasConfChange(outbox.committed()) ? outbox.synced() : outbox);
         }
         if (!outbox.committed().isEmpty() && (!refusedCommits.isEmpty() || !handOver(outbox.committed()))) {
             refusedCommits.add(outbox.committed());
         }
-        outbox.readStates().forEach(reads::answered);
+        for (Outbox.ReadState answered : outbox.readStates()) {
+            reads.answered(answered);
+        }
         loads.addAll(outbox.loads());
     }
 

@@ -74,7 +74,9 @@ final class ReadIndexRounds {
     void answered(ReadState state) {
         Round round = rounds.remove(state.context());
         if (round != null) {
-            round.replies().forEach(reply -> reply.confirmed(state.index()));
+            for (ReadIndexReply reply : round.replies()) {
+                reply.confirmed(state.index());
+            }
         }
     }
 

@@ -49,7 +49,7 @@ class CoreBench {
     private void start() {
         var limits = new CoreOptions.Limits(1 << 20, 512, 0, 1 << 20, Long.MAX_VALUE, CACHE_BYTES, CACHE_BYTES);
         for (int i = 0; i < members.length; i++) {
-            members[i] = new RaftCore(new CoreOptions(i + 1, 10, 1, i, limits, Set.of(RaftFeature.HAND_OUT_DURABLE_ONLY)),
+            members[i] = new RaftCore(new CoreOptions(i + 1, 10, 1, i, limits, Set.of(RaftFeature.HAND_OUT_DURABLE_ONLY, RaftFeature.QUIET_COMMITS)),
                     new InitialState(HardState.EMPTY, ConfState.ofVoters(List.of(1L, 2L, 3L)), 0, 1, LogMark.ZERO, List.of(), Snapshot.EMPTY,
                             Set.of()));
         }

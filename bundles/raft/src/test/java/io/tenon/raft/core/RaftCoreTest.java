@@ -40,7 +40,7 @@ class RaftCoreTest {
     }
 
     private void start(List<Entry> tail, long... voters) {
-        var options = new CoreOptions(1, ELECTION_TICKS, 1, 3, limits, Set.of(RaftFeature.HAND_OUT_DURABLE_ONLY));
+        var options = new CoreOptions(1, ELECTION_TICKS, 1, 3, limits, Set.of(RaftFeature.HAND_OUT_DURABLE_ONLY, RaftFeature.QUIET_COMMITS));
         var ids = new ArrayList<Long>();
         for (long voter : voters) {
             ids.add(voter);

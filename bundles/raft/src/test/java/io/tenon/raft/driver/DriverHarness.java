@@ -1,13 +1,17 @@
 package io.tenon.raft.driver;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import com.google.protobuf.ByteString;
 import io.tenon.api.consensus.ConfState;
 import io.tenon.api.consensus.ConsensusStatus;
+import io.tenon.api.consensus.ConsensusStatus.Role;
 import io.tenon.api.consensus.Entry;
 import io.tenon.api.consensus.EntryType;
 import io.tenon.api.consensus.HardState;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.api.consensus.Message;
+import io.tenon.api.consensus.MessageType;
 import io.tenon.api.consensus.Proposal;
 import io.tenon.api.consensus.ReadIndexReply;
 import io.tenon.api.consensus.Snapshot;
@@ -25,6 +29,7 @@ import java.util.Set;
 /** A driver on a bench: its loop is stepped by hand, its disk, apply loop and peers are the test's. */
 final class DriverHarness implements CommitSink, MessageSink {
     static final long SELF = 1;
+    static final ConfState THREE = ConfState.ofVoters(List.of(SELF, 2L, 3L));
     private static final Duration TICK = Duration.ofMillis(100);
 
     final ManualLoopHost loops = new ManualLoopHost();
@@ -52,6 +57,32 @@ final class DriverHarness implements CommitSink, MessageSink {
         RaftDriver driver = startAlone();
         settle();
         return driver;
+    }
+
+    /** A leader of three members; the test plays the others. */
+    RaftDriver lead() {
+        RaftDriver driver = start(THREE, LogMark.ZERO);
+        steps();
+        while (driver.status().role() != Role.CANDIDATE) {
+            tick();
+        }
+        settle();
+        driver.receive(Message.of(MessageType.VOTE_RESPONSE, SELF, 2, driver.status().term()));
+        settle();
+        assertTrue(driver.status().isLeader());
+        return driver;
+    }
+
+    /** Messages of this type that were sent since the last call. */
+    List<Message> sent(MessageType type) {
+        List<Message> found = sent.stream().filter(message -> message.type() == type).toList();
+        sent.removeAll(found);
+        return found;
+    }
+
+    static Message accepted(long from, long term, long index) {
+        return new Message(MessageType.APPEND_RESPONSE, SELF, from, term, 0, index, List.of(), 0, Snapshot.EMPTY, false, 0,
+                ByteString.EMPTY);
     }
 
     int step() {

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 /** The driver of a member with peers; the test plays these. */
 class ThreeMemberDriverTest {
     private final DriverHarness driverHarness = new DriverHarness();
-    private final ConfState three = ConfState.ofVoters(List.of(DriverHarness.SELF, 2L, 3L));
+    private final ConfState three = DriverHarness.THREE;
 
     private static Entry entry(long term, long index) {
         return new Entry(term, index, EntryType.NORMAL, ByteString.copyFromUtf8("e" + index));
@@ -42,25 +42,6 @@ class ThreeMemberDriverTest {
     private static Message append(long term, LogMark previous, long commit, Entry... entries) {
         return new Message(MessageType.APPEND, DriverHarness.SELF, 2, term, previous.term(), previous.index(), List.of(entries), commit,
                 Snapshot.EMPTY, false, 0, ByteString.EMPTY);
-    }
-
-    private List<Message> sent(MessageType type) {
-        List<Message> found = driverHarness.sent.stream().filter(message -> message.type() == type).toList();
-        driverHarness.sent.removeAll(found);
-        return found;
-    }
-
-    private RaftDriver lead() {
-        RaftDriver driver = driverHarness.start(three, LogMark.ZERO);
-        driverHarness.steps();
-        while (driver.status().role() != Role.CANDIDATE) {
-            driverHarness.tick();
-        }
-        driverHarness.settle();
-        driver.receive(Message.of(MessageType.VOTE_RESPONSE, DriverHarness.SELF, 2, driver.status().term()));
-        driverHarness.settle();
-        assertTrue(driver.status().isLeader());
-        return driver;
     }
 
     @Test
@@ -98,7 +79,7 @@ class ThreeMemberDriverTest {
         driverHarness.tick();
         driver.votersConnected();
         driverHarness.steps();
-        assertEquals(3 - 1, sent(MessageType.PRE_VOTE).size());
+        assertEquals(3 - 1, driverHarness.sent(MessageType.PRE_VOTE).size());
     }
 
     @Test
@@ -109,7 +90,7 @@ class ThreeMemberDriverTest {
         driverHarness.tick();
         driver.votersConnected();
         driverHarness.steps();
-        assertEquals(List.of(), sent(MessageType.PRE_VOTE));
+        assertEquals(List.of(), driverHarness.sent(MessageType.PRE_VOTE));
     }
 
     @Test
@@ -133,11 +114,11 @@ class ThreeMemberDriverTest {
         while (driver.status().role() != Role.CANDIDATE) {
             driverHarness.tick();
         }
-        assertEquals(List.of(), sent(MessageType.VOTE));
+        assertEquals(List.of(), driverHarness.sent(MessageType.VOTE));
         assertEquals(1, driverHarness.log.waiting.size());
         driverHarness.log.sync();
         driverHarness.steps();
-        assertEquals(2, sent(MessageType.VOTE).size());
+        assertEquals(2, driverHarness.sent(MessageType.VOTE).size());
         assertEquals(DriverHarness.SELF, driverHarness.log.durableState.vote());
     }
 
@@ -147,10 +128,10 @@ class ThreeMemberDriverTest {
         driverHarness.steps();
         driver.receive(append(1, LogMark.ZERO, 0, entry(1, 1)));
         driverHarness.steps();
-        assertEquals(List.of(), sent(MessageType.APPEND_RESPONSE));
+        assertEquals(List.of(), driverHarness.sent(MessageType.APPEND_RESPONSE));
         driverHarness.log.sync();
         driverHarness.steps();
-        assertEquals(1, sent(MessageType.APPEND_RESPONSE).getFirst().index());
+        assertEquals(1, driverHarness.sent(MessageType.APPEND_RESPONSE).getFirst().index());
         assertEquals(2, driver.status().leader());
     }
 
@@ -162,94 +143,50 @@ class ThreeMemberDriverTest {
         driver.receive(append(1, LogMark.ZERO, 0, entry(1, 1)));
         driverHarness.steps();
         assertEquals(1, driverHarness.log.waiting.size());
-        assertEquals(List.of(), sent(MessageType.APPEND_RESPONSE));
+        assertEquals(List.of(), driverHarness.sent(MessageType.APPEND_RESPONSE));
         driverHarness.settle();
-        assertEquals(2, sent(MessageType.APPEND_RESPONSE).size());
+        assertEquals(2, driverHarness.sent(MessageType.APPEND_RESPONSE).size());
         driver.receive(append(1, LogMark.ZERO, 1, entry(1, 1)));
         driverHarness.steps();
-        assertEquals(1, sent(MessageType.APPEND_RESPONSE).size());
+        assertEquals(1, driverHarness.sent(MessageType.APPEND_RESPONSE).size());
         assertEquals(List.of("e1"), driverHarness.committedText());
     }
 
     @Test
     void leaderReplicatesBeforeOwnWriteIsDurable() {
-        var driver = lead();
-        sent(MessageType.APPEND);
+        var driver = driverHarness.lead();
+        driverHarness.sent(MessageType.APPEND);
         for (long peer = 2; peer <= 3; peer++) {
-            driver.receive(accepted(peer, driver.status().term(), 1));
+            driver.receive(DriverHarness.accepted(peer, driver.status().term(), 1));
         }
         driverHarness.settle();
-        sent(MessageType.APPEND);
+        driverHarness.sent(MessageType.APPEND);
         for (int i = 0; i < 100; i++) {
             driver.propose(new RecordedProposal("p" + i));
         }
         driverHarness.steps();
-        List<Message> appends = sent(MessageType.APPEND);
+        List<Message> appends = driverHarness.sent(MessageType.APPEND);
         assertEquals(2, appends.size());
         assertEquals(100, appends.getFirst().entries().size());
-        driver.receive(accepted(2, driver.status().term(), 101));
+        driver.receive(DriverHarness.accepted(2, driver.status().term(), 101));
         driverHarness.steps();
         assertEquals(1, driver.status().commit());
         driverHarness.settle();
         assertEquals(101, driver.status().commit());
     }
 
-    /** A span of CheckQuorum may end with the tick at which the leader gives up: then no other voter counts as active. */
-    @Test
-    void leaderWithHungDiskTransfersLeadership() {
-        for (int ticksBefore = 0; ticksBefore < 10; ticksBefore++) {
-            DriverHarness one = new DriverHarness();
-            RaftDriver driver = one.start(three, LogMark.ZERO);
-            driver.changeRules(EnumSet.allOf(ElectionRule.class));
-            one.settle();
-            while (driver.status().role() == Role.FOLLOWER) {
-                one.tick();
-            }
-            for (MessageType answer : List.of(MessageType.PRE_VOTE_RESPONSE, MessageType.VOTE_RESPONSE)) {
-                long term = driver.status().term() + (answer == MessageType.PRE_VOTE_RESPONSE ? 1 : 0);
-                driver.receive(Message.of(answer, DriverHarness.SELF, 2, term));
-                one.settle();
-            }
-            assertTrue(driver.status().isLeader());
-            driver.receive(accepted(2, driver.status().term(), 1));
-            one.settle();
-            for (int i = 0; i < ticksBefore; i++) {
-                tickHeard(one, driver);
-                one.settle();
-            }
-            driver.propose(new RecordedProposal("p"));
-            one.steps();
-            driver.receive(accepted(2, driver.status().term(), 2));
-            for (int i = 0; i < 13; i++) {
-                tickHeard(one, driver);
-            }
-            assertTrue(one.sent.stream().anyMatch(message -> message.type() == MessageType.TIMEOUT_NOW), "begun after " + ticksBefore + " ticks");
-        }
-    }
-
-    private static void tickHeard(DriverHarness driverHarness, RaftDriver driver) {
-        driverHarness.tick();
-        driver.receive(Message.of(MessageType.HEARTBEAT_RESPONSE, DriverHarness.SELF, 2, driver.status().term()));
-        driverHarness.steps();
-    }
-
-    private static Message accepted(long from, long term, long index) {
-        return new Message(MessageType.APPEND_RESPONSE, DriverHarness.SELF, from, term, 0, index, List.of(), 0, Snapshot.EMPTY, false, 0,
-                ByteString.EMPTY);
-    }
-
     @Test
     void waitingReadsShareOneRoundAndFailWithLeader() {
-        var driver = lead();
-        driver.receive(accepted(2, driver.status().term(), 1));
+        var driver = driverHarness.lead();
+        driver.receive(DriverHarness.accepted(2, driver.status().term(), 1));
         driverHarness.settle();
-        sent(MessageType.HEARTBEAT);
+        driverHarness.sent(MessageType.HEARTBEAT);
         var first = new RecordedRead();
         var second = new RecordedRead();
         driver.readIndex(first);
         driver.readIndex(second);
         driverHarness.steps();
-        List<Message> round = sent(MessageType.HEARTBEAT);
+        List<Message> round = driverHarness.sent(MessageType.HEARTBEAT);
         assertEquals(2, round.size());
         driver.receive(new Message(MessageType.HEARTBEAT_RESPONSE, DriverHarness.SELF, 3, driver.status().term(), 0, 0, List.of(), 0, Snapshot.EMPTY,
                 false, 0, round.getFirst().context()));
@@ -278,7 +215,7 @@ class ThreeMemberDriverTest {
     void forwardedReadFailsAfterElectionTimeout() {
         var recordedRead = new RecordedRead();
         var driver = follow(recordedRead);
-        assertEquals(1, sent(MessageType.READ_INDEX).size());
+        assertEquals(1, driverHarness.sent(MessageType.READ_INDEX).size());
         for (int i = 0; i < 9; i++) {
             driver.receive(append(1, LogMark.ZERO, 0));
             driverHarness.tick();
@@ -291,11 +228,11 @@ class ThreeMemberDriverTest {
     @Test
     void forwardedReadIsRetriedUntilAnswered() {
         follow(new RecordedRead());
-        List<Entry> first = sent(MessageType.READ_INDEX).getFirst().entries();
+        List<Entry> first = driverHarness.sent(MessageType.READ_INDEX).getFirst().entries();
         driverHarness.tick();
-        assertEquals(List.of(), sent(MessageType.READ_INDEX), "the answer may be on its way");
+        assertEquals(List.of(), driverHarness.sent(MessageType.READ_INDEX), "the answer may be on its way");
         driverHarness.tick();
-        assertEquals(List.of(first), sent(MessageType.READ_INDEX).stream().map(Message::entries).toList());
+        assertEquals(List.of(first), driverHarness.sent(MessageType.READ_INDEX).stream().map(Message::entries).toList());
     }
 
     @Test
@@ -307,12 +244,12 @@ class ThreeMemberDriverTest {
         driver.propose(proposal);
         driverHarness.steps();
         assertEquals(List.of(LogMark.ZERO), proposal.accepted);
-        assertEquals(2, sent(MessageType.PROPOSE).getFirst().to());
+        assertEquals(2, driverHarness.sent(MessageType.PROPOSE).getFirst().to());
     }
 
     @Test
     void changedRulesApplyFromNextTick() {
-        var driver = lead();
+        var driver = driverHarness.lead();
         driver.changeRules(EnumSet.of(ElectionRule.RESIGN_WITHOUT_QUORUM));
         for (int i = 0; i < 21; i++) {
             driverHarness.tick();
@@ -323,10 +260,10 @@ class ThreeMemberDriverTest {
 
     @Test
     void repeatedUnreachableReportsLeavePeerInProbe() {
-        var driver = lead();
-        driver.receive(accepted(2, driver.status().term(), 1));
+        var driver = driverHarness.lead();
+        driver.receive(DriverHarness.accepted(2, driver.status().term(), 1));
         driverHarness.settle();
-        sent(MessageType.APPEND);
+        driverHarness.sent(MessageType.APPEND);
         for (int report = 0; report < 2 * RaftDriver.MOST_REQUESTS; report++) {
             driver.peerUnreachable(2);
         }
@@ -335,12 +272,12 @@ class ThreeMemberDriverTest {
             driver.propose(new RecordedProposal("p" + i));
             driverHarness.settle();
         }
-        assertEquals(1, sent(MessageType.APPEND).stream().filter(message -> message.to() == 2).count());
+        assertEquals(1, driverHarness.sent(MessageType.APPEND).stream().filter(message -> message.to() == 2).count());
     }
 
     @Test
     void lastRuleChangeWins() {
-        var driver = lead();
+        var driver = driverHarness.lead();
         driver.changeRules(EnumSet.of(ElectionRule.RESIGN_WITHOUT_QUORUM));
         driver.changeRules(EnumSet.of(ElectionRule.POLL_BEFORE_CAMPAIGN));
         assertEquals(Set.of(), driver.status().rules());
@@ -366,7 +303,7 @@ class ThreeMemberDriverTest {
         assertEquals(List.of(snapshot), driverHarness.snapshots);
         assertEquals(List.of(snapshot), driverHarness.log.snapshots);
         driverHarness.settle();
-        assertEquals(50, sent(MessageType.APPEND_RESPONSE).getLast().index());
+        assertEquals(50, driverHarness.sent(MessageType.APPEND_RESPONSE).getLast().index());
         assertEquals(50, driver.status().commit());
         driver.receive(append(1, new LogMark(1, 50), 51, entry(1, 51)));
         driverHarness.settle();
@@ -450,9 +387,25 @@ class ThreeMemberDriverTest {
         assertEquals(List.of(10L, 11L), states.getLast().learners());
     }
 
+    /** A removed member ends when it learns that its removal is committed; a leader that forgot the commit would still need its vote. */
+    @Test
+    void commitOfConfChangeIsSyncedAtOnce() {
+        var driver = driverHarness.lead();
+        long term = driver.status().term();
+        driver.receive(DriverHarness.accepted(2, term, 1));
+        driverHarness.settle();
+        var removes3 = new ConfChange(true, 0, Transition.AUTO, List.of(new Step(Kind.REMOVE, 3)), ByteString.EMPTY);
+        driver.propose(new RecordedProposal(EntryType.CONF_CHANGE, ConfChangeCodec.encode(removes3)));
+        driverHarness.settle();
+        driver.receive(DriverHarness.accepted(2, term, 2));
+        driverHarness.steps();
+        assertTrue(driverHarness.log.waiting.getLast().mustSync());
+        assertEquals(2, driverHarness.log.waiting.getLast().hardState().orElseThrow().commit());
+    }
+
     @Test
     void proposalBoundToTermIsDroppedInOtherTerm() {
-        var driver = lead();
+        var driver = driverHarness.lead();
         long term = driver.status().term();
         var now = new RecordedProposal("now");
         now.onlyInTerm = OptionalLong.of(term);
@@ -470,22 +423,22 @@ class ThreeMemberDriverTest {
         driverHarness.steps();
         assertEquals(2, driver.status().leader());
         assertEquals(List.of(DropReason.DEPOSED), late.dropped);
-        assertEquals(List.of(), sent(MessageType.PROPOSE));
+        assertEquals(List.of(), driverHarness.sent(MessageType.PROPOSE));
     }
 
     @Test
     void atMostTwoReadRoundsAreInFlight() {
-        var driver = lead();
-        driver.receive(accepted(2, driver.status().term(), 1));
+        var driver = driverHarness.lead();
+        driver.receive(DriverHarness.accepted(2, driver.status().term(), 1));
         driverHarness.settle();
-        sent(MessageType.HEARTBEAT);
+        driverHarness.sent(MessageType.HEARTBEAT);
         List<RecordedRead> asked = new ArrayList<>();
         for (int i = 0; i < 5; i++) {
             asked.add(new RecordedRead());
             driver.readIndex(asked.getLast());
             driverHarness.steps();
         }
-        List<Message> rounds = sent(MessageType.HEARTBEAT).stream().filter(message -> message.to() == 2).toList();
+        List<Message> rounds = driverHarness.sent(MessageType.HEARTBEAT).stream().filter(message -> message.to() == 2).toList();
         assertEquals(2, rounds.size());
         for (Message round : rounds) {
             driver.receive(new Message(MessageType.HEARTBEAT_RESPONSE, DriverHarness.SELF, 2, driver.status().term(), 0, 0, List.of(), 0, Snapshot.EMPTY,
@@ -493,7 +446,7 @@ class ThreeMemberDriverTest {
         }
         driverHarness.steps();
         assertEquals(List.of(1, 1, 0, 0, 0), asked.stream().map(one -> one.confirmed.size()).toList());
-        rounds = sent(MessageType.HEARTBEAT).stream().filter(message -> message.to() == 2).toList();
+        rounds = driverHarness.sent(MessageType.HEARTBEAT).stream().filter(message -> message.to() == 2).toList();
         assertEquals(1, rounds.size());
         driver.receive(new Message(MessageType.HEARTBEAT_RESPONSE, DriverHarness.SELF, 2, driver.status().term(), 0, 0, List.of(), 0, Snapshot.EMPTY,
                 false, 0, rounds.getFirst().context()));
@@ -501,85 +454,25 @@ class ThreeMemberDriverTest {
         assertEquals(List.of(1, 1, 1, 1, 1), asked.stream().map(one -> one.confirmed.size()).toList());
     }
 
-    /** The others follow, but this member's disk does not finish a write. */
-    private RaftDriver leadOnADiskThatStands() {
-        var driver = lead();
-        driver.receive(accepted(2, driver.status().term(), 1));
-        driver.receive(accepted(3, driver.status().term(), 1));
-        driverHarness.settle();
-        driver.propose(new RecordedProposal("on the way"));
-        driverHarness.steps();
-        assertEquals(1, driverHarness.log.waiting.size());
-        return driver;
-    }
-
-    @Test
-    void stalledLeaderTransfersToMostUpToDateVoter() {
-        var driver = leadOnADiskThatStands();
-        driver.receive(accepted(3, driver.status().term(), 2));
-        for (int tick = 0; tick < 10; tick++) {
-            assertEquals(List.of(), sent(MessageType.TIMEOUT_NOW));
-            driverHarness.tick();
-        }
-        driverHarness.tick();
-        assertEquals(List.of(3L), sent(MessageType.TIMEOUT_NOW).stream().map(Message::to).toList());
-    }
-
-    @Test
-    void stalledLeaderWithoutSuccessorStepsDown() {
-        var driver = leadOnADiskThatStands();
-        for (int tick = 0; tick < 21; tick++) {
-            assertTrue(driver.status().isLeader());
-            driverHarness.tick();
-        }
-        assertEquals(Role.FOLLOWER, driver.status().role());
-        assertEquals(0, driver.status().leader());
-    }
-
-    @Test
-    void stalledLeaderWithoutLivePeersKeepsLeading() {
-        var driver = driverHarness.startLeading();
-        driver.propose(new RecordedProposal("on the way"));
-        driverHarness.steps();
-        for (int tick = 0; tick < 50; tick++) {
-            driverHarness.tick();
-        }
-        assertTrue(driver.status().isLeader());
-    }
-
-    @Test
-    void slowButWorkingDiskKeepsLeadership() {
-        var driver = leadOnADiskThatStands();
-        for (int tick = 0; tick < 60; tick++) {
-            if (tick % 9 == 0) {
-                driverHarness.log.sync();
-                driver.propose(new RecordedProposal("more"));
-            }
-            driverHarness.tick();
-        }
-        assertTrue(driver.status().isLeader());
-        assertEquals(List.of(), sent(MessageType.TIMEOUT_NOW));
-    }
-
     /** A member that forwards a proposal cannot know that it was refused. */
     @Test
     void forwardedProposalDuringTransferReachesNextLeader() {
-        RaftDriver driver = lead();
+        RaftDriver driver = driverHarness.lead();
         long term = driver.status().term();
         driver.transferLeadership(3);
         driverHarness.settle();
         driver.receive(new Message(MessageType.PROPOSE, DriverHarness.SELF, 2, 0, 0, 0, List.of(entry(0, 0)), 0, Snapshot.EMPTY, false, 0, ByteString.EMPTY));
         driverHarness.settle();
-        assertEquals(List.of(), sent(MessageType.PROPOSE));
+        assertEquals(List.of(), driverHarness.sent(MessageType.PROPOSE));
         driver.receive(new Message(MessageType.HEARTBEAT, DriverHarness.SELF, 3, term + 1, 0, 0, List.of(), 0, Snapshot.EMPTY, false, 0, ByteString.EMPTY));
         driverHarness.settle();
         driverHarness.tick();
         driverHarness.settle();
-        List<Message> forwarded = sent(MessageType.PROPOSE);
+        List<Message> forwarded = driverHarness.sent(MessageType.PROPOSE);
         assertEquals(List.of(3L), forwarded.stream().map(Message::to).toList());
         assertEquals(entry(0, 0).data(), forwarded.getFirst().entries().getFirst().data());
         driverHarness.tick();
         driverHarness.settle();
-        assertEquals(List.of(), sent(MessageType.PROPOSE), "once");
+        assertEquals(List.of(), driverHarness.sent(MessageType.PROPOSE), "once");
     }
 }

@@ -115,6 +115,9 @@ final class ScenarioNode {
         if (command.value("read-only").filter("lease-based"::equals).isPresent()) {
             behaviours.add(RaftFeature.LEASE_READS);
         }
+        if (command.isSet("quiet-commits")) {
+            behaviours.add(RaftFeature.QUIET_COMMITS);
+        }
         return behaviours;
     }
 

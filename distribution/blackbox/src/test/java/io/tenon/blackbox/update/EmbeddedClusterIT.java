@@ -18,6 +18,8 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Three nodes in this process, each in a framework of its own, form one cluster, over {@code transport-local} or over HTTP. */
 class EmbeddedClusterIT {
@@ -25,7 +27,6 @@ class EmbeddedClusterIT {
     private static final InitialCluster LOCAL = new InitialCluster(new TreeMap<>(Map.of("a", "http://127.0.0.1:" + FreePorts.refusing(),
             "b", "http://127.0.0.1:" + FreePorts.refusing(), "c", "http://127.0.0.1:" + FreePorts.refusing())));
     private static final String RENDEZVOUS = "io.tenon.transport.local.1";
-    private static final String HTTP = "io.tenon.transport.http";
 
     @TempDir
     private Path directory;
@@ -174,9 +175,10 @@ class EmbeddedClusterIT {
         });
     }
 
-    /** Each member has clients of its own, which never pause. */
-    @Test
-    void httpTransportUpdatesDoNotAffectClients() throws Exception {
+    /** Each member has clients of its own, which never pause. A leader hands leadership over before it loses one of these bundles. */
+    @ParameterizedTest
+    @ValueSource(strings = {"io.tenon.transport.http", "io.tenon.raft", "io.tenon.wal"})
+    void updatesOfEachMemberDoNotAffectClients(String bundle) throws Exception {
         launchAll(InitialCluster.of("a", "b", "c"));
         LoadFindings findings = new LoadFindings();
         List<UpdateLoad> loads = new ArrayList<>();
@@ -189,18 +191,18 @@ class EmbeddedClusterIT {
             long followers = 0;
             long leaders = 0;
             for (int round = 1; round <= UpdateRounds.ROUNDS; round++) {
-                nodes.get(follower()).update(HTTP);
-                awaitProgress(findings, "the update of a follower's transport in round " + round);
+                nodes.get(follower()).update(bundle);
+                awaitProgress(findings, "the update of a follower in round " + round);
                 followers = Math.max(followers, findings.longestMillis());
-                nodes.get(leader()).update(HTTP);
-                awaitProgress(findings, "the update of the leader's transport in round " + round);
+                nodes.get(leader()).update(bundle);
+                awaitProgress(findings, "the update of the leader in round " + round);
                 leaders = Math.max(leaders, findings.longestMillis());
             }
             for (UpdateLoad load : loads) {
                 load.finish();
             }
             assertEquals(List.of(), findings.wrong());
-            System.err.printf("%s: %d updates of a follower's, longest stall %d ms; %d of the leader's, longest stall %d ms; 0 failed of %,d requests%n", HTTP,
+            System.err.printf("%s: %d updates of a follower, longest stall %d ms; %d of the leader, longest stall %d ms; 0 failed of %,d requests%n", bundle,
                     UpdateRounds.ROUNDS, followers, UpdateRounds.ROUNDS, leaders, findings.answered());
         } finally {
             loads.forEach(UpdateLoad::close);

@@ -14,6 +14,7 @@ import io.tenon.spi.log.LogLocation;
 import io.tenon.spi.log.LogRecovery;
 import io.tenon.spi.log.LogSession;
 import io.tenon.spi.log.LogStore;
+import io.tenon.spi.state.Handover;
 import java.util.Optional;
 
 /** The real log, in small segments; a witness sees what it accepts and what it reports as durable. */
@@ -49,6 +50,13 @@ final class ObservedLog implements LogStore {
     @Override
     public LogSession open(LogLocation location, LoopHost loops) throws LogException {
         return observed(log.open(small(location), loops));
+    }
+
+    @Override
+    public Optional<LogSession> takeOver(LogLocation location, Handover state, LoopHost loops) throws LogException {
+        Optional<LogSession> session = log.takeOver(small(location), state, loops);
+        trace.count(session.isPresent() ? "log taken over" : "log read again after a handover");
+        return session.isPresent() ? Optional.of(observed(session.get())) : Optional.empty();
     }
 
     private LogSession observed(LogSession session) throws LogException {

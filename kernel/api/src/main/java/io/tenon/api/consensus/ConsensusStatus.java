@@ -18,4 +18,15 @@ public record ConsensusStatus(long id, Role role, long leader, long term, long c
     public boolean isLeader() {
         return role == Role.LEADER;
     }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof ConsensusStatus status && id == status.id && role == status.role && leader == status.leader && term == status.term
+                && commit == status.commit && lastIndex == status.lastIndex && learner == status.learner && rules.equals(status.rules);
+    }
+
+    @Override
+    public int hashCode() {
+        return Long.hashCode(31 * (31 * id + term) + lastIndex);
+    }
 }

@@ -3,7 +3,9 @@ package io.tenon.spi.log;
 import io.tenon.api.consensus.Entry;
 import io.tenon.api.consensus.HardState;
 import io.tenon.api.consensus.Snapshot;
+import io.tenon.spi.state.Handover;
 import java.util.List;
+import java.util.Optional;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
@@ -54,6 +56,15 @@ public interface LogSession extends AutoCloseable {
 
     /** Index of the last durable entry. */
     long lastIndex();
+
+    /**
+     * Closes the log like {@link #close}, and returns its state for {@link LogStore#takeOver}. Everything that was accepted is durable then. Empty if the log
+     * has failed or was closed before, and with providers older than this method.
+     */
+    default Optional<Handover> handOver() {
+        close();
+        return Optional.empty();
+    }
 
     /** Writes what was accepted, syncs, closes the files and detaches the loop. Idempotent. */
     @Override

@@ -1,6 +1,7 @@
 package io.tenon.spi.log;
 
 import io.tenon.api.loop.LoopHost;
+import io.tenon.spi.state.Handover;
 import java.util.Optional;
 import org.osgi.annotation.versioning.ProviderType;
 
@@ -22,4 +23,15 @@ public interface LogStore {
      * tail (a copy is kept as {@code *.broken}) and refuses a corrupt middle with the file and the offset.
      */
     LogSession open(LogLocation location, LoopHost loops) throws LogException;
+
+    /**
+     * Opens the log as {@link #open} does, but continues with the state that its last session, perhaps of another version, has
+     * {@link LogSession#handOver handed over}: it does not read the whole log. The log has to be as that session left it, which is checked at its end.
+     *
+     * @return empty if the format is unknown, if the log does not fit the state, or with providers older than this method; nothing has changed then, and
+     *         {@link #open} decides
+     */
+    default Optional<LogSession> takeOver(LogLocation location, Handover state, LoopHost loops) throws LogException {
+        return Optional.empty();
+    }
 }

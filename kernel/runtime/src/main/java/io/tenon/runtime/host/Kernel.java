@@ -74,8 +74,8 @@ public final class Kernel {
         ProposalService proposals = new ProposalService();
         Slots slots = new Slots();
         pauses = new PauseMonitor(config.timing().election().toMillis() / 2, () -> {
-            threads.look();
             slots.expire(System.nanoTime());
+            return threads.look();
         });
         NodeMaintenance maintenance = new NodeMaintenance(config, workers, slots.cluster());
         ElectionOptions options = new ElectionOptions();

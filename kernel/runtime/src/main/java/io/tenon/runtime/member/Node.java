@@ -27,6 +27,7 @@ import io.tenon.spi.log.LogBeginning;
 import io.tenon.spi.log.LogLocation;
 import io.tenon.spi.log.LogSession;
 import io.tenon.spi.log.LogStore;
+import io.tenon.spi.state.Handover;
 import io.tenon.spi.state.StateMachine;
 import io.tenon.spi.storage.EngineSession;
 import io.tenon.spi.storage.EngineView;
@@ -35,6 +36,7 @@ import io.tenon.spi.storage.StorageEngine;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -197,9 +199,16 @@ public final class Node {
         sink.started(consensus);
     }
 
-    /** Opens the log again under a running node. Blocks on the disk. */
-    public void reopenLog(NodeParts parts, LogStore store) throws IOException {
-        parts.log().put(store.open(DataDirectory.of(config).logLocation(config), host));
+    /**
+     * Opens the log again under a running node. Blocks on the disk.
+     *
+     * @param state that the last session handed over; without it, or if it is not accepted, the log is read
+     */
+    public void reopenLog(NodeParts parts, LogStore store, Optional<Handover> state) throws IOException {
+        LogLocation location = DataDirectory.of(config).logLocation(config);
+        Optional<LogSession> continued = state.isPresent() ? store.takeOver(location, state.get(), host) : Optional.empty();
+        parts.log().put(continued.isPresent() ? continued.get() : store.open(location, host));
+        LOG.info("opened the log again taken-over={} last-index={}", continued.isPresent(), parts.log().lastIndex());
     }
 
     /** Starts consensus where the state is, under a running node, on the log that was opened again. */
@@ -227,6 +236,7 @@ public final class Node {
             started = true;
             // Makes consensus offer the refused commits again.
             consensus.applied(parts.applyLoop().applied().index());
+            parts.applyLoop().tickSoon();
         }
 
         @Override

@@ -53,6 +53,15 @@ final class JarStore {
         return copy(file.toRealPath());
     }
 
+    /**
+     * Copies a file of the image and leaves reading it, which takes far longer, to {@link #takeTrusted}.
+     *
+     * @param number the same for the same bundle
+     */
+    Path copyUnread(Path file, long number) throws IOException {
+        return Files.copy(file.toRealPath(), folder.resolve("image-" + number + SUFFIX), StandardCopyOption.REPLACE_EXISTING);
+    }
+
     private BundleJar copy(Path file) throws IOException, InvalidJarException {
         MessageDigest digest = sha256();
         Path arriving = folder.resolve("arriving");

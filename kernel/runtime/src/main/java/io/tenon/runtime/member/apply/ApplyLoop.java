@@ -67,6 +67,8 @@ public final class ApplyLoop implements Loop, CommitSink {
     private final PermissionPrecheck precheck;
     private final Inbox<Runnable> tasks = new Inbox<>(MOST_TASKS);
     private final Inbox<List<Entry>> committed = new Inbox<>(MOST_LISTS);
+    /** Made once, because each step needs it. */
+    private final Consumer<List<Entry>> open = this::open;
 
     private volatile LogMark applied;
     /** Readers see everything up to this index, which is {@link #NOTHING} while state is replaced. Written by this loop alone. */
@@ -369,6 +371,10 @@ public final class ApplyLoop implements Loop, CommitSink {
                 }
             }
             leader = status.leader();
+            if (leader != 0) {
+                // Requests that wait for a leader are sent at ticks.
+                tickAtNanos = nowNanos;
+            }
             if (!stopped()) {
                 tellLeadership();
             }
@@ -403,7 +409,7 @@ public final class ApplyLoop implements Loop, CommitSink {
         done += tasks.drain(Runnable::run, TASKS_A_STEP);
         int applying = 0;
         if (!stopped()) {
-            done += precheck.step(request -> applier.refusalOfUser(applied, nowNanos, request));
+            done += precheck.isIdle() ? 0 : precheck.step(request -> applier.refusalOfUser(applied, nowNanos, request));
             applying = applyCommitted();
             storage.sealIfDue(applied, nowNanos);
         }
@@ -426,7 +432,7 @@ public final class ApplyLoop implements Loop, CommitSink {
         // Without an engine an entry could not read the rows it asks for.
         while (count < ENTRIES_A_STEP && !held && storage.attached() && storage.hasRoom() && !applier.awaitsConfState()) {
             if (next == current.size()) {
-                if (committed.drain(this::open, 1) == 0) {
+                if (committed.drain(open, 1) == 0) {
                     break;
                 }
             } else if (announced > applied.index() || !apply(current.get(next))) {

@@ -61,7 +61,9 @@ public final class FirstStart implements Bootstrap {
             return joinResult.beginning();
         }
         NewCluster cluster = new NewCluster(config);
-        refuseSecondBirth(cluster);
+        if (asks(config)) {
+            refuseSecondBirth(cluster);
+        }
         return cluster.decide();
     }
 

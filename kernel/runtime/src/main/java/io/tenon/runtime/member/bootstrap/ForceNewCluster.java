@@ -27,7 +27,8 @@ import org.slf4j.LoggerFactory;
 /**
  * {@code --force-new-cluster}: makes a new cluster of this member alone from its data, because the others are lost. All of its log is
  * committed: the commit index is only known up to the last sync, and acknowledged writes may come after it. Only uncommitted changes of
- * members are dropped. Then the log gets the removal of every other member, committed.
+ * members are dropped. Then the log gets the removal of every other member, committed. If the member is between two configurations, it
+ * enters the newer one first.
  */
 public final class ForceNewCluster {
     private static final Logger LOG = LoggerFactory.getLogger(ForceNewCluster.class);
@@ -100,6 +101,10 @@ public final class ForceNewCluster {
 
     private List<Entry> changes(Members members, HardState before) {
         List<Entry> entries = new ArrayList<>();
+        if (members.joint) {
+            entries.add(new Entry(before.term(), log.lastIndex() + 1, EntryType.CONF_CHANGE_V2, ByteString.EMPTY));
+            members.leaveJoint();
+        }
         // First, because a voter must be left when the others are removed.
         if (!members.voters.contains(self())) {
             List<String> peerUrls = config.urls().initialAdvertisePeer().stream().map(URI::toString).toList();
@@ -137,19 +142,38 @@ public final class ForceNewCluster {
     private static final class Members {
         private final TreeSet<Long> all = new TreeSet<>(Long::compareUnsigned);
         private final TreeSet<Long> voters = new TreeSet<>(Long::compareUnsigned);
+        /** Members only until the joint configuration is left. */
+        private final TreeSet<Long> outgoing = new TreeSet<>(Long::compareUnsigned);
+        private boolean joint;
 
         Members(ConfState applied) {
             voters.addAll(applied.voters());
             all.addAll(applied.voters());
             all.addAll(applied.learners());
-            all.addAll(applied.votersOutgoing());
             all.addAll(applied.learnersNext());
+            outgoing.addAll(applied.votersOutgoing());
+            outgoing.removeAll(all);
+            all.addAll(outgoing);
+            joint = !applied.votersOutgoing().isEmpty();
         }
 
         void follow(Entry entry) {
-            if (entry.type() != EntryType.NORMAL) {
-                ConfChangeParser.parse(entry).steps().forEach(this::follow);
+            if (entry.type() == EntryType.NORMAL) {
+                return;
             }
+            ConfChange change = ConfChangeParser.parse(entry);
+            if (change.steps().isEmpty()) {
+                leaveJoint();
+            } else {
+                joint = change.transition() != ConfChange.Transition.AUTO || change.steps().size() > 1;
+                change.steps().forEach(this::follow);
+            }
+        }
+
+        void leaveJoint() {
+            joint = false;
+            all.removeAll(outgoing);
+            outgoing.clear();
         }
 
         private void follow(ConfChange.Step step) {

@@ -6,7 +6,6 @@ import io.tenon.api.loop.LoopRole;
 import io.tenon.api.loop.WakeUps;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadFactory;
@@ -78,16 +77,20 @@ final class LoopThread implements Runnable {
     /**
      * Gives the other loops to a new thread when a step has not ended for several looks. Loops that all have one role stay: they may rely on their common
      * thread, while the roles work on separate threads, too ({@link ThreadPlan}). Called again and again, by one thread that never waits for a disk.
+     *
+     * @return true if the thread has stepped a loop since the last look, or is in a step
      */
-    void look() {
+    boolean look() {
         long round = rounds.get();
         AttachedLoop stuck = stepping.get();
+        boolean active = stuck != null || round != roundLookedAt;
         looks = stuck != null && round == roundLookedAt ? looks + 1 : 0;
         roundLookedAt = round;
         if (looks >= MOST_LOOKS_A_ROUND && loops.stream().anyMatch(other -> other.role != stuck.role)) {
             looks = 0;
             takeOver(stuck);
         }
+        return active;
     }
 
     private synchronized void takeOver(AttachedLoop stuck) {
@@ -117,7 +120,7 @@ final class LoopThread implements Runnable {
         AttachedLoop attached = new AttachedLoop(role, name, loop);
         List<AttachedLoop> next = new ArrayList<>(loops);
         next.add(attached);
-        next.sort(Comparator.comparing(one -> one.role));
+        next.sort((one, other) -> one.role.compareTo(other.role));
         loops = List.copyOf(next);
         wake();
         return new Handle(attached);

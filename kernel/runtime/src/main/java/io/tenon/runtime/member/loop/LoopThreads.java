@@ -48,13 +48,19 @@ public final class LoopThreads implements LoopHost, AutoCloseable {
     /**
      * Moves loops to a new thread if theirs is blocked in a step of another loop, for example by a disk. Called about ten times a second, by one
      * thread that never waits for a disk.
+     *
+     * @return false if all threads have slept since the last look; then the next one may come later
      */
-    public void look() {
+    public boolean look() {
         List<LoopThread> all;
         synchronized (this) {
             all = List.copyOf(threads.values());
         }
-        all.forEach(LoopThread::look);
+        boolean active = false;
+        for (LoopThread thread : all) {
+            active |= thread.look();
+        }
+        return active;
     }
 
     /** Reports the threads, for which clients wait. Thread-safe. */

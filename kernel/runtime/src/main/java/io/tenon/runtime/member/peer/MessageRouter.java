@@ -47,15 +47,27 @@ public final class MessageRouter implements MessageSink {
         for (int at = 0; at < now.size() && !messages.isEmpty(); at++) {
             messages = sendBy(now.get(at), messages);
         }
-        messages.stream().mapToLong(Message::to).distinct().forEach(onUnreachable);
+        if (!messages.isEmpty()) {
+            messages.stream().mapToLong(Message::to).distinct().forEach(onUnreachable);
+        }
     }
 
     private List<Message> withoutSnapshots(List<Message> messages) {
-        if (messages.stream().noneMatch(MessageRouter::isSnapshot)) {
+        if (!hasSnapshot(messages)) {
             return messages;
         }
         messages.stream().filter(MessageRouter::isSnapshot).forEach(onSnapshot);
         return messages.stream().filter(message -> !isSnapshot(message)).toList();
+    }
+
+    /** A loop, because this runs several times a request, and a stream costs a new node's compilers more than the rest of the way. */
+    private static boolean hasSnapshot(List<Message> messages) {
+        for (Message message : messages) {
+            if (isSnapshot(message)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static boolean isSnapshot(Message message) {

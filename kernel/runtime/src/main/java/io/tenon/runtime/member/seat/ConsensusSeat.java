@@ -6,10 +6,11 @@ import io.tenon.api.status.Lack;
 import io.tenon.runtime.member.Node;
 import io.tenon.runtime.member.NodeParts;
 import io.tenon.runtime.member.bootstrap.StartRefusedException;
-import io.tenon.runtime.member.leader.LeadershipHandover;
+import io.tenon.runtime.member.leader.KnownLeader;
 import io.tenon.spi.consensus.ConsensusProvider;
 import io.tenon.spi.log.LogSession;
 import io.tenon.spi.log.LogStore;
+import io.tenon.spi.state.Handover;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -18,8 +19,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The seat of consensus, and of the log that it writes. When either leaves, both are closed; when both are there, consensus starts again from
- * the log. Meanwhile proposals and reads wait, within their timeouts, and nothing is applied. Accepted proposals are in the log; dropped ones
- * are proposed again.
+ * the log, which hands its state from one session to the next. Meanwhile proposals and reads wait, within their timeouts, and nothing is applied.
+ * Accepted proposals are in the log; dropped ones are proposed again.
  */
 final class ConsensusSeat implements Seat<ConsensusProvider> {
     private static final Logger LOG = LoggerFactory.getLogger(ConsensusSeat.class);
@@ -27,16 +28,18 @@ final class ConsensusSeat implements Seat<ConsensusProvider> {
     private final Node node;
     private final NodeParts parts;
     private final ApplyLoopCalls applyLoop;
-    private final LeadershipHandover leadership;
+    private final KnownLeader leader;
     private final MemberSeats.Host host;
     private boolean detached;
     private long detachedAtNanos;
+    /** The state of the closed log. */
+    private Optional<Handover> logState = Optional.empty();
 
-    ConsensusSeat(Node node, NodeParts parts, ApplyLoopCalls applyLoop, LeadershipHandover leadership, MemberSeats.Host host) {
+    ConsensusSeat(Node node, NodeParts parts, ApplyLoopCalls applyLoop, KnownLeader leader, MemberSeats.Host host) {
         this.node = node;
         this.parts = parts;
         this.applyLoop = applyLoop;
-        this.leadership = leadership;
+        this.leader = leader;
         this.host = host;
     }
 
@@ -65,8 +68,8 @@ final class ConsensusSeat implements Seat<ConsensusProvider> {
         try {
             attach(log.get(), provider.get());
         } catch (IOException | StartRefusedException | RuntimeException | LinkageError failure) {
-            // The next version opens the log itself.
-            closeLog();
+            // What a failed version has done to the log is not known: the next one reads it.
+            parts.log().take().ifPresent(LogSession::close);
             throw failure;
         }
     }
@@ -77,7 +80,9 @@ final class ConsensusSeat implements Seat<ConsensusProvider> {
      */
     private void attach(LogStore store, ConsensusProvider provider) throws IOException, StartRefusedException {
         if (parts.log().session().isEmpty()) {
-            node.reopenLog(parts, store);
+            Optional<Handover> state = logState;
+            logState = Optional.empty();
+            node.reopenLog(parts, store, state);
         }
         Snapshot logged = parts.log().recovery().snapshot();
         if (!applyLoop.settle(logged)) {
@@ -85,6 +90,7 @@ final class ConsensusSeat implements Seat<ConsensusProvider> {
             return;
         }
         node.resumeConsensus(parts, provider, host.options().rules());
+        parts.consensus().get().ifPresent(leader::resume);
         detached = false;
         LOG.info("consensus started applied-index={} away-ms={}", parts.applyLoop().applied().index(),
                 (parts.host().nowNanos() - detachedAtNanos) / 1_000_000);
@@ -97,13 +103,13 @@ final class ConsensusSeat implements Seat<ConsensusProvider> {
 
     private void detach() {
         if (!detached) {
-            leadership.leave();
+            leader.leave();
             detached = true;
             detachedAtNanos = parts.host().nowNanos();
             endConsensus();
         }
         // Also a log that was reopened for a consensus that could not start yet.
-        closeLog();
+        parts.log().take().ifPresent(open -> logState = open.handOver());
     }
 
     private void endConsensus() {
@@ -114,10 +120,6 @@ final class ConsensusSeat implements Seat<ConsensusProvider> {
         gone.ifPresent(Consensus::close);
         applyLoop.run(parts.applyLoop()::consensusLeft);
         LOG.info("consensus stopped applied-index={}", parts.applyLoop().applied().index());
-    }
-
-    private void closeLog() {
-        parts.log().take().ifPresent(LogSession::close);
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.tenon.runtime.member.Node;
 import io.tenon.runtime.member.NodeParts;
 import io.tenon.runtime.member.consensus.CurrentConsensus;
 import io.tenon.runtime.member.consensus.ElectionOptions;
+import io.tenon.runtime.member.leader.KnownLeader;
 import io.tenon.runtime.member.leader.LeadershipHandover;
 import io.tenon.runtime.member.loop.WaitStrategy;
 import io.tenon.runtime.member.peer.Transports;
@@ -46,7 +47,7 @@ public final class MemberSeats {
         leadership = new LeadershipHandover(parts, host.transports, timing, host.waits);
         engine = new EngineSeat(node, parts, applyLoop, host.onEngineLeaving);
         machines = new MachineSeat(parts, applyLoop, host.deployed);
-        ConsensusSeat consensus = new ConsensusSeat(node, parts, applyLoop, leadership, host);
+        ConsensusSeat consensus = new ConsensusSeat(node, parts, applyLoop, new KnownLeader(parts, leadership, timing), host);
         events = new EventSeat(parts, host.deployed);
         others = List.of(electionSeat(parts.consensus(), host.options),
                 new TransportSeat(parts, applyLoop, leadership, host), consensus.ofLog(), consensus);

@@ -12,6 +12,7 @@ import io.tenon.api.consensus.ConfState;
 import io.tenon.api.consensus.Entry;
 import io.tenon.api.consensus.EntryType;
 import io.tenon.api.consensus.LogMark;
+import io.tenon.api.consensus.Proposal;
 import io.tenon.api.consensus.Snapshot;
 import io.tenon.runtime.member.proposal.ProposalPipeline;
 import io.tenon.runtime.member.proposal.RequestCodec;
@@ -367,6 +368,21 @@ class ApplyLoopTest {
         host.advance(Duration.ofNanos(2 * TIMEOUT_NANOS));
         step();
         assertEquals(Refusals.REQUEST_TIMED_OUT, read.refusal());
+    }
+
+    @Test
+    void waitingRequestsAreSentOnceLeaderIsKnown() {
+        put("a");
+        consensus.proposed.removeFirst().dropped(Proposal.DropReason.NO_LEADER);
+        loop.awaitLinearizable(new RecordedReply<>());
+        consensus.reads.removeFirst().failed();
+        step();
+        assertEquals(List.of(), consensus.proposed);
+        loop.statusChanged(consensus.status());
+        step();
+        step();
+        assertEquals(1, consensus.proposed.size());
+        assertEquals(1, consensus.reads.size());
     }
 
     @Test

@@ -15,7 +15,9 @@ import io.tenon.spi.log.LogException;
 import io.tenon.spi.log.LogIdentity;
 import io.tenon.spi.log.LogSession;
 import io.tenon.wire.raftpb.ConfChange;
+import io.tenon.wire.raftpb.ConfChangeSingle;
 import io.tenon.wire.raftpb.ConfChangeType;
+import io.tenon.wire.raftpb.ConfChangeV2;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,6 +72,8 @@ class ForceNewClusterTest {
             assertEquals(words.size() + 1, entry.index());
             if (entry.type() == EntryType.NORMAL) {
                 words.add(entry.data().toStringUtf8());
+            } else if (entry.type() == EntryType.CONF_CHANGE_V2) {
+                words.add("leaves joint configuration");
             } else {
                 ConfChange change = ConfChange.parseFrom(entry.data());
                 words.add(change.getType() + " " + change.getNodeId());
@@ -103,6 +107,26 @@ class ForceNewClusterTest {
         logged("a");
         assertEquals(new HardState(3, SELF, 3), begin(LEARNS, 1));
         assertEquals(List.of("a", "ConfChangeAddNode 1", "ConfChangeRemoveNode 2"), written());
+    }
+
+    /** Of members 1 to 3 the third is being removed, and the entry that ends this was not committed. */
+    @Test
+    void jointConfigurationIsLeftBeforeOthersAreRemoved() throws Exception {
+        logged("a");
+        entries.add(new Entry(3, 2, EntryType.CONF_CHANGE_V2, ByteString.EMPTY));
+        ConfState joint = new ConfState(List.of(SELF, OTHER), List.of(), List.of(SELF, OTHER, 3L), List.of(), true);
+        assertEquals(new HardState(3, SELF, 4), begin(joint, 1));
+        assertEquals(List.of("a", "", "leaves joint configuration", "ConfChangeRemoveNode 2"), written());
+    }
+
+    @Test
+    void committedJointChangeIsFollowed() throws Exception {
+        logged("a");
+        ConfChangeSingle removal = ConfChangeSingle.newBuilder().setType(ConfChangeType.ConfChangeRemoveNode).setNodeId(OTHER).build();
+        ConfChangeSingle addition = ConfChangeSingle.newBuilder().setType(ConfChangeType.ConfChangeAddNode).setNodeId(3).build();
+        entries.add(new Entry(3, 2, EntryType.CONF_CHANGE_V2, ConfChangeV2.newBuilder().addChanges(removal).addChanges(addition).build().toByteString()));
+        begin(BOTH, 2);
+        assertEquals(List.of("leaves joint configuration", "ConfChangeRemoveNode 3"), written().subList(2, 4));
     }
 
     @Test

@@ -3,15 +3,27 @@ package io.tenon.runtime.member.seat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.tenon.api.loop.LoopHost;
 import io.tenon.spi.consensus.ConsensusProvider;
 import io.tenon.spi.election.ElectionOption;
 import io.tenon.spi.election.ElectionRule;
+import io.tenon.spi.log.LogBeginning;
+import io.tenon.spi.log.LogException;
+import io.tenon.spi.log.LogIdentity;
+import io.tenon.spi.log.LogLocation;
+import io.tenon.spi.log.LogSession;
+import io.tenon.spi.log.LogStore;
+import io.tenon.spi.state.Handover;
 import io.tenon.testkit.state.RecordedReply;
 import io.tenon.wire.etcdserverpb.CompactionRequest;
 import io.tenon.wire.etcdserverpb.InternalRaftRequest;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -42,10 +54,9 @@ class ConsensusSeatTest {
         RecordedReply<Object> reply = propose();
         assertEquals(List.of(), member.proposed);
         member.deploy(member.consensus("next"));
-        member.until(() -> !member.proposed.isEmpty(), java.time.Duration.ofSeconds(1));
         assertEquals(1, member.proposed.size());
         assertFalse(reply.done());
-        assertEquals(List.of("raft closed", "log closed", "log opened", "next started with []"), member.happened);
+        assertEquals(List.of("raft closed", "log closed", "log opened", "next started with []", "next hears of leader 2"), member.happened);
     }
 
     @Test
@@ -55,7 +66,7 @@ class ConsensusSeatTest {
         member.deploy(member.consensus("next"));
         assertEquals(List.of("raft closed", "log closed"), member.happened);
         member.deploy(member.log("other log"));
-        assertEquals(List.of("raft closed", "log closed", "other log opened", "next started with []"), member.happened);
+        assertEquals(List.of("raft closed", "log closed", "other log opened", "next started with []", "next hears of leader 2"), member.happened);
         assertEquals(Set.of(), member.missing());
     }
 
@@ -79,7 +90,105 @@ class ConsensusSeatTest {
         assertThrows(IllegalStateException.class, () -> member.deploy(broken));
         member.withdraw(broken);
         member.deploy(member.consensus("next"));
-        assertEquals(List.of("log opened", "log closed", "log opened", "next started with []"), member.happened);
+        assertEquals(List.of("log opened", "log closed", "log opened", "next started with []", "next hears of leader 2"), member.happened);
+    }
+
+    /** The log's state is kept while either bundle is away. */
+    @Test
+    void nextLogContinuesWithStateOfLast() throws Exception {
+        member.withdraw(member.log);
+        member.deploy(new HandingLog("first", member.log("first"), member.happened));
+        member.happened.clear();
+        member.withdraw(member.consensus);
+        LogStore first = member.all(LogStore.class).getFirst();
+        member.withdraw(first);
+        member.deploy(member.consensus("next"));
+        member.deploy(new HandingLog("second", member.log("second"), member.happened));
+        assertEquals(List.of("raft closed", "first closed", "state of first is taken over", "second opened", "next started with []", "next hears of leader 2"),
+                member.happened);
+    }
+
+    @Test
+    void logIsReadAfterFailedStart() throws Exception {
+        member.withdraw(member.log);
+        member.deploy(new HandingLog("log", member.log("log"), member.happened));
+        member.withdraw(member.consensus);
+        member.happened.clear();
+        ConsensusProvider broken = _ -> {
+            throw new IllegalStateException("broken");
+        };
+        assertThrows(IllegalStateException.class, () -> member.deploy(broken));
+        member.withdraw(broken);
+        member.deploy(member.consensus("next"));
+        assertEquals(List.of("state of log is taken over", "log opened", "log closed", "log opened", "next started with []", "next hears of leader 2"),
+                member.happened);
+    }
+
+    @Test
+    void formerLeaderTakesLeadershipBack() throws Exception {
+        member.leader = 1;
+        member.withdraw(member.consensus);
+        member.deploy(member.consensus("next"));
+        assertEquals(List.of("raft hands over to 2", "raft closed", "log closed", "log opened", "next started with []", "next hears of leader 2"),
+                member.happened);
+        member.happened.clear();
+        assertTrue(member.until(() -> !member.happened.isEmpty(), Duration.ofSeconds(5)));
+        assertEquals(List.of("next asks for leadership of 1"), member.happened);
+    }
+
+    @Test
+    void leadershipIsNotTakenFromAnotherSuccessor() throws Exception {
+        member.leader = 1;
+        member.withdraw(member.consensus);
+        member.deploy(member.consensus("next"));
+        member.leader = 3;
+        member.happened.clear();
+        member.pause(Duration.ofSeconds(5));
+        assertEquals(List.of(), member.happened);
+    }
+
+    /** After so long, another member may lead in a later term. */
+    @Test
+    void leaderIsForgottenAfterAnElectionTimeout() throws Exception {
+        member.withdraw(member.consensus);
+        member.pause(Duration.ofSeconds(2));
+        member.deploy(member.consensus("next"));
+        assertEquals(List.of("raft closed", "log closed", "log opened", "next started with []"), member.happened);
+    }
+
+    /** A log that hands its state to the next session. */
+    private record HandingLog(String name, LogStore log, List<String> happened) implements LogStore {
+
+        @Override
+        public Optional<LogIdentity> identify(LogLocation location) throws LogException {
+            return log.identify(location);
+        }
+
+        @Override
+        public LogSession create(LogLocation location, LogBeginning beginning, LoopHost loops) throws LogException {
+            return handing(log.create(location, beginning, loops));
+        }
+
+        @Override
+        public LogSession open(LogLocation location, LoopHost loops) throws LogException {
+            return handing(log.open(location, loops));
+        }
+
+        @Override
+        public Optional<LogSession> takeOver(LogLocation location, Handover state, LoopHost loops) throws LogException {
+            happened.add("state of " + state.content() + " is taken over");
+            return Optional.of(open(location, loops));
+        }
+
+        private LogSession handing(LogSession session) {
+            return (LogSession) Proxy.newProxyInstance(LogSession.class.getClassLoader(), new Class<?>[] {LogSession.class}, (_, method, arguments) -> {
+                if (!method.getName().equals("handOver")) {
+                    return method.invoke(session, arguments);
+                }
+                session.close();
+                return Optional.of(new Handover("log", 1, name));
+            });
+        }
     }
 
     @Test
@@ -95,6 +204,6 @@ class ConsensusSeatTest {
         member.deploy(member.consensus("next"));
         member.withdraw(option);
         assertEquals(List.of("raft goes by [POLL_BEFORE_CAMPAIGN]", "raft closed", "log closed", "log opened", "next started with [POLL_BEFORE_CAMPAIGN]",
-                "next goes by []"), member.happened);
+                "next hears of leader 2", "next goes by []"), member.happened);
     }
 }

@@ -9,6 +9,7 @@ import io.tenon.api.consensus.ConsensusStatus;
 import io.tenon.api.consensus.ConsensusStatus.Role;
 import io.tenon.api.consensus.HardState;
 import io.tenon.api.consensus.LogMark;
+import io.tenon.api.consensus.Message;
 import io.tenon.api.consensus.Proposal;
 import io.tenon.api.consensus.Snapshot;
 import io.tenon.runtime.member.Node;
@@ -201,6 +202,13 @@ final class FakeMember implements WaitStrategy, DeployedProviders {
                 case "status" -> new ConsensusStatus(1, leader == 1 ? Role.LEADER : Role.FOLLOWER, leader, 1, 0, 0, false, Set.of());
                 case "propose" -> proposed.add((Proposal) arguments[0]) ? null : name;
                 case "changeRules" -> happened.add(name + " goes by " + arguments[0]) ? null : name;
+                case "receive" -> happened.add(name + " hears of leader " + ((Message) arguments[0]).from());
+                case "progress" -> {
+                    // Leadership is handed over at once.
+                    leader = 2;
+                    yield happened.add(name + " hands over to 2") ? null : name;
+                }
+                case "transferLeadership" -> happened.add(name + " asks for leadership of " + arguments[0]) ? null : name;
                 case "close" -> happened.add(name + " closed") ? null : name;
                 case "applied" -> null;
                 default -> throw new AssertionError(method);
