@@ -22,6 +22,7 @@ import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import org.apache.felix.framework.FrameworkFactory;
 import org.apache.felix.framework.Logger;
+import org.apache.felix.framework.cache.BundleCache;
 import org.apache.felix.framework.util.FelixConstants;
 import org.osgi.framework.AllServiceListener;
 import org.osgi.framework.Bundle;
@@ -40,8 +41,8 @@ import org.osgi.framework.startlevel.FrameworkStartLevel;
 import org.slf4j.LoggerFactory;
 
 /**
- * The framework with the image's bundles. Levels 1 to 4 are the node and must all start; level 5 are tools, which start when the node
- * serves, so that they cost it no start time. Owned by the main thread; {@link #stop} may come from the shutdown hook.
+ * The framework with the image's bundles. Levels 1 to 4 are the node and must all start; level 5 are tools, which start after the
+ * node has begun to serve, so that they cost it no start time. Owned by the main thread; {@link #stop} may come from the shutdown hook.
  */
 final class FrameworkLauncher {
 
@@ -50,6 +51,8 @@ final class FrameworkLauncher {
     private static final int TOOLS_LEVEL = 5;
     /** The service that exists while clients are served; by name, since bundles have their own class of that name. */
     private static final String SERVING = "io.tenon.api.ClientAddresses";
+    /** The first requests and the compilation of their code need the processor more. {@code tenon shell} waits for its node. */
+    private static final Duration TOOLS_PAUSE = Duration.ofSeconds(2);
     /** A node without a quorum serves late, and its operator needs the tools. */
     private static final Duration TOOLS_WAIT_MAX = Duration.ofSeconds(10);
     private static final List<String> EXPORTED = List.of("org.slf4j", "org.slf4j.event", "org.slf4j.helpers", "org.slf4j.spi");
@@ -79,7 +82,7 @@ final class FrameworkLauncher {
         properties.putAll(toolProperties(image, cache));
         properties.putAll(deployProperties(image));
         ClassPathConnector connector = ClassPathConnector.ofThisProcess();
-        Framework framework = new FrameworkFactory().newFramework(withLogger(properties), connector);
+        Framework framework = new FrameworkFactory().newFramework(withObjects(properties), connector);
         framework.init();
         BundleContext context = framework.getBundleContext();
         // Functions of JDK types, because bundles do not share the launcher's classes.
@@ -101,6 +104,8 @@ final class FrameworkLauncher {
                 Constants.FRAMEWORK_SYSTEMPACKAGES_EXTRA,
                 EXPORTED.stream().map(name -> name + ";version=" + version).collect(Collectors.joining(",")),
                 FelixConstants.SERVICE_URLHANDLERS_PROP, "false",
+                // The launcher holds a lock beside the folder.
+                BundleCache.CACHE_LOCKING_PROP, "false",
                 // A bundle with a class loader of its own never sees the class path.
                 FelixConstants.IMPLICIT_BOOT_DELEGATION_PROP, "false",
                 // Using more threads takes longer than the work itself.
@@ -127,11 +132,17 @@ final class FrameworkLauncher {
                 "tenon.deploy.conf", image.configuration("deploy.conf").toString());
     }
 
-    /** Felix takes its logger as an object in this map of strings. */
+    /** Felix takes its logger and its storage as objects in this map of strings. */
     @SuppressWarnings({"unchecked", "rawtypes"})
-    private static Map<String, String> withLogger(Map<String, String> properties) {
+    private static Map<String, String> withObjects(Map<String, String> properties) throws BundleException {
         var all = new HashMap<String, Object>(properties);
-        all.put(FelixConstants.LOG_LOGGER_PROP, new FelixLogger());
+        var logger = new FelixLogger();
+        all.put(FelixConstants.LOG_LOGGER_PROP, logger);
+        try {
+            all.put(FelixConstants.FRAMEWORK_BUNDLECACHE_IMPL, new TemporaryBundleCache(logger, properties));
+        } catch (Exception unusable) {
+            throw new BundleException("the framework's folder cannot be used", unusable);
+        }
         return (Map) all;
     }
 
@@ -201,10 +212,18 @@ final class FrameworkLauncher {
         return serving;
     }
 
-    /** Starts the tools as soon as the node serves, so that they cost it no start time. Returns at once. */
+    /** Starts the tools soon after the node has begun to serve, so that they cost it no start time. Returns at once. */
     void startToolsAfter(CompletableFuture<Void> serving) {
-        serving.copy().completeOnTimeout(null, TOOLS_WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS)
-                .thenRunAsync(() -> framework.adapt(FrameworkStartLevel.class).setStartLevel(TOOLS_LEVEL));
+        serving.thenRunAsync(() -> { }, CompletableFuture.delayedExecutor(TOOLS_PAUSE.toMillis(), TimeUnit.MILLISECONDS))
+                .completeOnTimeout(null, TOOLS_WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS)
+                .thenRunAsync(this::startTools);
+    }
+
+    /** Not while the framework stops: it would take up the new level after that, and start all bundles again. */
+    private void startTools() {
+        if (framework.getState() == Bundle.ACTIVE) {
+            framework.adapt(FrameworkStartLevel.class).setStartLevel(TOOLS_LEVEL);
+        }
     }
 
     /** Ends the process if its stop hangs, so that a failed node does not stay half alive. */

@@ -1,5 +1,6 @@
 package io.tenon.launcher;
 
+import io.tenon.api.deploy.BundleName;
 import io.tenon.launcher.profile.BundleSelection;
 import io.tenon.launcher.profile.BundleSelection.ProfileException;
 import java.io.IOException;
@@ -42,7 +43,14 @@ record Image(Path home) {
     List<StartLevel> startLevels(String profile, Set<String> also) throws IOException, ProfileException {
         List<StartLevel> all = startLevels();
         Set<Path> chosen = BundleSelection.of(configuration("profiles.conf"), profile, also, all.stream().flatMap(level -> level.bundles().stream()).toList());
-        return all.stream().map(level -> new StartLevel(level.number(), level.bundles().stream().filter(chosen::contains).toList())).toList();
+        return all.stream().map(level -> new StartLevel(level.number(), level.bundles().stream().filter(chosen::contains)
+                .sorted((one, other) -> Boolean.compare(isOtherEngine(one), isOtherEngine(other))).toList())).toList();
+    }
+
+    /** A member begins to start when its parts are there. The engines that most members do not use can start beside it. */
+    private static boolean isOtherEngine(Path jar) {
+        String name = BundleName.ofFile(jar.getFileName().toString());
+        return name.startsWith("storage-") && !name.equals("storage-mvstore");
     }
 
     /** @throws IOException if there is no folder of bundles, or one whose name has no level */

@@ -63,6 +63,8 @@ public final class LoggingSetup {
         System.setProperty("slf4j.provider", LogbackProvider.class.getName());
         // Otherwise slf4j announces that, and not as JSON.
         System.setProperty("slf4j.internal.verbosity", "WARN");
+        // The JDK would read its own file of settings, which apply() drops.
+        System.setProperty("java.util.logging.config.file", "/dev/null");
     }
 
     /** Logging until the flags are read: level info, to standard error. */
