@@ -38,6 +38,7 @@
     <module>storage-bolt</module>
     <module>storage-rocksdb</module>
     <module>mvcc</module>
+    <module>delete-limit</module>
     <module>lease</module>
     <module>auth</module>
     <module>corruption</module>
@@ -49,6 +50,7 @@
     <module>api-json</module>
     <module>api-v2</module>
     <module>metrics</module>
+    <module>history</module>
     <module>shell</module>
   </modules>
 

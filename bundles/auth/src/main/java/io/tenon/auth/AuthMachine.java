@@ -3,6 +3,7 @@ package io.tenon.auth;
 import com.google.protobuf.ByteString;
 import io.tenon.api.CallContext;
 import io.tenon.api.NodeControl;
+import io.tenon.api.Refusals;
 import io.tenon.api.Reply;
 import io.tenon.api.Slot;
 import io.tenon.api.auth.Admission;
@@ -52,6 +53,7 @@ public final class AuthMachine extends PasswordCalls implements StateMachine, Pe
 
     private final AuthState state = new AuthState();
     private final AuthApplier answers = new AuthApplier(state, new AuthStore(state, tokens));
+    private final Services services;
     private final Compat compat;
     private boolean changed = true;
     private long sweepAtNanos;
@@ -97,6 +99,7 @@ public final class AuthMachine extends PasswordCalls implements StateMachine, Pe
 
     AuthMachine(Services services, AuthChoice choice, Compat compat) {
         super(services, choice, compat);
+        this.services = services;
         this.compat = compat;
         sweepAtNanos = services.nanoClock.getAsLong();
     }
@@ -105,6 +108,14 @@ public final class AuthMachine extends PasswordCalls implements StateMachine, Pe
     public void report(MetricSink sink) {
         sink.gauge("etcd_debugging_auth_revision", "Counts the changes of users and roles.", state.revision());
         sink.gauge("tenon_auth_enabled", "1 while clients have to log in.", state.enabled() ? 1 : 0);
+    }
+
+    /** Computed between two entries, because the apply loop owns the state. */
+    @Override
+    public void digest(Reply<AuthDigest> reply) {
+        if (!services.proposals.onApplyLoop(() -> reply.accept(state.digest()))) {
+            reply.refuse(Refusals.TOO_MANY_REQUESTS);
+        }
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.tenon.auth;
 
 import com.google.protobuf.ByteString;
+import io.tenon.api.auth.Auth;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.wire.authpb.Role;
 import io.tenon.wire.authpb.User;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.zip.CRC32C;
 
 /**
  * Users and roles at one index, and the permissions that follow from them. Owned by the apply loop, except {@link #enabled()} and
@@ -74,6 +76,16 @@ final class AuthState implements AuthData {
         users.forEach((name, user) -> rows.add(new Row(Bucket.AUTH_USERS, name.toByteArray(), user.toByteArray())));
         roles.forEach((name, role) -> rows.add(new Row(Bucket.AUTH_ROLES, name.toByteArray(), role.toByteArray())));
         return rows;
+    }
+
+    /** Of all rows, in their order. */
+    Auth.AuthDigest digest() {
+        CRC32C hash = new CRC32C();
+        for (Row row : rows()) {
+            hash.update(row.key);
+            hash.update(row.value);
+        }
+        return new Auth.AuthDigest(revision, hash.getValue());
     }
 
     boolean enabled() {

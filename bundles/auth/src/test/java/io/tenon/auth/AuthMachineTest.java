@@ -2,13 +2,16 @@ package io.tenon.auth;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.Refusal;
 import io.tenon.api.Refusals;
+import io.tenon.api.auth.Auth;
 import io.tenon.spi.state.Handover;
 import io.tenon.spi.storage.Bucket;
+import io.tenon.testkit.state.RecordedReply;
 import io.tenon.wire.authpb.Permission;
 import io.tenon.wire.authpb.UserAddOptions;
 import io.tenon.wire.etcdserverpb.AuthDisableRequest;
@@ -201,6 +204,18 @@ class AuthMachineTest {
         assertTrue(keyIntervals.covers(bytes("b"), bytes("a")), "a range of nothing from a key that is granted");
         assertFalse(keyIntervals.covers(bytes("n"), bytes("a")), "a range of nothing from a key that is not");
         assertFalse(keyIntervals.covers(bytes("b"), ByteString.copyFrom(new byte[] {0})));
+    }
+
+    @Test
+    void digestFollowsUsersAndRoles() {
+        Auth.AuthDigest before = digest(AuthNode.enabled());
+        assertEquals(before, digest(node));
+        addReader("reader");
+        assertNotEquals(before.hash(), digest(node).hash());
+    }
+
+    private static Auth.AuthDigest digest(AuthNode of) {
+        return RecordedReply.<Auth.AuthDigest>of(of.machine::digest).answer();
     }
 
     private void addReader(String role) {

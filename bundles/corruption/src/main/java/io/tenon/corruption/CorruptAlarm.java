@@ -32,6 +32,11 @@ final class CorruptAlarm {
         raise(namesMembers ? member : NO_MEMBER, why);
     }
 
+    /** Members differ, and it is unknown which of them is wrong. */
+    void undecided(String why) {
+        raise(NO_MEMBER, why);
+    }
+
     /**
      * Members differ: names all that differ from a majority of the cluster, and none without a majority.
      *

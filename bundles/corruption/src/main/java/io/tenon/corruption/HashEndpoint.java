@@ -16,6 +16,7 @@ import io.tenon.wire.etcdserverpb.HashKVRequest;
 import io.tenon.wire.etcdserverpb.HashKVResponse;
 import java.util.List;
 import java.util.Map;
+import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -25,6 +26,8 @@ import org.osgi.service.component.annotations.Reference;
 public final class HashEndpoint implements PeerEndpoint {
     static final String PATH = "/members/hashkv";
     static final String CLUSTER_ID = "X-Etcd-Cluster-ID";
+    /** By this header members of Tenon know one another. Those of etcd ignore it. */
+    static final String TENON_VERSION = "X-Tenon-Version";
     private static final int MOST_BODY_BYTES = 64 << 10;
     private static final int OK = 200;
     private static final int BAD_REQUEST = 400;
@@ -34,10 +37,17 @@ public final class HashEndpoint implements PeerEndpoint {
 
     private final KeyValues keys;
     private final String clusterId;
+    private final String version;
 
     @Activate
-    public HashEndpoint(@Reference(target = Slot.TARGET) KeyValues keys, @Reference LocalMember self) {
+    public HashEndpoint(BundleContext bundles, @Reference(target = Slot.TARGET) KeyValues keys, @Reference LocalMember self) {
+        this(keys, self, bundles.getBundle().getVersion().toString());
+    }
+
+    /** @param version of this bundle */
+    HashEndpoint(KeyValues keys, LocalMember self, String version) {
         this.keys = keys;
+        this.version = version;
         clusterId = MemberIds.hex(self.clusterId());
     }
 
@@ -86,7 +96,8 @@ public final class HashEndpoint implements PeerEndpoint {
 
         @Override
         public void accept(HashKVResponse response) {
-            reply.accept(new PeerAnswer(OK, Map.of("Content-Type", "application/json", CLUSTER_ID, clusterId), HashAnswer.write(response)));
+            reply.accept(new PeerAnswer(OK, Map.of("Content-Type", "application/json", CLUSTER_ID, clusterId, TENON_VERSION, version),
+                    HashAnswer.write(response)));
         }
 
         @Override

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 final class HashRequests {
     private static final Logger LOG = LoggerFactory.getLogger(HashRequests.class);
     private static final int MOST_ANSWERS = 1024;
-    private static final CallContext CALL = new CallContext(Runnable::run, "");
+    static final CallContext CALL = new CallContext(Runnable::run, "");
     private static final int OK = 200;
 
     private final Services services;
@@ -65,6 +65,10 @@ final class HashRequests {
         }
     }
 
+    /** A call to a member that may have several addresses. */
+    private record Call(PeerAddress peer, PeerRequest question, Duration limit, Reply<PeerAnswer> reply) {
+    }
+
     HashRequests(Services services, LocalMember self) {
         this.services = services;
         this.self = self;
@@ -83,9 +87,18 @@ final class HashRequests {
         return self;
     }
 
+    PeerBook book() {
+        return services.book;
+    }
+
     /** This member's hash at its newest revision. */
     void own(Consumer<HashAnswer> then, Consumer<Refusal> refused) {
-        services.keys.hashKv(HashKVRequest.getDefaultInstance(), CALL, back(response -> then.accept(HashAnswer.of(response)), refused));
+        own(0, then, refused);
+    }
+
+    /** This member's hash at a revision; 0 is the newest. */
+    void own(long revision, Consumer<HashAnswer> then, Consumer<Refusal> refused) {
+        services.keys.hashKv(HashKVRequest.newBuilder().setRevision(revision).build(), CALL, back(response -> then.accept(HashAnswer.of(response)), refused));
     }
 
     /**
@@ -100,24 +113,43 @@ final class HashRequests {
             if (peer.id() != self.memberId()) {
                 round.asked++;
                 round.awaited++;
-                ask(round, peer, 0);
+                ask(round, peer);
             }
         }
         answered(round);
     }
 
-    private void ask(Round round, PeerAddress peer, int urlIndex) {
-        if (urlIndex == peer.urls().size()) {
+    private void ask(Round round, PeerAddress peer) {
+        call(peer, question(round.revision), round.limit, Reply.of(answer -> answered(round, peer, answer), refusal -> {
+            notTold(round, peer, refusal.text());
             answered(round);
-            return;
-        }
-        PeerRequest question = new PeerRequest("GET", HashEndpoint.PATH, "",
-                Map.of("Content-Type", "application/json", HashEndpoint.CLUSTER_ID, MemberIds.hex(self.clusterId())),
-                ByteString.copyFromUtf8("{\"revision\":" + round.revision + "}"));
-        services.calls.call(peer.urls().get(urlIndex), question, round.limit, back(answer -> answered(round, peer, answer), refusal -> {
-            LOG.warn("cannot get a member's hash member={} revision={} reason=\"{}\"", MemberIds.hex(peer.id()), round.revision, refusal.text());
-            ask(round, peer, urlIndex + 1);
         }));
+    }
+
+    /** The question for a hash at a revision; 0 is the newest. */
+    PeerRequest question(long revision) {
+        return new PeerRequest("GET", HashEndpoint.PATH, "",
+                Map.of("Content-Type", "application/json", HashEndpoint.CLUSTER_ID, MemberIds.hex(self.clusterId())),
+                ByteString.copyFromUtf8("{\"revision\":" + revision + "}"));
+    }
+
+    /**
+     * Calls a member at one address after the other until one answers.
+     *
+     * @param limit of each call
+     * @param reply called by the loop; refuses with the reason of the last address if none answered
+     */
+    void call(PeerAddress peer, PeerRequest question, Duration limit, Reply<PeerAnswer> reply) {
+        call(new Call(peer, question, limit, reply), 0, Refusal.unknown("the member has no address"));
+    }
+
+    private void call(Call call, int urlIndex, Refusal last) {
+        if (urlIndex == call.peer.urls().size()) {
+            call.reply.refuse(last);
+        } else {
+            services.calls.call(call.peer.urls().get(urlIndex), call.question, call.limit,
+                    back(call.reply::accept, refusal -> call(call, urlIndex + 1, refusal)));
+        }
     }
 
     private void answered(Round round, PeerAddress peer, PeerAnswer answer) {

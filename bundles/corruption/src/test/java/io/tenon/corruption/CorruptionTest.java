@@ -37,6 +37,7 @@ class CorruptionTest {
         assertEquals(2, member.askedRevisions.getLast());
         assertEquals("application/json", answer.header("Content-Type"));
         assertEquals("a223a46688bd050b", answer.header("X-Etcd-Cluster-Id"));
+        assertEquals("0.1.0", answer.header("X-Tenon-Version"));
         assertEquals("{\"header\":{\"revision\":4},\"hash\":2827864405,\"compact_revision\":-1}", answer.body().toStringUtf8());
         member.answers.add(HashKVResponse.newBuilder().setHeader(ResponseHeader.newBuilder().setRevision(9)).setHash(1).setCompactRevision(3)
                 .setHashRevision(9).build());
@@ -129,7 +130,7 @@ class CorruptionTest {
     }
 
     private PeerAnswer ask(PeerRequest request) {
-        return RecordedReply.<PeerAnswer>of(reply -> new HashEndpoint(member.keys, CorruptionFixture.SELF).handle(request, reply)).answer();
+        return RecordedReply.<PeerAnswer>of(reply -> new HashEndpoint(member.keys, CorruptionFixture.SELF, "0.1.0").handle(request, reply)).answer();
     }
 
     private static PeerRequest get(String body) {

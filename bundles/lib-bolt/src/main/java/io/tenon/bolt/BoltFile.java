@@ -210,7 +210,7 @@ public final class BoltFile implements Closeable {
      * Reads pages of a file and remembers them, to detect a page with two places. Reads only as much as the elements need, so a damaged length costs no more
      * memory than the size of the file.
      */
-    private static final class PageChecker {
+    static final class PageChecker {
         /** A page with larger elements is refused; far above every limit of requests. */
         private static final long MOST_BYTES_OF_A_PAGE = 1L << 30;
 
@@ -228,7 +228,19 @@ public final class BoltFile implements Closeable {
 
         /** Reads a branch or leaf that was not read before. */
         Page tree(long id) throws IOException {
-            PageFormat.Header header = reach(id);
+            return elements(id, reach(id));
+        }
+
+        /** Reads a leaf whether it is in the tree or not. */
+        Page leaf(long id) throws IOException {
+            PageFormat.Header header = PageFormat.Header.at(bytes(id, PageFormat.HEADER_BYTES), 0);
+            if (header.id() != id || header.flags() != PageFormat.LEAF || header.overflow() >= meta.highWater() - id) {
+                throw new BoltException(id, "is no leaf");
+            }
+            return elements(id, header);
+        }
+
+        private Page elements(long id, PageFormat.Header header) throws IOException {
             long pageBytes = (header.overflow() + 1) * meta.pageSize();
             long tableBytes = Math.max(Page.tableEnd(header), meta.pageSize());
             if (tableBytes > pageBytes) {

@@ -33,6 +33,12 @@ public record Meta(int pageSize, long root, long sequence, long freelist, long h
 
     /** @throws BoltException if neither meta page is valid */
     public static Meta newest(BoltBytes file) throws IOException {
+        return valid(file).findFirst()
+                .orElseThrow(() -> new BoltException("pages 0 and 1: neither is a whole meta page, so this is no bolt file or a damaged one"));
+    }
+
+    /** The valid meta pages, the newer one first. */
+    static Stream<Meta> valid(BoltBytes file) throws IOException {
         Optional<Meta> first = at(file, 0);
         Optional<Meta> second = Optional.empty();
         if (first.isPresent()) {
@@ -43,8 +49,7 @@ public record Meta(int pageSize, long root, long sequence, long freelist, long h
             int guess = size;
             second = at(file, size).filter(meta -> meta.pageSize == guess);
         }
-        return Stream.concat(first.stream(), second.stream()).max((a, b) -> Long.compareUnsigned(a.transaction, b.transaction))
-                .orElseThrow(() -> new BoltException("pages 0 and 1: neither is a whole meta page, so this is no bolt file or a damaged one"));
+        return Stream.concat(first.stream(), second.stream()).sorted((a, b) -> Long.compareUnsigned(b.transaction, a.transaction));
     }
 
     private static Optional<Meta> at(BoltBytes file, long offset) throws IOException {

@@ -54,8 +54,9 @@ final class Compaction {
      * Receivers of the results of a compaction.
      *
      * @param workers compute the hash
+     * @param keepers save values before they are removed
      */
-    record Results(CompactionHashes hashes, WorkerPool workers, MvccCounts counts) {
+    record Results(CompactionHashes hashes, WorkerPool workers, MvccCounts counts, HistoryKeepers keepers) {
     }
 
     /** A caller that gets its response when the rows of a compaction are removed. */
@@ -148,7 +149,7 @@ final class Compaction {
     void tick(ApplyContext context, long nowNanos) {
         long slices = slicesSince(lastTickNanos, nowNanos);
         lastTickNanos = OptionalLong.of(nowNanos);
-        if (hash instanceof HashStep.Wanted) {
+        if (hash instanceof HashStep.Wanted || !isFinished() && results.keepers.areSaving(keyspace, nowNanos)) {
             return;
         }
         for (long slice = slices; slice > 0 && !areRowsGone(); slice--) {

@@ -23,6 +23,7 @@ import io.tenon.mvcc.read.Ranges;
 import io.tenon.mvcc.read.Reads;
 import io.tenon.mvcc.read.RowPieces;
 import io.tenon.mvcc.read.Span;
+import io.tenon.spi.kv.DeleteCheck;
 import io.tenon.wire.etcdserverpb.CompactionRequest;
 import io.tenon.wire.etcdserverpb.CompactionResponse;
 import io.tenon.wire.etcdserverpb.Compare;
@@ -63,6 +64,8 @@ abstract class KeyValueService implements KeyValues {
     private final LongRead.Tools longReads;
     private final Compat compat;
     private final RequestChecks checks;
+    /** Of other bundles; mostly there are none. Replaced as a whole. */
+    private volatile List<DeleteCheck> deleteChecks = List.of();
 
     /** @param successor the slot of this service, which answers after the keyspace was handed over */
     KeyValueService(Proposals proposals, KeyValues successor, LongRead.Tools longReads, NodeConfig config) {
@@ -174,9 +177,29 @@ abstract class KeyValueService implements KeyValues {
 
     @Override
     public void deleteRange(DeleteRangeRequest request, CallContext context, Reply<DeleteRangeResponse> reply) {
-        if (!isRefused(() -> checks.check(request), reply)) {
+        if (!isRefused(() -> checks.check(request), reply) && mayDelete(request, context, reply)) {
             proposals.propose(context.entry().setDeleteRange(request).build(), new AppliedReply<>(this, reply));
         }
+    }
+
+    /** Adds a check of later requests. Thread-safe. */
+    final synchronized void addDeleteCheck(DeleteCheck check) {
+        deleteChecks = Stream.concat(deleteChecks.stream(), Stream.of(check)).toList();
+    }
+
+    final synchronized void removeDeleteCheck(DeleteCheck check) {
+        deleteChecks = deleteChecks.stream().filter(other -> other != check).toList();
+    }
+
+    /** If this is false, the check that refuses answers. */
+    private boolean mayDelete(MessageLite request, CallContext context, Reply<?> reply) {
+        List<DeleteCheck> now = deleteChecks;
+        if (now.isEmpty()) {
+            return true;
+        }
+        MvccView view = reads.newest();
+        return now.stream().allMatch(check -> check.admits(request, (key, rangeEnd) -> view.count(Span.of(key, rangeEnd), view.revision()), context,
+                reply::refuse));
     }
 
     @Override
@@ -188,6 +211,9 @@ abstract class KeyValueService implements KeyValues {
         if (RequestChecks.isReadOnly(request)) {
             read(new ReadMode(!RequestChecks.isSerializable(request), isShort(request)), context,
                     new Reads.Request<>(view -> readTxn(request, view), new DeferredReply<>(reply), elsewhere));
+            return;
+        }
+        if (!mayDelete(request, context, reply)) {
             return;
         }
         Runnable proposal = () -> proposals.propose(context.entry().setTxn(request).build(), new AppliedReply<>(this, reply));

@@ -19,6 +19,8 @@ import io.tenon.mvcc.read.MvccView;
 import io.tenon.mvcc.read.Reads;
 import io.tenon.mvcc.read.RowKeys;
 import io.tenon.mvcc.read.StoredKeyValue;
+import io.tenon.spi.history.HistoryKeeper;
+import io.tenon.spi.kv.DeleteCheck;
 import io.tenon.spi.state.ApplyContext;
 import io.tenon.spi.state.Arrival;
 import io.tenon.spi.state.Handover;
@@ -42,6 +44,8 @@ import java.util.Set;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
 
 /**
  * The versioned keyspace as the kernel sees it: a state machine, the port that leases delete through, and the KV service. It only
@@ -52,6 +56,7 @@ public final class Mvcc extends KeyValueService implements StateMachine, Keyspac
     private final WorkerPool workers;
     private final NodeConfig config;
     private final AutoCompaction autoCompaction;
+    private final HistoryKeepers historyKeepers;
     /** Replaced and changed by the apply loop alone; other threads read its revision. */
     private volatile Keyspace keyspace = new Keyspace(new KeyIndex());
     // Owned by the apply loop.
@@ -72,8 +77,27 @@ public final class Mvcc extends KeyValueService implements StateMachine, Keyspac
         super(proposals, successor, new LongRead.Tools(new Reads(workers, node::fail), memory), config);
         this.workers = workers;
         this.config = config;
+        historyKeepers = new HistoryKeepers(config.dataDirectory().resolve("member/tenon/history"));
         autoCompaction = new AutoCompaction(config.compaction(), proposals);
         compaction = newCompaction();
+    }
+
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    void bindDeleteCheck(DeleteCheck check) {
+        addDeleteCheck(check);
+    }
+
+    void unbindDeleteCheck(DeleteCheck check) {
+        removeDeleteCheck(check);
+    }
+
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    void bindKeeper(HistoryKeeper keeper) {
+        historyKeepers.add(keeper);
+    }
+
+    void unbindKeeper(HistoryKeeper keeper) {
+        historyKeepers.remove(keeper);
     }
 
     /** Also false while the lease bundle is being replaced, because the answer is then unknown. */
@@ -83,7 +107,7 @@ public final class Mvcc extends KeyValueService implements StateMachine, Keyspac
     }
 
     private Compaction newCompaction() {
-        return new Compaction(keyspace, new Compaction.Results(hashes, workers, counts),
+        return new Compaction(keyspace, new Compaction.Results(hashes, workers, counts, historyKeepers),
                 new Compaction.Pace(config.compaction().batchLimit(), config.compaction().sleepInterval()));
     }
 
@@ -141,6 +165,7 @@ public final class Mvcc extends KeyValueService implements StateMachine, Keyspac
     private void begin(Keyspace restored) {
         List<Compaction.Waiter> waiters = compaction.waiters();
         keyspace = restored;
+        historyKeepers.restored(restored);
         compaction = newCompaction();
         waiters.forEach(compaction::whenGone); // a snapshot from the leader may have carried their compaction out
         phase = Phase.ACTIVE;
@@ -150,10 +175,14 @@ public final class Mvcc extends KeyValueService implements StateMachine, Keyspac
     public Object apply(ApplyContext context, RequestKind kind, InternalRaftRequest request) {
         return switch (kind) {
             case PUT -> new WriteTxn(context, keyspace, ranges, counts).put(request.getPut());
-            case DELETE_RANGE -> new WriteTxn(context, keyspace, ranges, counts).deleteRange(request.getDeleteRange());
+            case DELETE_RANGE -> {
+                WriteTxn txn = new WriteTxn(context, keyspace, ranges, counts);
+                yield noted(txn, txn.deleteRange(request.getDeleteRange()), request);
+            }
             case TXN -> {
                 counts.read(request.getTxn().getCompareCount());
-                yield new WriteTxn(context, keyspace, ranges, counts).txn(request.getTxn());
+                WriteTxn txn = new WriteTxn(context, keyspace, ranges, counts);
+                yield noted(txn, txn.txn(request.getTxn()), request);
             }
             // Tenon never logs a read, and without a waiting client there is nothing to do.
             case RANGE -> RangeResponse.getDefaultInstance();
@@ -164,6 +193,16 @@ public final class Mvcc extends KeyValueService implements StateMachine, Keyspac
             case LEASE_GRANT, LEASE_REVOKE, LEASE_CHECKPOINT, ALARM, AUTH, CLUSTER_VERSION_SET, CLUSTER_MEMBER_ATTR_SET,
                  DOWNGRADE_INFO_SET, V2 -> throw new IllegalArgumentException("mvcc does not apply " + kind);
         };
+    }
+
+    /** Notes deletions for the history keepers, and returns the answer. */
+    private Object noted(WriteTxn txn, Object answer, InternalRaftRequest request) {
+        if (txn.hasDeleted()) {
+            HistoryKeeper.Request kind = request.hasTxn() ? HistoryKeeper.Request.TRANSACTION
+                    : request.getDeleteRange().getRangeEnd().isEmpty() ? HistoryKeeper.Request.KEY : HistoryKeeper.Request.RANGE;
+            historyKeepers.note(txn.deletion(kind, request.getHeader().getUsername()));
+        }
+        return answer;
     }
 
     @Override
@@ -177,6 +216,7 @@ public final class Mvcc extends KeyValueService implements StateMachine, Keyspac
     public void tick(ApplyContext context, long nowNanos) {
         reads.retryParked();
         compaction.published(reads.newest());
+        historyKeepers.tick(nowNanos, keyspace.revision());
         compaction.tick(context, nowNanos);
         autoCompaction.tick(nowNanos, keyspace.revision());
     }
@@ -208,6 +248,7 @@ public final class Mvcc extends KeyValueService implements StateMachine, Keyspac
         parked.ifPresent(state -> {
             keyspace = state.keyspace();
             state.hashes().forEach(hashes::add);
+            historyKeepers.restored(keyspace);
             compaction = newCompaction();
             compaction.goOnWith(state.forgotten());
             state.waiters().forEach(compaction::whenGone);
@@ -241,6 +282,11 @@ public final class Mvcc extends KeyValueService implements StateMachine, Keyspac
     /** What readers see, for the other services of this bundle. */
     Reads reads() {
         return reads;
+    }
+
+    /** Compactions have begun to remove rows up to this revision. Thread-safe. */
+    long removedRevision() {
+        return historyKeepers.removedRevision();
     }
 
     @Override

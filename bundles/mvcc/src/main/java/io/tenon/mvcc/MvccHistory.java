@@ -4,12 +4,15 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.tenon.api.Refusals;
 import io.tenon.api.kv.KeyHistory;
+import io.tenon.mvcc.index.KeyVersion;
+import io.tenon.mvcc.index.RevisionRow;
 import io.tenon.mvcc.read.MvccView;
 import io.tenon.mvcc.read.Reads;
 import io.tenon.mvcc.read.RowKeys;
 import io.tenon.mvcc.read.StoredKeyValue;
 import io.tenon.spi.state.Change;
 import io.tenon.spi.storage.Bucket;
+import io.tenon.spi.storage.EngineCorruptException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -23,10 +26,12 @@ import org.osgi.service.component.annotations.Reference;
  */
 @Component(immediate = true)
 public final class MvccHistory implements KeyHistory {
+    private final Mvcc mvcc;
     private final Reads reads;
 
     @Activate
     public MvccHistory(@Reference Mvcc mvcc) {
+        this.mvcc = mvcc;
         reads = mvcc.reads();
     }
 
@@ -49,6 +54,83 @@ public final class MvccHistory implements KeyHistory {
     public Optional<ByteString> valueBefore(ByteString key, long revision) {
         return reads.runNow(view -> revision - 1 < view.compactRevision() ? Optional.<ByteString>empty()
                 : view.stored(key.toByteArray(), revision - 1).map(UnsafeByteOperations::unsafeWrap));
+    }
+
+    @Override
+    public DeletedPage deleted(Place from, long toRevision) {
+        Optional<DeletedPage> page = reads.runNow(view -> new DeletedScan(view).read(from, toRevision));
+        if (from.revision() < deletedFrom()) {
+            throw Refusals.COMPACTED.asException(); // perhaps while they were read
+        }
+        return page.orElseThrow(() -> new EngineCorruptException("a deleted key after revision " + from.revision() + " has lost the row of its value"));
+    }
+
+    @Override
+    public long deletedFrom() {
+        return mvcc.removedRevision() + 1;
+    }
+
+    @Override
+    public List<KeyRevision> revisions(ByteString key) {
+        return reads.runNow(view -> {
+            List<KeyRevision> kept = new ArrayList<>();
+            for (RevisionRow row : view.index().revisions(key.toByteArray())) {
+                boolean compacted = row.main() < view.compactRevision();
+                if (!compacted || !row.tombstone()) {
+                    kept.add(new KeyRevision(row.main(), row.tombstone()));
+                }
+                if (row.main() <= view.compactRevision()) {
+                    break;
+                }
+            }
+            return kept;
+        });
+    }
+
+    /** Finds the values that deleted keys had. Used once, by one thread. */
+    private static final class DeletedScan {
+        private static final int MOST_KEYS = 1024;
+        private static final int ENOUGH_BYTES = 1 << 20;
+        private final MvccView view;
+        private final List<Place> places = new ArrayList<>();
+        private final List<byte[]> keys = new ArrayList<>();
+
+        DeletedScan(MvccView view) {
+            this.view = view;
+        }
+
+        /** Empty if a value has no row. */
+        Optional<DeletedPage> read(Place from, long toRevision) {
+            long last = Math.min(toRevision, view.revision());
+            if (from.revision() <= last) {
+                view.rows().scan(Bucket.KEY, RowKeys.put(from.revision(), from.sub()), RowKeys.first(last + 1), this::row);
+            }
+            List<DeletedKey> found = new ArrayList<>();
+            long sizeBytes = 0;
+            KeyVersion version = new KeyVersion();
+            int at = 0;
+            for (; at < keys.size() && at < MOST_KEYS && sizeBytes < ENOUGH_BYTES; at++) {
+                // Rows that a compaction removes at a restart may have left their tombstone alone.
+                if (view.index().find(keys.get(at), places.get(at).revision() - 1, version)) {
+                    Optional<byte[]> row = view.rows().get(Bucket.KEY, RowKeys.put(version.main(), version.sub()));
+                    if (row.isEmpty()) {
+                        return Optional.empty();
+                    }
+                    found.add(new DeletedKey(places.get(at), UnsafeByteOperations.unsafeWrap(row.get())));
+                    sizeBytes += row.get().length;
+                }
+            }
+            return Optional.of(new DeletedPage(found, at < keys.size() ? Optional.of(places.get(at)) : Optional.empty()));
+        }
+
+        /** Gathers one key more than a page has, to know where the next one begins. */
+        private boolean row(byte[] rowKey, byte[] value) {
+            if (RowKeys.isTombstone(rowKey)) {
+                places.add(new Place(RowKeys.main(rowKey), RowKeys.sub(rowKey)));
+                keys.add(StoredKeyValue.parse(value).keyBytes());
+            }
+            return keys.size() <= MOST_KEYS;
+        }
     }
 
     /** Reads the changes of successive revisions back from their rows. Used once, by one thread. */

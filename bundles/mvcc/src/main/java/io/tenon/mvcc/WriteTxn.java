@@ -16,6 +16,8 @@ import io.tenon.mvcc.read.RevisionList;
 import io.tenon.mvcc.read.RowKeys;
 import io.tenon.mvcc.read.Span;
 import io.tenon.mvcc.read.StoredKeyValue;
+import io.tenon.spi.history.HistoryKeeper.Deletion;
+import io.tenon.spi.history.HistoryKeeper;
 import io.tenon.spi.state.ApplyContext;
 import io.tenon.spi.state.Change;
 import io.tenon.spi.state.LeasePort;
@@ -32,6 +34,7 @@ import io.tenon.wire.etcdserverpb.ResponseOp;
 import io.tenon.wire.etcdserverpb.TxnRequest;
 import io.tenon.wire.etcdserverpb.TxnResponse;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -59,6 +62,7 @@ final class WriteTxn {
     private int puts;
     private long putBytes;
     private int deletions;
+    private int deletedKeys;
 
     WriteTxn(ApplyContext context, Keyspace keyspace, Ranges ranges, MvccCounts counts) {
         this.context = context;
@@ -222,10 +226,29 @@ final class WriteTxn {
         if (!keyspace.index().remove(key, main, sub)) {
             return;
         }
+        deletedKeys++;
         context.put(Bucket.KEY, RowKeys.tombstone(main, sub), StoredKeyValue.tombstone(key));
         ByteString sharedKey = UnsafeByteOperations.unsafeWrap(key);
         leases.detach(sharedKey);
         changes.add(new Change(Change.Type.DELETE, sharedKey, UnsafeByteOperations.unsafeWrap(StoredKeyValue.deletion(key, main)), false));
+    }
+
+    boolean hasDeleted() {
+        return deletedKeys > 0;
+    }
+
+    /** The keys that this entry has deleted, of which there is at least one. */
+    Deletion deletion(HistoryKeeper.Request request, String user) {
+        Comparator<ByteString> order = ByteString.unsignedLexicographicalComparator();
+        ByteString first = ByteString.EMPTY;
+        ByteString last = ByteString.EMPTY;
+        for (Change change : changes) {
+            if (change.type() == Change.Type.DELETE) {
+                first = first.isEmpty() || order.compare(change.key(), first) < 0 ? change.key() : first;
+                last = order.compare(change.key(), last) > 0 ? change.key() : last;
+            }
+        }
+        return new Deletion(main, deletedKeys, first, last, request, user);
     }
 
     /** The state with the changes so far. */

@@ -1,6 +1,7 @@
 package io.tenon.shell;
 
 import io.tenon.api.config.NodeConfig;
+import io.tenon.shell.command.Command;
 import io.tenon.shell.command.CommandRegistry;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
@@ -29,8 +30,11 @@ import org.slf4j.LoggerFactory;
 /**
  * Lets the user of this process, and root, give commands to the running node through a Unix domain socket. These users control the
  * process anyway. Each connection is a Gogo session with threads of its own.
+ *
+ * <p>It refers to the last command, because all must be there when the first user connects: the components of a bundle are activated one after the other.
  */
-@Component(service = {}, immediate = true)
+@Component(service = {}, immediate = true,
+        reference = @Reference(name = "last", service = Command.class, target = "(osgi.command.function=watchers)"))
 public final class ShellServer {
     /** Sessions at once; further connections are refused. */
     static final int MOST_SESSIONS = 8;

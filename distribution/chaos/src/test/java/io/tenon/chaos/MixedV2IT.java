@@ -17,6 +17,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +27,8 @@ class MixedV2IT {
     private static final int REQUESTS = 600;
     private static final List<String> FORMS = List.of("value=1", "value=2&ttl=1", "value=3&ttl=500", "dir=true", "value=4&prevExist=true",
             "value=5&prevValue=1", "value=6&prevExist=false", "ttl=1&refresh=true&prevExist=true");
+    /** One second is left, or less: then a node has an expiration and no TTL. */
+    private static final Pattern EXPIRES_SOON = Pattern.compile("\"ttl\":1,|\"expiration\":\"[^\"]*\",\"modifiedIndex\"");
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path folder;
@@ -47,8 +50,8 @@ class MixedV2IT {
             }
             assertTrue(served > REQUESTS / 3, "served " + served);
             // Until the last of those that live for a second are gone everywhere.
-            ProcessCluster.await("the same tree everywhere", () -> members.stream().map(this::tree).distinct().count() == 1 && !tree(members.getFirst())
-                    .contains("\"ttl\":1,"));
+            ProcessCluster.await("the same tree everywhere", () -> members.stream().map(this::tree).distinct().count() == 1
+                    && !EXPIRES_SOON.matcher(tree(members.getFirst())).find());
             assertEquals(tree(members.get(0)), tree(members.get(1)));
         }
     }

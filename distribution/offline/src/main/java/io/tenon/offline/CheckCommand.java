@@ -4,6 +4,7 @@ import io.tenon.api.cluster.JsonReader;
 import io.tenon.api.cluster.JsonReader.Fields;
 import io.tenon.api.consensus.Entry;
 import io.tenon.api.consensus.EntryType;
+import io.tenon.api.consensus.Snapshot;
 import io.tenon.runtime.member.proposal.RequestCodec;
 import io.tenon.spi.log.LogSession;
 import io.tenon.spi.storage.Bucket;
@@ -59,9 +60,18 @@ final class CheckCommand extends CommandGroup {
         private static boolean isInLog(MemberFolder folder) throws IOException {
             try (OfflineLog log = OfflineLog.open(folder.log())) {
                 var snapshot = log.session().recovery().snapshot();
-                return !snapshot.data().isEmpty() && isInSnapshot(JsonReader.object(snapshot.data().toStringUtf8()))
-                        || isInEntries(log.session(), snapshot.index() + 1);
+                return isIn(snapshot) || isInEntries(log.session(), snapshot.index() + 1);
             }
+        }
+
+        /** Whether a request of the v2 API is about a client's key. */
+        static boolean isKey(String path) {
+            return path.startsWith(KEYS + "/");
+        }
+
+        /** Whether the message of a snapshot has such keys. */
+        static boolean isIn(Snapshot snapshot) {
+            return !snapshot.data().isEmpty() && isInSnapshot(JsonReader.object(snapshot.data().toStringUtf8()));
         }
 
         private static boolean isInSnapshot(Fields message) {
@@ -82,7 +92,7 @@ final class CheckCommand extends CommandGroup {
         }
 
         private static boolean writesKey(Entry entry) {
-            return entry.type() == EntryType.NORMAL && !entry.data().isEmpty() && RequestCodec.parse(entry.data()).getV2().getPath().startsWith(KEYS + "/");
+            return entry.type() == EntryType.NORMAL && !entry.data().isEmpty() && isKey(RequestCodec.parse(entry.data()).getV2().getPath());
         }
     }
 }

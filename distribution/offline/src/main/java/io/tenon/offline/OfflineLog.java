@@ -1,13 +1,18 @@
 package io.tenon.offline;
 
+import io.tenon.api.consensus.Entry;
+import io.tenon.api.consensus.HardState;
 import io.tenon.api.consensus.Snapshot;
 import io.tenon.runtime.member.loop.LoopThreads;
 import io.tenon.runtime.member.loop.ThreadPlan;
+import io.tenon.spi.log.LogAppend;
 import io.tenon.spi.log.LogBeginning;
 import io.tenon.spi.log.LogLocation;
 import io.tenon.spi.log.LogSession;
 import io.tenon.wal.WalStore;
 import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
@@ -57,8 +62,21 @@ final class OfflineLog implements AutoCloseable {
     void save(Snapshot snapshot) throws IOException {
         CompletableFuture<Void> saved = new CompletableFuture<>();
         session.saveSnapshot(snapshot, () -> saved.complete(null));
+        await(saved);
+    }
+
+    /** Durable on return. */
+    void append(List<Entry> entries, HardState state) throws IOException {
+        CompletableFuture<Void> written = new CompletableFuture<>();
+        if (!session.append(new LogAppend(entries, Optional.of(state), true, () -> written.complete(null)))) {
+            throw new IOException("the log takes no more entries");
+        }
+        await(written);
+    }
+
+    private void await(CompletableFuture<Void> durable) throws IOException {
         try {
-            CompletableFuture.anyOf(saved, failure).get();
+            CompletableFuture.anyOf(durable, failure).get();
         } catch (ExecutionException failed) {
             throw new IOException("the log cannot be written: " + failed.getCause().getMessage(), failed);
         } catch (InterruptedException stop) {

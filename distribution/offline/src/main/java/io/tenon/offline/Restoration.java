@@ -54,6 +54,32 @@ final class Restoration {
         cluster = new NewCluster(config);
     }
 
+    /**
+     * What a data directory is made from.
+     *
+     * @param name     of the source, for messages
+     * @param database writes etcd's database
+     * @param entries  adds the requests that follow it
+     */
+    record Content(String name, DatabaseWriter database, Entries entries) {
+
+        static Content of(SnapshotFile snapshot, HashCheck check, ProgressLine progress) {
+            return new Content(snapshot.path().toString(), database -> snapshot.copyDatabase(database, progress, check), log -> { });
+        }
+    }
+
+    /** Writes a database into a new file. */
+    @FunctionalInterface
+    interface DatabaseWriter {
+        void writeTo(Path database) throws IOException;
+    }
+
+    /** Adds requests to a log. */
+    @FunctionalInterface
+    interface Entries {
+        void addTo(LogTail log) throws IOException;
+    }
+
     /** Refuses folders that are not empty. */
     void requireEmpty() throws IOException {
         if (Files.exists(unfinished.root())) {
@@ -71,18 +97,24 @@ final class Restoration {
     /**
      * Durable on return. A failure leaves no files.
      *
+     * @param check  of the snapshot's hash
      * @param bump   by how much the latest revision grows; 0 leaves it
      * @param engine to keep the data in from the beginning; without one the first start decides
      */
     void run(SnapshotFile snapshot, HashCheck check, long bump, Optional<StorageEngine> engine) throws IOException {
+        run(Content.of(snapshot, check, progress), bump, engine);
+    }
+
+    /** As {@link #run(SnapshotFile, HashCheck, long, Optional)}, from another source. */
+    void run(Content content, long bump, Optional<StorageEngine> engine) throws IOException {
         requireEmpty();
         boolean rootIsNew = !Files.exists(target.root());
         boolean done = false;
         PrivateFiles.create(unfinished.snap());
         try {
-            snapshot.copyDatabase(unfinished.database(), progress, check);
-            changeRowsOf(snapshot, bump);
-            writeLog(engine);
+            content.database.writeTo(unfinished.database());
+            changeRowsOf(content, bump);
+            writeLog(content, engine);
             putInPlace();
             done = true;
         } finally {
@@ -112,12 +144,12 @@ final class Restoration {
         }
     }
 
-    private void changeRowsOf(SnapshotFile snapshot, long bump) throws IOException {
+    private void changeRowsOf(Content content, long bump) throws IOException {
         try {
             changeRows(bump);
         } catch (EngineCorruptException damage) {
             // The engine's message names the copy, and gives advice for a member.
-            throw new IOException(snapshot.path() + ": " + (damage.getCause() == null ? damage : damage.getCause()).getMessage(), damage);
+            throw new IOException(content.name + ": " + (damage.getCause() == null ? damage : damage.getCause()).getMessage(), damage);
         }
     }
 
@@ -159,13 +191,16 @@ final class Restoration {
         return new LogMark(beginning.hardState().term(), beginning.hardState().commit());
     }
 
-    private void writeLog(Optional<StorageEngine> engine) throws IOException {
+    private void writeLog(Content content, Optional<StorageEngine> engine) throws IOException {
         List<Long> ids = cluster.members().stream().map(ClusterMember::id).toList();
         // No member has started, so none has published its name yet.
         List<ClusterMember> silent = cluster.members().stream().map(member -> member.withAttributes("", List.of())).toList();
         LogMark mark = place();
         try (OfflineLog log = OfflineLog.create(unfinished.log(), cluster.decide())) {
             log.save(new Snapshot(mark.index(), mark.term(), ConfState.ofVoters(ids), SnapshotMessage.of(silent)));
+            LogTail tail = new LogTail(log, mark);
+            content.entries.addTo(tail);
+            tail.write();
         }
         if (engine.isPresent()) {
             takeOver(engine.get());

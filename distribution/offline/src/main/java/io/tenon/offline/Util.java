@@ -29,7 +29,7 @@ import picocli.CommandLine.Spec;
 /** {@code tenon util}: the commands of etcdutl, for data directories of Tenon and of etcd. */
 @Command(name = "tenon util", scope = ScopeType.INHERIT, mixinStandardHelpOptions = true, version = "tenon util 0.1.0",
         synopsisSubcommandLabel = "COMMAND", subcommands = {SnapshotCommand.class, HashKvCommand.class, DefragCommand.class,
-        MigrateCommand.class, ConvertCommand.class, MigrateV2Command.class, BackupCommand.class,
+        MigrateCommand.class, ConvertCommand.class, MigrateV2Command.class, BackupCommand.class, RescueCommand.class,
         CheckCommand.class, Util.VersionCommand.class, CompletionCommand.class, Util.HelpCommand.class},
         description = "Works on snapshots, and on data directories of stopped members of Tenon or etcd.")
 public final class Util extends CommandGroup {

@@ -3,20 +3,23 @@ package io.tenon.offline;
 import com.google.protobuf.ByteString;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.cluster.EtcdDatabase;
+import io.tenon.mvcc.read.RowKeys;
+import io.tenon.mvcc.read.StoredKeyValue;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineSession;
 import io.tenon.spi.storage.EngineView;
 import io.tenon.spi.storage.export.ExportSource;
 import io.tenon.storage.memory.MemoryEngine;
-import io.tenon.wire.mvccpb.KeyValue;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
-/** Makes snapshots of a small store that has several rows of a cluster, which is gone when the snapshot is restored. */
+/** Makes snapshots of a small store of keys that were changed and deleted, with several rows of a cluster, which is gone when the snapshot is restored. */
 final class TestSnapshots {
+    /** Versions of keys, each a revision. */
     static final int KEYS = 300;
+    private static final int NAMES = 70;
+    private static final int DELETION_EVERY = 9;
 
     private TestSnapshots() {
     }
@@ -25,11 +28,19 @@ final class TestSnapshots {
         Path file = folder.resolve("snapshot.db");
         try (EngineSession session = new MemoryEngine().open(folder.resolve("store"), Engines.OPTIONS)) {
             RowChanges rows = new RowChanges();
+            long[] created = new long[NAMES];
+            long[] version = new long[NAMES];
             for (int revision = 2; revision < 2 + KEYS; revision++) {
-                ByteString key = ByteString.copyFromUtf8("key" + revision);
-                rows.put(Bucket.KEY, ByteBuffer.allocate(17).putLong(revision).put((byte) '_').putLong(0).array(),
-                        KeyValue.newBuilder().setKey(key).setCreateRevision(revision).setModRevision(revision).setVersion(1)
-                                .setValue(ByteString.copyFromUtf8("value ".repeat(20))).build().toByteArray());
+                int name = revision % NAMES;
+                if (revision % DELETION_EVERY == 0 && version[name] > 0) {
+                    version[name] = 0;
+                    rows.put(Bucket.KEY, RowKeys.tombstone(revision, 0), StoredKeyValue.tombstone(utf8("key" + name)));
+                } else {
+                    created[name] = version[name] == 0 ? revision : created[name];
+                    version[name]++;
+                    rows.put(Bucket.KEY, RowKeys.put(revision, 0), StoredKeyValue.encode(utf8("key" + name),
+                            new StoredKeyValue.Numbers(created[name], revision, version[name], 0), ByteString.copyFromUtf8("value ".repeat(20))));
+                }
             }
             rows.put(Bucket.MEMBERS, utf8("abc"), utf8("{\"id\":2748,\"peerURLs\":[\"http://127.0.0.1:1\"],\"name\":\"gone\"}"));
             rows.put(Bucket.MEMBERS_REMOVED, utf8("def"), utf8("removed"));

@@ -23,6 +23,7 @@ import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -120,8 +121,7 @@ public final class Main {
                 BootstrapCheck.check(config, Main::address);
             }
             // Before anything is installed, so that an incomplete profile is reported at once.
-            List<Image.StartLevel> levels = Image.current().startLevels(config.text("profile"),
-                    config.isOn("enable-v2") ? Set.of("api-v2") : Set.of());
+            List<Image.StartLevel> levels = Image.current().startLevels(config.text("profile"), bundlesOfFlags(config));
             directory.create();
             LoggingSetup.replaceStandardStreams();
             int exitCode;
@@ -150,6 +150,18 @@ public final class Main {
             }
         }
         return 1;
+    }
+
+    /** Bundles that the flags need, whatever the profile has. */
+    private static Set<String> bundlesOfFlags(NodeConfig config) {
+        Set<String> bundles = new HashSet<>();
+        if (config.isOn("enable-v2")) {
+            bundles.add("api-v2");
+        }
+        if (config.number("tenon-delete-limit") > 0 || !config.text("tenon-protect").isEmpty()) {
+            bundles.add("delete-limit");
+        }
+        return bundles;
     }
 
     private static NodeConfig withMembers(NodeConfig config) {

@@ -29,12 +29,17 @@ record ReplyFuture<T>(CompletableFuture<T> answer) {
 
     /** @throws io.tenon.api.RefusedException if the request was refused */
     T await() throws InterruptedException {
+        return await(PATIENCE_SECONDS);
+    }
+
+    /** As {@link #await()}, for work that may take longer than a request. */
+    T await(long seconds) throws InterruptedException {
         try {
-            return answer.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            return answer.get(seconds, TimeUnit.SECONDS);
         } catch (ExecutionException refused) {
             throw refused.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(refused.getCause());
         } catch (TimeoutException late) {
-            throw new IllegalStateException("the node did not answer within " + PATIENCE_SECONDS + " s", late);
+            throw new IllegalStateException("the node did not answer within " + seconds + " s", late);
         }
     }
 }

@@ -2,6 +2,7 @@ package io.tenon.shell.command;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.Slot;
+import io.tenon.api.history.KeyRecovery;
 import io.tenon.api.kv.KeyHistory;
 import io.tenon.api.kv.KeyValues;
 import io.tenon.api.kv.RangeResult;
@@ -50,18 +51,20 @@ public final class StorageCommand extends Command {
     private final KeyValues keys;
     private final KeyHistory history;
     private final EngineSwaps swaps;
+    private final KeyRecovery recovery;
     private final SwapSubcommand swapSubcommand;
     private final VerifySubcommand verifySubcommand;
 
     @Activate
     public StorageCommand(@Reference(target = Slot.TARGET) StatusBoard board, @Reference(target = Slot.TARGET) KeyValues keys,
                           @Reference(target = Slot.TARGET) KeyHistory history, @Reference(target = Slot.TARGET) EngineSwaps swaps,
-                          @Reference(target = Slot.TARGET) StoreChecks checks) {
+                          @Reference(target = Slot.TARGET) StoreChecks checks, @Reference(target = Slot.TARGET) KeyRecovery recovery) {
         super(HELP);
         this.board = board;
         this.keys = keys;
         this.history = history;
         this.swaps = swaps;
+        this.recovery = recovery;
         swapSubcommand = new SwapSubcommand(swaps);
         verifySubcommand = new VerifySubcommand(checks);
     }
@@ -103,6 +106,9 @@ public final class StorageCommand extends Command {
             long compacted = history.compactRevision();
             report.fact("compacted", "compactRevision", compacted < 0 ? Cell.none().reads("never") : Cell.number(compacted));
         }
+        recovery.bin().ifPresent(bin -> report.fact("recycle bin", "recycleBinBytes", Cell.bytes(bin.sizeBytes())
+                .reads(AmountFormat.bytes(bin.sizeBytes()) + " of " + AmountFormat.bytes(bin.limitBytes()) + ", values of " + AmountFormat.count(bin.keys())
+                        + " deleted keys")));
         report.fact("deployed", Cell.list(swaps.engines()));
         swaps.progress().ifPresent(swap -> swap(report, swap));
         return report;

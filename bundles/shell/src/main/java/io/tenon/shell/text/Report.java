@@ -47,6 +47,12 @@ public final class Report {
         return this;
     }
 
+    /** A value that people read in a remark or a table. */
+    public Report forPrograms(String key, Cell value) {
+        json.add(key, value.json());
+        return this;
+    }
+
     /** A sentence at the end, for people alone. */
     public Report remark(String sentence) {
         remarks.add(sentence);

@@ -1,7 +1,9 @@
 package io.tenon.api.auth;
 
 import io.tenon.api.CallContext;
+import io.tenon.api.Refusal;
 import io.tenon.api.Reply;
+import io.tenon.api.StatusCode;
 import io.tenon.wire.etcdserverpb.AuthUserAddRequest;
 import io.tenon.wire.etcdserverpb.AuthUserAddResponse;
 import io.tenon.wire.etcdserverpb.AuthUserChangePasswordRequest;
@@ -28,4 +30,18 @@ public interface Auth {
     void userAdd(AuthUserAddRequest request, CallContext context, Reply<AuthUserAddResponse> reply);
 
     void userChangePassword(AuthUserChangePasswordRequest request, CallContext context, Reply<AuthUserChangePasswordResponse> reply);
+
+    /** A digest of all users and roles, by which members are compared. Refused by older bundles. */
+    default void digest(Reply<AuthDigest> reply) {
+        reply.refuse(Refusal.of(StatusCode.UNIMPLEMENTED, "etcdserver: the deployed auth service has no digest"));
+    }
+
+    /**
+     * Equal on all members that have applied the same changes.
+     *
+     * @param revision counts the changes of users and roles
+     * @param hash     of all rows, 32 bits, not negative
+     */
+    record AuthDigest(long revision, long hash) {
+    }
 }

@@ -262,6 +262,12 @@ public final class FlagTable {
         served(Group.TENON, "tenon-storage-engine", TEXT, "mvstore", "storage engine of a new data directory; an existing one keeps its engine");
         served(Group.TENON, "profile", TEXT, "full", "which bundles to run: a section of conf/profiles.conf");
         served(Group.TENON, "tenon-cache-bytes", INT, "0", "page cache of the storage engine in bytes (0: the engine's default)");
+        served(Group.TENON, "tenon-delete-limit", UINT, "0", "maximum keys that one request to this member may delete (0: no limit)");
+        served(Group.TENON, "tenon-protect", COMMA_LIST, "", "comma-separated prefixes below which this member deletes single keys only, no ranges");
+        served(Group.TENON, "tenon-compare-interval", DURATION, "1m0s", "how often this member compares its data with all others (0s: only on demand)");
+        served(Group.TENON, "tenon-compare-alarm", BOOL, "false", "raise the alarm CORRUPT, which stops writes, if that comparison finds a difference");
+        served(Group.TENON, "tenon-recycle-bin-bytes", INT, "0", "size of the values that are kept of deleted keys after compactions (0: 5 % of the quota)");
+        served(Group.TENON, "tenon-recycle-bin-age", DURATION, "24h", "how long values of deleted keys are kept after compactions (0s: not at all)");
         row(Group.COMMAND, "config-file", TEXT, "", "YAML configuration file; all other flags and variables are ignored", Standing.COMMAND, Versions.ALL);
         row(Group.COMMAND, "version", BOOL, "false", "print the version and exit", Standing.COMMAND, Versions.ALL);
         row(Group.COMMAND, "help", BOOL, "false", "print this and exit", Standing.COMMAND, Versions.ALL);

@@ -1,6 +1,8 @@
 package io.tenon.api.kv;
 
 import com.google.protobuf.ByteString;
+import io.tenon.api.Refusal;
+import io.tenon.api.StatusCode;
 import io.tenon.spi.state.Change;
 import java.util.List;
 import java.util.Optional;
@@ -25,6 +27,56 @@ public interface KeyHistory {
 
     /** The encoded KeyValue of a key as it was before a revision, if there was one and it is not compacted. */
     Optional<ByteString> valueBefore(ByteString key, long revision);
+
+    /**
+     * Deleted keys with the values that they had before, by revision. Also reads what a compaction is about to remove, as long as it has not begun to.
+     *
+     * @param from       where to begin
+     * @param toRevision the last revision to read
+     * @throws io.tenon.api.RefusedException {@link io.tenon.api.Refusals#COMPACTED} if it begins before {@link #deletedFrom}
+     */
+    default DeletedPage deleted(Place from, long toRevision) {
+        throw Refusal.of(StatusCode.UNIMPLEMENTED, "the deployed keyspace does not list deletions").asException();
+    }
+
+    /** The first revision whose deletions can be read; {@link Long#MAX_VALUE} with older keyspace bundles. */
+    default long deletedFrom() {
+        return Long.MAX_VALUE;
+    }
+
+    /** The revisions of a key that can still be read, newest first. Empty for a key that never had a value, and with older keyspace bundles. */
+    default List<KeyRevision> revisions(ByteString key) {
+        return List.of();
+    }
+
+    /**
+     * A place among all changes.
+     *
+     * @param sub number of the change within its revision
+     */
+    record Place(long revision, long sub) {
+
+        /** The first change of a revision. */
+        public static Place of(long revision) {
+            return new Place(revision, 0);
+        }
+    }
+
+    /**
+     * Some of the deleted keys, about a MiB.
+     *
+     * @param next where to continue; empty at the end
+     */
+    record DeletedPage(List<DeletedKey> keys, Optional<Place> next) {
+    }
+
+    /** @param kv the encoded KeyValue before the deletion */
+    record DeletedKey(Place place, ByteString kv) {
+    }
+
+    /** @param deleted the key was deleted in this revision; otherwise it was put */
+    record KeyRevision(long revision, boolean deleted) {
+    }
 
     /**
      * @param revisions    ascending

@@ -28,6 +28,16 @@ public final class BundleSelection {
     private static final List<String> OF_RUNTIME = List.of("runtime", "raft", "wal", "cluster", "v2store", "lease", "auth", "mvcc");
     private static final String ENGINES = "storage-*";
     private static final String LIBRARY_PREFIX = "lib-";
+    /** In the name of a bundle it matches any letters. */
+    private static final String ANY = "*";
+    /**
+     * Bundles that refuse what etcd accepts. They run if a flag or a profile names them, or if they are in the folder {@code deploy}; {@value #ANY} does not
+     * match them.
+     */
+    private static final Set<String> ONLY_BY_NAME = Set.of("delete-limit");
+    /** Callers are told so while no bundle provides these. Profiles that were written for an older image do not name the bundles. */
+    private static final Set<String> DISPENSABLE = Set.of("the service io.tenon.api.comparison.MemberComparison",
+            "the service io.tenon.api.history.KeyRecovery");
 
     private BundleSelection() {
     }
@@ -40,19 +50,23 @@ public final class BundleSelection {
      * @param all  jars of the image
      */
     public static Set<Path> of(Path conf, String profile, Set<String> also, List<Path> all) throws IOException, ProfileException {
+        ImageBundles bundles = new ImageBundles(all);
+        Set<Path> usual = bundles.called(ANY);
         if (!Files.exists(conf)) {
             if (!profile.equals(FULL)) {
                 throw new ProfileException("there is no profile " + profile + ", because there is no " + conf);
             }
-            return new LinkedHashSet<>(all);
+            for (String name : also) {
+                usual.addAll(bundles.called(name));
+            }
+            return usual;
         }
-        ImageBundles bundles = new ImageBundles(all);
         Set<Path> chosen = ProfileFile.read(conf).resolve(profile, bundles);
         for (String name : also) {
             chosen.addAll(bundles.called(name));
         }
         List<String> complaints = lacking(bundles, chosen, also);
-        if (chosen.size() < all.size()) {
+        if (!chosen.containsAll(usual)) {
             chosen.addAll(libraries(bundles.read(), chosen));
             complaints.addAll(complaints(bundles.read(), chosen));
         }
@@ -100,7 +114,7 @@ public final class BundleSelection {
         Map<String, String> missing = new LinkedHashMap<>();
         for (ImageBundle bundle : bundles) {
             if (chosen.contains(bundle.jar())) {
-                bundle.needs().stream().filter(need -> !offered.contains(need)).forEach(need -> bundles.stream()
+                bundle.needs().stream().filter(need -> !offered.contains(need) && !DISPENSABLE.contains(need)).forEach(need -> bundles.stream()
                         .filter(other -> other.offers().contains(need)).findFirst()
                         .ifPresent(other -> missing.putIfAbsent(other.name().text(),
                                 other.name().text() + " is missing: " + bundle.name().text() + " needs " + need + " from it")));
@@ -204,8 +218,6 @@ public final class BundleSelection {
 
     /** The bundles of an image by name. Manifests are read only if a word needs them, because reading them delays the start. */
     private static final class ImageBundles {
-        private static final String ANY = "*";
-
         private final Map<Path, String> files = new LinkedHashMap<>();
         private final List<ImageBundle> read = new ArrayList<>();
 
@@ -229,6 +241,9 @@ public final class BundleSelection {
             Set<Path> jars = files.keySet().stream().filter(jar -> matches.test(files.get(jar))).collect(Collectors.toCollection(LinkedHashSet::new));
             if (jars.isEmpty()) {
                 read().stream().filter(bundle -> bundle.name().spellings().stream().anyMatch(matches)).forEach(bundle -> jars.add(bundle.jar()));
+            }
+            if (word.contains(ANY)) {
+                jars.removeIf(jar -> ONLY_BY_NAME.contains(files.get(jar)));
             }
             return jars;
         }

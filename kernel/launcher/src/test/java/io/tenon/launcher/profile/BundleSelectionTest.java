@@ -82,6 +82,16 @@ class BundleSelectionTest {
                 + "door is missing: edge needs the service org.Door from it", text);
     }
 
+    /** The shell of later images also has commands for parts that older profiles do not name. */
+    @Test
+    void profilesOfOlderImagesNeedNoNewTools() throws IOException, ProfileException {
+        part("tenon-history-0.1.0.jar", Map.of("Provide-Capability", "osgi.service;objectClass:List<String>=\"io.tenon.api.history.KeyRecovery\""));
+        part("tenon-shell-0.1.0.jar", Map.of("Require-Capability",
+                "osgi.service;filter:=\"(objectClass=io.tenon.api.history.KeyRecovery)\";effective:=active"));
+        Set<String> chosen = chosen(NODE + "[old]\n@node\nshell", "old");
+        assertTrue(chosen.contains("shell") && !chosen.contains("history"), chosen.toString());
+    }
+
     @Test
     void requiredLibrariesAreAdded() throws IOException, ProfileException {
         part("tenon-lib-one-0.1.0.jar", Map.of("Export-Package", "org.one", "Import-Package", "org.two"));
@@ -97,6 +107,16 @@ class BundleSelectionTest {
     void bundleRequiredByAFlagIsAddedToAnyProfile() throws IOException, ProfileException {
         Path conf = Files.writeString(temp.resolve("profiles.conf"), NODE);
         assertEquals(10, BundleSelection.of(conf, "node", Set.of("door"), jars).size());
+    }
+
+    @Test
+    void limitOnDeletesRunsOnlyIfItIsNamed() throws IOException, ProfileException {
+        part("tenon-delete-limit-0.1.0.jar", Map.of("Bundle-SymbolicName", "io.tenon.delete.limit"));
+        assertEquals(14, chosen(NODE + "[full]\n*\n", "full").size());
+        assertTrue(chosen(NODE + "[mine]\n@node\ndelete-limit", "mine").contains("delete-limit"));
+        Path none = temp.resolve("none");
+        assertEquals(14, BundleSelection.of(none, "full", Set.of(), jars).size());
+        assertEquals(15, BundleSelection.of(none, "full", Set.of("delete-limit"), jars).size());
     }
 
     @Test

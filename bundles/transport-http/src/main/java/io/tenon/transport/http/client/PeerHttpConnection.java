@@ -84,6 +84,8 @@ public final class PeerHttpConnection implements Closeable {
     public static final class ChunkedInput extends InputStream {
         private static final int MOST_LINE_BYTES = 1 << 10;
         private static final int HEX = 16;
+        /** No chunk that fits into a long has more. */
+        private static final int MOST_DIGITS = 15;
 
         private final InputStream in;
         private long leftInChunk;
@@ -128,31 +130,67 @@ public final class PeerHttpConnection implements Closeable {
             return new EOFException("the connection was closed within a body");
         }
 
+        private static EOFException closed() {
+            return new EOFException("the peer closed the connection");
+        }
+
         /** False at the end of the body. */
         private boolean findChunk() throws IOException {
             if (leftInChunk > 0 || ended) {
                 return leftInChunk > 0;
             }
-            if (begun && !ResponseHead.readLine(in, MOST_LINE_BYTES).isEmpty()) {
-                throw new ProtocolException("a chunk is longer than it says");
+            if (begun) {
+                endChunk();
             }
             begun = true;
-            leftInChunk = size(ResponseHead.readLine(in, MOST_LINE_BYTES));
+            leftInChunk = readSize();
             ended = leftInChunk == 0;
             return !ended;
         }
 
-        private static long size(String line) throws ProtocolException {
-            int extension = line.indexOf(';');
-            String digits = (extension < 0 ? line : line.substring(0, extension)).strip();
-            try {
-                long size = Long.parseLong(digits, HEX);
-                if (size < 0 || digits.startsWith("+")) {
-                    throw new ProtocolException("a chunk of size " + digits);
+        private void endChunk() throws IOException {
+            int end = in.read();
+            if (end == '\r') {
+                end = in.read();
+            }
+            if (end < 0) {
+                throw closed();
+            }
+            if (end != '\n') {
+                throw new ProtocolException("a chunk is longer than it says");
+            }
+        }
+
+        /** Makes no string of the line, because each message of a stream is a chunk. */
+        private long readSize() throws IOException {
+            long size = 0;
+            int digits = 0;
+            int next = in.read();
+            for (int digit = Character.digit(next, HEX); digit >= 0; digit = Character.digit(next, HEX)) {
+                if (++digits > MOST_DIGITS) {
+                    throw new ProtocolException("the size of a chunk has more than " + MOST_DIGITS + " digits");
                 }
-                return size;
-            } catch (NumberFormatException e) {
-                throw new ProtocolException("not the size of a chunk: " + digits);
+                size = size * HEX + digit;
+                next = in.read();
+            }
+            if (digits == 0 && next >= 0) {
+                throw new ProtocolException("a chunk without a size");
+            }
+            skipExtension(next);
+            return size;
+        }
+
+        private void skipExtension(int first) throws IOException {
+            boolean extension = false;
+            int length = 0;
+            for (int one = first; one != '\n'; one = in.read()) {
+                extension |= one == ';';
+                if (one < 0) {
+                    throw closed();
+                }
+                if (!extension && one != '\r' && one != ' ' || ++length > MOST_LINE_BYTES) {
+                    throw new ProtocolException("not the size of a chunk");
+                }
             }
         }
     }

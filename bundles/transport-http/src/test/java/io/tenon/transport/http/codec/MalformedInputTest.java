@@ -96,9 +96,17 @@ class MalformedInputTest {
 
     @Test
     void malformedChunksAreRefused() {
-        for (String body : new String[] {"x\r\n", "-1\r\n", "+1\r\na\r\n", "ffffffffffffffff\r\n", "1\r\nab\r\n0\r\n\r\n", "\r\n"}) {
+        for (String body : new String[] {"x\r\n", "-1\r\n", "+1\r\na\r\n", "ffffffffffffffff\r\n", "1\r\nab\r\n0\r\n\r\n", "\r\n", "1 a\r\na\r\n"}) {
             assertThrows(ProtocolException.class, () -> new ChunkedInput(text(body)).readAllBytes(), body);
         }
+    }
+
+    @Test
+    void chunkExtensionsAreSkipped() throws IOException {
+        byte[] body = new ChunkedInput(text("A;name=\"1;2\"\r\n0123456789\r\n01 \na\n0\r\n\r\n")).readAllBytes();
+        assertEquals("0123456789a", new String(body, StandardCharsets.ISO_8859_1));
+        assertThrows(EOFException.class, () -> new ChunkedInput(text("1")).readAllBytes());
+        assertThrows(EOFException.class, () -> new ChunkedInput(text("")).readAllBytes());
     }
 
     @Test

@@ -1,0 +1,354 @@
+package io.tenon.corruption;
+
+import io.tenon.api.Refusal;
+import io.tenon.api.Refusals;
+import io.tenon.api.Reply;
+import io.tenon.api.StatusCode;
+import io.tenon.api.auth.Auth;
+import io.tenon.api.cluster.Cluster;
+import io.tenon.api.cluster.ClusterMember;
+import io.tenon.api.comparison.ComparedMember;
+import io.tenon.api.comparison.ComparisonResult;
+import io.tenon.api.comparison.MemberComparison;
+import io.tenon.api.kv.KeyHistory;
+import io.tenon.api.kv.KeyValues.CompactionHash;
+import io.tenon.api.loop.Inbox;
+import io.tenon.api.loop.Loop;
+import io.tenon.spi.transport.PeerBook;
+import io.tenon.wire.etcdserverpb.MemberListRequest;
+import io.tenon.wire.etcdserverpb.MemberListResponse;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.LongUnaryOperator;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Compares this member with all others, whoever leads, and also as a learner. A comparison of whole keyspaces takes at most a ten-thousandth of the time of
+ * any member, and is made only on demand if hashing takes long. Between two of them the hashes of compactions are compared, which members keep anyway.
+ *
+ * <p>A loop of its own; the methods of {@link MemberComparison} are called on any thread.
+ */
+final class ComparisonLoop implements Loop, MemberComparison {
+    private static final Logger LOG = LoggerFactory.getLogger(ComparisonLoop.class);
+    /** Pause after a comparison of whole keyspaces, as a multiple of the time that the slowest member took. */
+    private static final long PAUSE_FACTOR = 10_000;
+    /** The same while a member differs, so that operators soon see the effect of a repair. */
+    private static final long PAUSE_FACTOR_OF_DIFFERENCE = 1_000;
+    /** Members of etcd apply no writes while they hash. If this member needs longer, the others are asked only on demand. */
+    private static final Duration LONGEST_HASH = Duration.ofSeconds(2);
+    private static final long LONGEST_PAUSE_NANOS = Duration.ofDays(1).toNanos();
+    /** The others need a moment until they have applied this member's newest revision. */
+    private static final Duration CATCH_UP = Duration.ofMillis(500);
+    private static final Duration COMPACTION_LIMIT = Duration.ofSeconds(5);
+    private static final int MOST_CALLERS = 64;
+
+    private final Services services;
+    private final Schedule schedule;
+    private final Consumer<ComparisonResult> found;
+    private final Inbox<Caller> callers = new Inbox<>(MOST_CALLERS);
+    private volatile Optional<ComparisonResult> latest = Optional.empty();
+    // Owned by the loop.
+    private final DifferenceHistory history = new DifferenceHistory();
+    private final List<Caller> waiting = new ArrayList<>();
+    private State state = State.IDLE;
+    private long nowNanos;
+    private Optional<Long> dueNanos = Optional.empty();
+    private long wholeDueNanos;
+    /** The longest time that a member took in the present comparison. */
+    private long hashNanos;
+    private long catchUpNanos;
+    private boolean isRepeated;
+    private long revision;
+    private long comparedCompaction;
+    /** Judged if whole keyspaces are not compared; empty if it would change nothing. */
+    private Optional<CompactionHashes> compactionToJudge = Optional.empty();
+
+    private enum State { IDLE, CATCHING_UP, ASKING }
+
+    /** Waits for a result: of a comparison whatever it costs, or of one that this member would make by itself. */
+    private record Caller(Reply<ComparisonResult> reply, boolean isDemanding) {
+    }
+
+    /** What members say about the newest compaction, this one among them; only hashes that can be compared. */
+    private record CompactionHashes(CompactionHash own, Map<Long, HashAnswer> all) {
+    }
+
+    /** What this member says besides its hash. */
+    private record OwnTexts(List<ClusterMember> members, String auth) {
+    }
+
+    /**
+     * The services that tell about this member and the others.
+     *
+     * @param program name and version of this one's
+     */
+    record Services(HashRequests hashRequests, Cluster cluster, Auth auth, KeyHistory history, Supplier<List<CompactionHash>> compactions, String program) {
+    }
+
+    /**
+     * When to compare.
+     *
+     * @param interval zero if only on demand
+     * @param beat     from the present time to the next one at which periodic work is due; not called without an interval
+     * @param time     tells people when a difference was found
+     */
+    record Schedule(Duration interval, LongUnaryOperator beat, InstantSource time) {
+
+        private long next(long nowNanos) {
+            return interval.isZero() ? nowNanos : beat.applyAsLong(nowNanos);
+        }
+    }
+
+    /** @param found called with each result, in a step of the loop */
+    ComparisonLoop(Services services, Schedule schedule, Consumer<ComparisonResult> found) {
+        this.services = services;
+        this.schedule = schedule;
+        this.found = found;
+    }
+
+    void onWork(Runnable wake) {
+        services.hashRequests.onWork(wake);
+        callers.onOffer(wake);
+    }
+
+    @Override
+    public void latest(Reply<ComparisonResult> reply) {
+        latest.ifPresentOrElse(reply::accept, () -> call(new Caller(reply, false)));
+    }
+
+    @Override
+    public void compareNow(Reply<ComparisonResult> reply) {
+        call(new Caller(reply, true));
+    }
+
+    private void call(Caller caller) {
+        if (!callers.offer(caller)) {
+            caller.reply.refuse(Refusals.TOO_MANY_REQUESTS);
+        }
+    }
+
+    @Override
+    public long wakeAtNanos() {
+        return switch (state) {
+            case IDLE -> schedule.interval.isZero() ? NEVER : dueNanos.orElse(nowNanos);
+            case CATCHING_UP -> catchUpNanos;
+            case ASKING -> NEVER;
+        };
+    }
+
+    @Override
+    public int step(long atNanos) {
+        nowNanos = atNanos;
+        int done = services.hashRequests.work() + callers.drain(waiting::add, MOST_CALLERS);
+        if (dueNanos.isEmpty()) {
+            dueNanos = Optional.of(schedule.next(nowNanos));
+            wholeDueNanos = nowNanos;
+        }
+        if (state == State.CATCHING_UP && nowNanos - catchUpNanos >= 0) {
+            state = State.ASKING;
+            hashThisMember();
+            return done + 1;
+        }
+        boolean isDue = state == State.IDLE && !schedule.interval.isZero() && nowNanos - dueNanos.get() >= 0;
+        if (isDue) {
+            dueNanos = Optional.of(schedule.next(nowNanos));
+            forgetDeparted();
+        }
+        boolean hasOthers = services.hashRequests.book().page().members().size() > 1;
+        if (state == State.IDLE && (isDue && hasOthers || !waiting.isEmpty())) {
+            if (!waiting.isEmpty() || nowNanos - wholeDueNanos >= 0) {
+                begin();
+            } else {
+                compareCompaction();
+            }
+            done++;
+        }
+        return done;
+    }
+
+    /** A member that differed and was removed is no longer named, and the others are compared again. */
+    private void forgetDeparted() {
+        latest.ifPresent(result -> {
+            PeerBook.Page page = services.hashRequests.book().page();
+            Set<Long> departed = result.members().stream().filter(member -> member.verdict().isDifference()).map(member -> member.member().id())
+                    .filter(id -> page.member(id).isEmpty()).collect(Collectors.toSet());
+            if (!departed.isEmpty()) {
+                publish(DifferenceHistory.without(departed, result));
+                wholeDueNanos = nowNanos;
+            }
+        });
+    }
+
+    /** Begins a comparison of whole keyspaces. While nothing is written the others have this revision already. */
+    private void begin() {
+        long newest = services.history.revision();
+        catchUpNanos = newest == revision ? nowNanos : nowNanos + CATCH_UP.toNanos();
+        revision = newest;
+        state = State.CATCHING_UP;
+    }
+
+    /** A member that is asked for the revision of its last compaction answers with the hash from before it, and so is asked for the newest one. */
+    private void hashThisMember() {
+        long startNanos = nowNanos;
+        long asked = revision > services.history.compactRevision() ? revision : 0;
+        services.hashRequests.own(asked, own -> {
+            revision = asked == 0 ? own.revision() : asked;
+            long ownNanos = nowNanos - startNanos;
+            hashNanos = isRepeated ? Math.max(hashNanos, ownNanos) : ownNanos;
+            if (ownNanos > LONGEST_HASH.toNanos() && !isRepeated && waiting.stream().noneMatch(Caller::isDemanding)) {
+                compactionToJudge.ifPresentOrElse(this::judgeCompaction, this::leaveToOperator);
+            } else {
+                readOwnTexts(texts -> askOthers(own, texts));
+            }
+        }, this::giveUp);
+    }
+
+    private void readOwnTexts(Consumer<OwnTexts> then) {
+        services.cluster.memberList(MemberListRequest.getDefaultInstance(), HashRequests.CALL,
+                services.hashRequests.back(list -> services.auth.digest(services.hashRequests.back(
+                        digest -> then.accept(new OwnTexts(membersOf(list), AuthEndpoint.text(digest))),
+                        refusal -> then.accept(new OwnTexts(membersOf(list), "")))), this::giveUp));
+    }
+
+    private void leaveToOperator() {
+        pause(PAUSE_FACTOR);
+        Refusal refusal = Refusal.of(StatusCode.FAILED_PRECONDITION, "this keyspace is compared only on demand, because its hash takes "
+                + Duration.ofNanos(hashNanos).toMillis() + " ms, and members of etcd apply no writes meanwhile; type: compare --now");
+        LOG.info("members not compared reason=\"{}\"", refusal.text());
+        end(reply -> reply.refuse(refusal));
+    }
+
+    private void pause(long factor) {
+        wholeDueNanos = nowNanos + Math.min(LONGEST_PAUSE_NANOS, factor * hashNanos);
+    }
+
+    private static List<ClusterMember> membersOf(MemberListResponse list) {
+        return list.getMembersList().stream().map(member -> new ClusterMember(member.getID(), member.getPeerURLsList(), member.getIsLearner(),
+                member.getName(), member.getClientURLsList())).toList();
+    }
+
+    private void askOthers(HashAnswer own, OwnTexts texts) {
+        long self = services.hashRequests.self().memberId();
+        List<ClusterMember> others = texts.members.stream().filter(member -> member.id() != self).toList();
+        var survey = new MemberSurvey(services.hashRequests, () -> nowNanos,
+                services.hashRequests.question(revision > own.compactRevision() ? revision : 0), others);
+        survey.ask(readings -> {
+            List<PeerReading> all = new ArrayList<>(readings);
+            texts.members.stream().filter(member -> member.id() == self).map(member -> new PeerReading(member, services.program,
+                    Optional.of(own), ComparedMember.Verdict.NOT_COMPARED, PeerReading.listOf(texts.members), texts.auth)).forEach(all::add);
+            hashNanos = Math.max(hashNanos, survey.longestNanos());
+            pause(PAUSE_FACTOR);
+            // The others were asked one after the other: if users or members changed meanwhile, their answers do not fit together.
+            readOwnTexts(now -> judge(new DifferenceHistory.Subject(revision, own.compactRevision(), schedule.time.instant(), self),
+                    now.equals(texts) ? all : all.stream().map(PeerReading::ofKeysOnly).toList()));
+        });
+    }
+
+    /**
+     * A new difference counts when a second comparison finds it, too: while a compaction removes the last rows of a keyspace without keys, or members are
+     * being added, members may differ for a moment.
+     */
+    private void judge(DifferenceHistory.Subject subject, List<PeerReading> readings) {
+        ComparisonResult result = history.judge(subject, readings);
+        if (!isRepeated && history.hasNewDifference(result)) {
+            isRepeated = true;
+            begin();
+            catchUpNanos = nowNanos + CATCH_UP.toNanos();
+            return;
+        }
+        count(result);
+    }
+
+    /** Judges by the hashes of a compaction, which cost nothing. They tell no program, so it has to be known from an earlier comparison. */
+    private void judgeCompaction(CompactionHashes hashes) {
+        long self = services.hashRequests.self().memberId();
+        Map<Long, String> programs = latest.stream().flatMap(result -> result.members().stream())
+                .collect(Collectors.toMap(member -> member.member().id(), ComparedMember::program));
+        readOwnTexts(texts -> count(history.judge(
+                new DifferenceHistory.Subject(hashes.own.revision(), hashes.own.compactRevision(), schedule.time.instant(), self),
+                texts.members.stream().map(member -> new PeerReading(member, member.id() == self ? services.program : programs.getOrDefault(member.id(), ""),
+                        Optional.ofNullable(hashes.all.get(member.id())), ComparedMember.Verdict.NOT_COMPARED, "", "")).toList())));
+    }
+
+    private void count(ComparisonResult result) {
+        history.add(result);
+        pause(result.hasDifference() ? PAUSE_FACTOR_OF_DIFFERENCE : PAUSE_FACTOR);
+        publish(result);
+        end(reply -> reply.accept(result));
+    }
+
+    private void publish(ComparisonResult result) {
+        latest = Optional.of(result);
+        found.accept(result);
+    }
+
+    private void end(Consumer<Reply<ComparisonResult>> answer) {
+        state = State.IDLE;
+        isRepeated = false;
+        compactionToJudge = Optional.empty();
+        waiting.forEach(caller -> answer.accept(caller.reply));
+        waiting.clear();
+    }
+
+    private void giveUp(Refusal refusal) {
+        LOG.warn("members not compared, the next round tries again reason=\"{}\"", refusal.text());
+        end(reply -> reply.refuse(refusal));
+    }
+
+    /** Compares the hash of the newest compaction, once. A difference is followed by a comparison of whole keyspaces. */
+    private void compareCompaction() {
+        Optional<CompactionHash> newest = services.compactions.get().stream().filter(hash -> hash.revision() > comparedCompaction)
+                .reduce((older, newer) -> newer);
+        if (newest.isEmpty()) {
+            return;
+        }
+        CompactionHash own = newest.get();
+        state = State.ASKING;
+        comparedCompaction = own.revision();
+        services.hashRequests.others(own.revision(), COMPACTION_LIMIT, peers -> {
+            state = State.IDLE;
+            Map<Long, HashAnswer> all = new HashMap<>(peers.hashes());
+            // A member that has applied the compaction in another process has no hash of it.
+            all.values().removeIf(hash -> hash.compactRevision() != own.compactRevision());
+            all.put(services.hashRequests.self().memberId(), new HashAnswer(services.history.revision(), own.hash(), own.compactRevision()));
+            all.forEach((member, hash) -> {
+                if (hash.hash() == own.hash()) {
+                    history.agreed(member, own.revision());
+                } else {
+                    wholeDueNanos = nowNanos;
+                }
+            });
+            boolean isDifferent = all.values().stream().anyMatch(hash -> hash.hash() != own.hash());
+            compactionToJudge = isDifferent || isAboutDifference(all.keySet())
+                    ? Optional.of(new CompactionHashes(own, all)) : Optional.empty();
+            if (nowNanos - wholeDueNanos >= 0) {
+                begin();
+            }
+        });
+    }
+
+    /** True if these members include all whose keys differed in the newest result, so that it can be replaced. */
+    private boolean isAboutDifference(Set<Long> members) {
+        Set<Long> different = latest.stream().flatMap(result -> result.members().stream()).filter(member -> switch (member.verdict()) {
+            case DIFFERS, LOST_KEYS, UNDECIDED -> true;
+            case AGREES, LISTS_OTHER_MEMBERS, HAS_OTHER_USERS, BEHIND, NOT_COMPARED, NO_ANSWER -> false;
+        }).map(member -> member.member().id()).collect(Collectors.toSet());
+        return !different.isEmpty() && members.containsAll(different);
+    }
+
+    /** Refuses the callers that wait. Called after the loop has ended. */
+    void close() {
+        callers.drain(waiting::add, MOST_CALLERS);
+        end(reply -> reply.refuse(Refusals.SERVER_STOPPED));
+    }
+}

@@ -1,0 +1,75 @@
+package io.tenon.corruption;
+
+import io.tenon.api.cluster.ClusterMember;
+import io.tenon.api.cluster.JsonReader;
+import io.tenon.api.comparison.ComparedMember.Verdict;
+import io.tenon.spi.transport.PeerAnswer;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * What one member says about itself in a comparison.
+ *
+ * @param program    name and version; empty if it did not tell
+ * @param hash       at the compared revision
+ * @param otherwise  the verdict without a hash
+ * @param memberList the members that it knows, as {@link #listOf} writes them; empty if it did not tell
+ * @param auth       the digest of its users and roles, which only Tenon tells; empty if it did not
+ */
+record PeerReading(ClusterMember member, String program, Optional<HashAnswer> hash, Verdict otherwise, String memberList, String auth) {
+    private static final int OK = 200;
+    private static final String FUTURE = "future revision";
+
+    static PeerReading unreachable(ClusterMember member) {
+        return new PeerReading(member, "", Optional.empty(), Verdict.NO_ANSWER, "", "");
+    }
+
+    /** Reads the answer to the question for the hash. */
+    static PeerReading of(ClusterMember member, PeerAnswer answer) {
+        String text = answer.body().toStringUtf8();
+        String tenonVersion = answer.header(HashEndpoint.TENON_VERSION);
+        Optional<HashAnswer> hash = answer.status() == OK ? Optional.of(HashAnswer.read(text)) : Optional.empty();
+        Verdict otherwise = text.contains(FUTURE) ? Verdict.BEHIND : Verdict.NOT_COMPARED;
+        return new PeerReading(member, tenonVersion.isEmpty() ? "" : tenon(tenonVersion), hash, otherwise, "", "");
+    }
+
+    static String tenon(String version) {
+        return "tenon " + version;
+    }
+
+    /** With the answer of {@code /version}, which tells the program unless it is known. */
+    PeerReading withVersion(PeerAnswer answer) {
+        if (!program.isEmpty() || answer.status() != OK) {
+            return this;
+        }
+        return new PeerReading(member, "etcd " + JsonReader.object(answer.body().toStringUtf8()).text("etcdserver"), hash, otherwise, memberList, auth);
+    }
+
+    /** With the answer of {@code /members}. */
+    PeerReading withMembers(PeerAnswer answer) {
+        if (answer.status() != OK) {
+            return this;
+        }
+        List<ClusterMember> members = JsonReader.object("{\"members\":" + answer.body().toStringUtf8() + "}").objects("members").stream()
+                .map(fields -> new ClusterMember(fields.unsigned("id"), fields.texts("peerURLs"), fields.flag("isLearner"), "", List.of())).toList();
+        return new PeerReading(member, program, hash, otherwise, listOf(members), auth);
+    }
+
+    /** With the answer of {@link AuthEndpoint}. */
+    PeerReading withAuth(PeerAnswer answer) {
+        return answer.status() == OK ? new PeerReading(member, program, hash, otherwise, memberList, answer.body().toStringUtf8()) : this;
+    }
+
+    /** Without users and the list of members. */
+    PeerReading ofKeysOnly() {
+        return new PeerReading(member, program, hash, otherwise, "", "");
+    }
+
+    /** What members have to agree on: ids, peer URLs and who is a learner. */
+    static String listOf(List<ClusterMember> members) {
+        return members.stream().map(member -> Long.toHexString(member.id()) + (member.learner() ? " learner " : " voter ") + new TreeSet<>(member.peerUrls()))
+                .sorted().collect(Collectors.joining("\n"));
+    }
+}

@@ -1,0 +1,29 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>io.tenon</groupId>
+    <artifactId>tenon-bundles</artifactId>
+    <version>0.1.0</version>
+    <relativePath>../pom.xml</relativePath>
+  </parent>
+
+  <artifactId>tenon-history</artifactId>
+  <name>Tenon bundle: history</name>
+  <description>Records what was deleted, saves the values before a compaction, and restores them.</description>
+
+  <properties>
+    <bundle.name>io.tenon.history</bundle.name>
+    <bundle.folder>5-tools</bundle.folder>
+  </properties>
+
+  <dependencies>
+    <dependency>
+      <!-- Reads snapshots of etcd. -->
+      <groupId>io.tenon</groupId>
+      <artifactId>tenon-lib-bolt</artifactId>
+    </dependency>
+  </dependencies>
+</project>

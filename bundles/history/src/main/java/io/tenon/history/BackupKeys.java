@@ -1,0 +1,144 @@
+package io.tenon.history;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.tenon.api.Refusal;
+import io.tenon.api.StatusCode;
+import io.tenon.bolt.BoltException;
+import io.tenon.bolt.BoltFile;
+import io.tenon.wire.mvccpb.KeyValue;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The newest keys with a prefix in a snapshot of etcd: a database file with its SHA-256 behind it. Used by one thread; blocks on the disk. */
+final class BackupKeys implements Closeable {
+    /** Some 200 bytes of memory each. */
+    static final int MOST_KEYS = 1_000_000;
+    private static final byte[] BUCKET = "key".getBytes(StandardCharsets.US_ASCII);
+    private static final int TOMBSTONE_BYTES = 18;
+    private static final int HASH_BYTES = 32;
+    private static final int SECTOR_BYTES = 512;
+    private static final int PIECE_BYTES = 1 << 20;
+
+    private final Path path;
+    private final BoltFile file;
+    private final Iterator<byte[]> rows;
+
+    private BackupKeys(Path path, BoltFile file, List<byte[]> rows) {
+        this.path = path;
+        this.file = file;
+        this.rows = rows.iterator();
+    }
+
+    /** @throws io.tenon.api.RefusedException the file cannot be used; the message says why */
+    static BackupKeys open(Path path, ByteString prefix) throws IOException {
+        if (!path.isAbsolute()) {
+            throw refusal("give the whole path of the backup, because the node reads it: " + path);
+        }
+        if (!Files.isRegularFile(path) || !Files.isReadable(path)) {
+            throw refusal("the node cannot read the file " + path);
+        }
+        checkHash(path);
+        BoltFile file;
+        try {
+            file = BoltFile.open(path);
+        } catch (BoltException noDatabase) {
+            throw refusal(path + " is no snapshot of etcd: " + noDatabase.getMessage());
+        }
+        boolean open = false;
+        try {
+            file.check();
+            BackupKeys keys = new BackupKeys(path, file, newest(file, prefix));
+            open = true;
+            return keys;
+        } catch (BoltException damaged) {
+            throw refusal(path + " is damaged: " + damaged.getMessage());
+        } finally {
+            if (!open) {
+                file.close();
+            }
+        }
+    }
+
+    private static RuntimeException refusal(String text) {
+        return Refusal.of(StatusCode.INVALID_ARGUMENT, text).asException();
+    }
+
+    /** A copied database has no hash; then only its pages are checked. */
+    private static void checkHash(Path path) throws IOException {
+        long left = Files.size(path) - HASH_BYTES;
+        if (left % SECTOR_BYTES != 0) {
+            return;
+        }
+        try (InputStream bytes = Files.newInputStream(path)) {
+            MessageDigest hash = MessageDigest.getInstance("SHA-256");
+            while (left > 0) {
+                byte[] piece = bytes.readNBytes((int) Math.min(left, PIECE_BYTES));
+                if (piece.length == 0) {
+                    throw refusal(path + " became shorter while it was read");
+                }
+                hash.update(piece);
+                left -= piece.length;
+            }
+            if (!Arrays.equals(bytes.readNBytes(HASH_BYTES), hash.digest())) {
+                throw refusal(path + " is damaged: its SHA-256 does not match");
+            }
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java platform has SHA-256", e);
+        }
+    }
+
+    /** The rows of the newest versions, in the order of the file. */
+    private static List<byte[]> newest(BoltFile file, ByteString prefix) throws IOException {
+        Map<ByteString, byte[]> rows = new HashMap<>();
+        file.scan(BUCKET, new byte[0], new byte[0], (row, value) -> {
+            ByteString key = parse(value).getKey();
+            if (key.startsWith(prefix) && !key.isEmpty()) {
+                if (row.length == TOMBSTONE_BYTES) {
+                    rows.remove(key);
+                } else {
+                    rows.put(key, row);
+                }
+            }
+            return rows.size() <= MOST_KEYS;
+        });
+        if (rows.size() > MOST_KEYS) {
+            throw refusal("more than " + MOST_KEYS + " keys begin with this prefix; restore them by longer prefixes");
+        }
+        return rows.values().stream().sorted(Arrays::compareUnsigned).toList();
+    }
+
+    private static KeyValue parse(byte[] value) {
+        try {
+            return KeyValue.parseFrom(value);
+        } catch (InvalidProtocolBufferException e) {
+            throw refusal("the backup has a row that is no KeyValue: " + e.getMessage());
+        }
+    }
+
+    /** Empty at the end. */
+    Optional<KeyValue> next() throws IOException {
+        if (!rows.hasNext()) {
+            return Optional.empty();
+        }
+        byte[] row = rows.next();
+        return Optional.of(parse(file.value(BUCKET, row).orElseThrow(() -> new IOException("a row of " + path + " is missing"))));
+    }
+
+    @Override
+    public void close() throws IOException {
+        file.close();
+    }
+}

@@ -1,0 +1,207 @@
+package io.tenon.history;
+
+import com.google.protobuf.ByteString;
+import io.tenon.api.history.DeletedGroup.Request;
+import io.tenon.spi.history.HistoryKeeper.Deletion;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Recorded deletions, in the groups in which they come back: each request that deleted several keys is one, and so are single keys of one minute and one
+ * family. Used by one thread.
+ */
+final class DeletedGroups {
+    /** Half a KiB each at most. When there are more, small ones go first. */
+    static final int MOST_GROUPS = 10_000;
+    static final int SECONDS_OF_GROUP = 60;
+    /** Bounds the memory that a restore needs to find the newest value of each key. */
+    static final int MOST_SINGLE_KEYS = 100_000;
+    /** Of a key that is kept for display. */
+    private static final int MOST_KEY_BYTES = 128;
+    private static final int LARGE_KEYS = 100;
+    private static final int PART_DROPPED = 10;
+    private static final ByteString SLASH = ByteString.copyFromUtf8("/");
+    private static final ByteString KUBERNETES = ByteString.copyFromUtf8("/registry/");
+
+    private final TreeMap<Long, Group> byNumber = new TreeMap<>();
+    /** Groups of single keys that take more, by family. All of them are in {@link #byNumber}, too. */
+    private final Map<ByteString, Group> open = new HashMap<>();
+    /** When closed groups were last removed from the open ones. */
+    private long sweptSeconds;
+    private long nextNumber;
+
+    /**
+     * Deleted keys that come back together.
+     *
+     * @param seconds of the first deletion, since 1970
+     * @param family  of single keys; empty for a request that deleted several
+     * @param prefix  what all keys have in common
+     * @param first   in key order; cut if it is long
+     * @param last    in key order; cut if it is long
+     */
+    record Group(long number, long seconds, long firstRevision, long lastRevision, long keys, Request request, ByteString family, ByteString prefix,
+                 ByteString first, ByteString last, String user) {
+
+        boolean isOfSingleKeys() {
+            return request == Request.KEYS;
+        }
+
+        /** Whether this group has a key that was deleted in one of its revisions, if no request for several keys did that. */
+        boolean hasKey(ByteString key) {
+            return !isOfSingleKeys() || DeletedGroups.family(key).equals(family);
+        }
+
+        /** The Kubernetes namespace of keys that do not share a folder; otherwise empty. */
+        String namespace() {
+            return isOfSingleKeys() && prefix.startsWith(KUBERNETES) && !prefix.endsWith(family.concat(SLASH)) ? family.toStringUtf8() : "";
+        }
+
+        boolean overlaps(long from, long to) {
+            return firstRevision <= to && lastRevision >= from;
+        }
+
+        private Group with(long seconds, Deletion deletion) {
+            Comparator<ByteString> order = ByteString.unsignedLexicographicalComparator();
+            ByteString key = cut(deletion.first());
+            // Missed deletions are found after newer ones were told.
+            return new Group(number, Math.min(this.seconds, seconds), Math.min(firstRevision, deletion.revision()),
+                    Math.max(lastRevision, deletion.revision()), keys + 1, request, family, folder(common(prefix, folder(key))),
+                    order.compare(key, first) < 0 ? key : first, order.compare(key, last) > 0 ? key : last, user.equals(deletion.user()) ? user : "several");
+        }
+    }
+
+    /** @param nextNumber of the next group */
+    DeletedGroups(List<Group> saved, long nextNumber) {
+        saved.forEach(group -> byNumber.put(group.number, group));
+        this.nextNumber = nextNumber;
+    }
+
+    long nextNumber() {
+        return nextNumber;
+    }
+
+    /** Oldest first. */
+    List<Group> all() {
+        return List.copyOf(byNumber.values());
+    }
+
+    /**
+     * Records a deletion, and returns the group that has it now.
+     *
+     * @param request how its keys were deleted, if there are several
+     */
+    Group add(long seconds, Deletion deletion, Request request) {
+        Group group = deletion.keys() == 1 ? single(seconds, deletion) : several(seconds, deletion, request);
+        byNumber.put(group.number, group);
+        if (byNumber.size() > MOST_GROUPS) {
+            dropSmall();
+        }
+        return group;
+    }
+
+    private Group several(long seconds, Deletion deletion, Request request) {
+        ByteString first = cut(deletion.first());
+        ByteString last = cut(deletion.last());
+        ByteString common = common(first, last);
+        ByteString folder = folder(common);
+        return new Group(nextNumber++, seconds, deletion.revision(), deletion.revision(), deletion.keys(), request, ByteString.EMPTY,
+                folder.isEmpty() ? common : folder, first, last, deletion.user());
+    }
+
+    private Group single(long seconds, Deletion deletion) {
+        ByteString key = cut(deletion.first());
+        ByteString family = family(deletion.first());
+        Group before = open.get(family);
+        boolean continues = before != null && seconds - before.seconds < SECONDS_OF_GROUP && before.keys < MOST_SINGLE_KEYS;
+        Group group = continues ? before.with(seconds, deletion) : new Group(nextNumber++, seconds, deletion.revision(), deletion.revision(), 1,
+                Request.KEYS, family, folder(key), key, key, deletion.user());
+        if (seconds != sweptSeconds) {
+            sweptSeconds = seconds;
+            open.values().removeIf(old -> seconds - old.seconds >= SECONDS_OF_GROUP);
+        }
+        open.put(family, group);
+        return group;
+    }
+
+    /** Removes these groups. */
+    void removeAll(List<Group> gone) {
+        for (Group group : gone) {
+            byNumber.remove(group.number);
+            open.computeIfPresent(group.family, (family, now) -> now.number == group.number ? null : now);
+        }
+    }
+
+    /** How many groups take more keys. */
+    int openGroups() {
+        return open.size();
+    }
+
+    /** A busy cluster deletes single keys all the time; they must not displace the deletion of a whole prefix. */
+    private void dropSmall() {
+        removeAll(byNumber.values().stream()
+                .sorted(Comparator.comparingInt((Group group) -> group.keys >= LARGE_KEYS ? 1 : 0).thenComparingLong(Group::number))
+                .limit(MOST_GROUPS / PART_DROPPED).toList());
+    }
+
+    /** Revisions of groups that are requests for several keys: other groups have none of their keys. */
+    static Set<Long> revisionsOfSeveral(List<Group> groups) {
+        Set<Long> revisions = new HashSet<>();
+        groups.stream().filter(group -> !group.isOfSingleKeys()).forEach(group -> revisions.add(group.firstRevision));
+        return revisions;
+    }
+
+    /**
+     * Keys of one family belong together: those of one folder, and below {@code /registry/}, where Kubernetes has a key of
+     * {@code /registry/<resource>/<namespace>/<name>}, those of one namespace and the namespace itself.
+     */
+    static ByteString family(ByteString key) {
+        ByteString folder = folder(cut(key));
+        if (!key.startsWith(KUBERNETES) || folder.size() <= KUBERNETES.size()) {
+            return folder;
+        }
+        List<ByteString> names = names(folder.substring(KUBERNETES.size()));
+        if (names.size() > 1) {
+            return names.getLast();
+        }
+        return names.getFirst().toStringUtf8().equals("namespaces") ? cut(key).substring(folder.size()) : names.getFirst();
+    }
+
+    private static List<ByteString> names(ByteString path) {
+        List<ByteString> names = new ArrayList<>();
+        int from = 0;
+        for (int at = 0; at < path.size(); at++) {
+            if (path.byteAt(at) == '/') {
+                names.add(path.substring(from, at));
+                from = at + 1;
+            }
+        }
+        return names;
+    }
+
+    /** Up to the last slash. */
+    private static ByteString folder(ByteString key) {
+        int end = key.size();
+        while (end > 0 && key.byteAt(end - 1) != '/') {
+            end--;
+        }
+        return key.substring(0, end);
+    }
+
+    private static ByteString common(ByteString one, ByteString other) {
+        int size = 0;
+        while (size < one.size() && size < other.size() && one.byteAt(size) == other.byteAt(size)) {
+            size++;
+        }
+        return one.substring(0, size);
+    }
+
+    private static ByteString cut(ByteString key) {
+        return key.substring(0, Math.min(key.size(), MOST_KEY_BYTES));
+    }
+}

@@ -1,0 +1,261 @@
+package io.tenon.history;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.tenon.api.RefusedException;
+import io.tenon.api.history.DeletedGroup.Request;
+import io.tenon.api.kv.KeyHistory;
+import io.tenon.api.kv.KeyHistory.DeletedKey;
+import io.tenon.api.kv.KeyHistory.DeletedPage;
+import io.tenon.api.kv.KeyHistory.Place;
+import io.tenon.history.DeletedGroups.Group;
+import io.tenon.spi.history.HistoryKeeper;
+import io.tenon.spi.history.HistoryKeeper.Deletion;
+import io.tenon.spi.history.HistoryKeeper.News;
+import io.tenon.wire.mvccpb.KeyValue;
+import java.io.Closeable;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Records deletions and times of revisions, and saves values into the recycle bin. Called by one thread, which may block on the disk; other threads read
+ * {@link #groups}.
+ */
+final class DeletionRecorder implements Closeable {
+    private static final Logger LOG = LoggerFactory.getLogger(DeletionRecorder.class);
+
+    private final KeyHistory history;
+    private final Supplier<LongPredicate> leases;
+    private final RevisionTimes times;
+    private final GroupFile file;
+    private final DeletedGroups deletedGroups;
+    private final RecycleBin bin;
+    private Optional<Gap> gap = Optional.empty();
+    /** The bin has the values up to this revision. */
+    private long savedRevision;
+    private volatile List<Group> groups;
+
+    /**
+     * @param history to read missed deletions and values from
+     * @param leases  returns a test for whether a lease exists now
+     */
+    DeletionRecorder(KeyHistory history, Supplier<LongPredicate> leases, Files files) throws IOException {
+        this.history = history;
+        this.leases = leases;
+        times = files.times;
+        file = files.file;
+        bin = files.bin;
+        deletedGroups = file.groups();
+        groups = deletedGroups.all();
+    }
+
+    /** The files that the recorder writes. */
+    record Files(RevisionTimes times, GroupFile file, RecycleBin bin) {
+    }
+
+    /** Recorded deletions, oldest first. */
+    List<Group> groups() {
+        return groups;
+    }
+
+    /** Records what happened. Revisions that were recorded before are left out: a restart applies some of them again. */
+    void record(News news, long seconds) throws IOException {
+        long known = times.lastRevision();
+        if (news.completeAfter() > known) {
+            times.pause(); // revisions were missed, for example because a snapshot was received
+        }
+        if (news.completeAfter() > known && gap.isEmpty()) {
+            long from = Math.max(known + 1, history.deletedFrom());
+            gap = from > news.completeAfter() ? Optional.empty() : Optional.of(new Gap(Place.of(from), news.completeAfter(), seconds, leases.get()));
+        }
+        for (Deletion deletion : news.deletions()) {
+            if (deletion.revision() > known) {
+                file.save(deletedGroups.add(seconds, deletion, request(deletion)));
+            }
+        }
+        if (!news.deletions().isEmpty()) {
+            publish();
+        }
+        times.add(seconds, news.revision());
+    }
+
+    private static Request request(Deletion deletion) {
+        return deletion.request() == HistoryKeeper.Request.TRANSACTION ? Request.TRANSACTION : Request.RANGE;
+    }
+
+    private void publish() throws IOException {
+        file.flush(deletedGroups);
+        groups = deletedGroups.all();
+    }
+
+    /** Whether deletions are still to be found that were made while this bundle did not run. */
+    boolean hasGap() {
+        return gap.isPresent();
+    }
+
+    /** Reads a piece of the rows of that time, and returns how long that took. */
+    Duration readGap() throws IOException {
+        long startNanos = System.nanoTime();
+        Gap now = gap.orElseThrow();
+        if (now.place.revision() < history.deletedFrom()) {
+            now.place = Place.of(history.deletedFrom());
+        }
+        Optional<Place> next = now.place.revision() > now.toRevision ? Optional.empty() : now.read(history.deleted(now.place, now.toRevision));
+        if (next.isPresent()) {
+            now.place = next.get();
+        } else {
+            now.end();
+            gap = Optional.empty();
+            publish();
+        }
+        return Duration.ofNanos(System.nanoTime() - startNanos);
+    }
+
+    /** Saves the values of recorded deletions that a compaction is about to remove. They are durable on return. */
+    void save(long revision) throws IOException {
+        while (gap.isPresent() && gap.get().place.revision() <= revision) {
+            readGap();
+        }
+        if (gap.isPresent()) {
+            publish();
+        }
+        // The compaction before may not have removed its rows yet.
+        long from = Math.max(history.deletedFrom(), savedRevision + 1);
+        List<Group> due = groups.stream().filter(group -> group.overlaps(from, revision)).toList();
+        if (!due.isEmpty() && bin.size().limitBytes() > 0) {
+            long startNanos = System.nanoTime();
+            try (RecycleBin.Writer writer = bin.new Writer()) {
+                save(due, writer, from, revision);
+                writer.finish();
+                savedRevision = revision;
+            }
+            LOG.info("saved values of deleted keys before a compaction revision={} bin-bytes={} took-ms={}", revision, bin.size().sizeBytes(),
+                    TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
+        }
+        bin.trim(Instant.now());
+        forget();
+    }
+
+    private void save(List<Group> due, RecycleBin.Writer writer, long from, long revision) throws IOException {
+        Set<Long> ofSeveral = DeletedGroups.revisionsOfSeveral(due);
+        List<Group> ofSingles = due.stream().filter(Group::isOfSingleKeys).toList();
+        long first = Math.max(from, due.stream().mapToLong(Group::firstRevision).min().orElse(from));
+        long last = Math.min(revision, due.stream().mapToLong(Group::lastRevision).max().orElse(revision));
+        Optional<Place> place = Optional.of(Place.of(first));
+        while (place.isPresent()) {
+            DeletedPage page;
+            try {
+                page = history.deleted(place.get(), last);
+            } catch (RefusedException compacted) {
+                writer.finish(); // the time is over, but these values are saved
+                throw compacted;
+            }
+            for (DeletedKey key : page.keys()) {
+                if (ofSeveral.contains(key.place().revision()) || isIn(ofSingles, key)) {
+                    writer.add(key);
+                }
+            }
+            place = page.next();
+        }
+    }
+
+    private static boolean isIn(List<Group> groups, DeletedKey deleted) {
+        long revision = deleted.place().revision();
+        ByteString family = DeletedGroups.family(keyValue(deleted).getKey());
+        return groups.stream().anyMatch(group -> group.overlaps(revision, revision) && group.family().equals(family));
+    }
+
+    /** Removes deletions whose values are neither in the history nor in the bin. */
+    private void forget() throws IOException {
+        long readable = history.deletedFrom();
+        List<Group> gone = groups.stream().filter(group -> group.lastRevision() < readable && !bin.has(group.firstRevision(), group.lastRevision())).toList();
+        if (!gone.isEmpty()) {
+            deletedGroups.removeAll(gone);
+            publish();
+        }
+    }
+
+    static KeyValue keyValue(DeletedKey deleted) {
+        try {
+            return KeyValue.parseFrom(deleted.kv());
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalStateException("the value that was deleted in revision " + deleted.place().revision() + " is no KeyValue", e);
+        }
+    }
+
+    /** Records that nothing was missed up to this time. Called before {@link #close}. */
+    void end(long seconds) throws IOException {
+        times.end(seconds);
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (times) {
+            file.close();
+        }
+    }
+
+    /** Revisions whose deletions were not told: they are read from the rows, a piece at a time. */
+    private final class Gap {
+        private final long toRevision;
+        private final long seconds;
+        private final LongPredicate leaseExists;
+        private Place place;
+        private OptionalLong revision = OptionalLong.empty();
+        private final List<ByteString> keys = new ArrayList<>();
+        private long count;
+
+        Gap(Place place, long toRevision, long seconds, LongPredicate leaseExists) {
+            this.place = place;
+            this.toRevision = toRevision;
+            this.seconds = seconds;
+            this.leaseExists = leaseExists;
+        }
+
+        Optional<Place> read(DeletedPage page) throws IOException {
+            for (DeletedKey deleted : page.keys()) {
+                KeyValue kv = keyValue(deleted);
+                if (kv.getLease() == 0 || leaseExists.test(kv.getLease())) {
+                    add(deleted.place().revision(), kv.getKey());
+                }
+            }
+            if (page.next().isPresent() && page.next().get().revision() > revision.orElse(Long.MAX_VALUE)) {
+                end();
+            }
+            return page.next();
+        }
+
+        private void add(long of, ByteString key) throws IOException {
+            if (revision.orElse(of) != of) {
+                end();
+            }
+            revision = OptionalLong.of(of);
+            count++;
+            if (keys.size() == 2) {
+                keys.removeLast();
+            }
+            keys.add(key); // the first and the last one: a range is deleted in key order
+        }
+
+        void end() throws IOException {
+            if (revision.isPresent()) {
+                Deletion deletion = new Deletion(revision.getAsLong(), count, keys.getFirst(), keys.getLast(), HistoryKeeper.Request.RANGE, "");
+                file.save(deletedGroups.add(seconds, deletion, Request.UNKNOWN));
+            }
+            revision = OptionalLong.empty();
+            keys.clear();
+            count = 0;
+        }
+    }
+}

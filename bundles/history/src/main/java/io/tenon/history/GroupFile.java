@@ -1,0 +1,132 @@
+package io.tenon.history;
+
+import com.google.protobuf.ByteString;
+import io.tenon.api.history.DeletedGroup.Request;
+import io.tenon.history.DeletedGroups.Group;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.Closeable;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The recorded deletions on disk: a record for each change of a group, of which the last one counts. Written anew when most records are outdated. Owned by the
+ * recorder's thread.
+ */
+final class GroupFile implements Closeable {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupFile.class);
+    private static final long SMALL_BYTES = 1 << 20;
+
+    private final Path path;
+    private final DeletedGroups groups;
+    private RecordFile file;
+    private long currentBytes;
+
+    private GroupFile(Path path, DeletedGroups groups) throws IOException {
+        this.path = path;
+        this.groups = groups;
+        file = write(groups);
+    }
+
+    static GroupFile open(Path folder) throws IOException {
+        Path path = folder.resolve("deletions");
+        Map<Long, Group> saved = new LinkedHashMap<>();
+        long next = 1;
+        if (Files.exists(path)) {
+            try (RecordFile.Reader reader = new RecordFile.Reader(path)) {
+                for (Optional<byte[]> record = reader.next(); record.isPresent(); record = reader.next()) {
+                    DataInputStream fields = new DataInputStream(new ByteArrayInputStream(record.get()));
+                    long number = fields.readLong();
+                    next = Math.max(next, number + 1);
+                    if (fields.available() > 0) {
+                        saved.put(number, group(number, fields));
+                    }
+                }
+                if (reader.isDamaged()) {
+                    LOG.warn("the records of deletions end early, later ones are lost file={} at-byte={}", path, reader.validBytes());
+                }
+            }
+        }
+        return new GroupFile(path, new DeletedGroups(new ArrayList<>(saved.values()), next));
+    }
+
+    /** The groups as the file has them; the recorder changes them. */
+    DeletedGroups groups() {
+        return groups;
+    }
+
+    /** Begins a new file with these groups. The first record has only the last used number. */
+    private RecordFile write(DeletedGroups now) throws IOException {
+        Path unfinished = path.resolveSibling("deletions.tmp");
+        RecordFile written = RecordFile.create(unfinished);
+        ByteArrayOutputStream number = new ByteArrayOutputStream();
+        new DataOutputStream(number).writeLong(now.nextNumber() - 1);
+        written.add(number.toByteArray());
+        for (Group group : now.all()) {
+            written.add(record(group));
+        }
+        written.sync();
+        Files.move(unfinished, path, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
+        currentBytes = written.sizeBytes();
+        return written;
+    }
+
+    /** Adds the state of a group, which readers may see only after {@link #flush}. */
+    void save(Group group) throws IOException {
+        file.add(record(group));
+    }
+
+    void flush(DeletedGroups now) throws IOException {
+        if (file.sizeBytes() > SMALL_BYTES + 2 * currentBytes) {
+            file.close();
+            file = write(now);
+        } else {
+            file.flush();
+        }
+    }
+
+    private static byte[] record(Group group) throws IOException {
+        ByteArrayOutputStream record = new ByteArrayOutputStream();
+        DataOutputStream fields = new DataOutputStream(record);
+        for (long field : new long[] {group.number(), group.seconds(), group.firstRevision(), group.lastRevision(), group.keys()}) {
+            fields.writeLong(field);
+        }
+        fields.writeUTF(group.request().name());
+        fields.writeUTF(group.user().substring(0, Math.min(group.user().length(), 100)));
+        for (ByteString bytes : List.of(group.family(), group.prefix(), group.first(), group.last())) {
+            fields.writeInt(bytes.size());
+            bytes.writeTo(fields);
+        }
+        return record.toByteArray();
+    }
+
+    private static Group group(long number, DataInputStream fields) throws IOException {
+        long seconds = fields.readLong();
+        long firstRevision = fields.readLong();
+        long lastRevision = fields.readLong();
+        long keys = fields.readLong();
+        Request request = Request.valueOf(fields.readUTF());
+        String user = fields.readUTF();
+        return new Group(number, seconds, firstRevision, lastRevision, keys, request, bytes(fields), bytes(fields), bytes(fields), bytes(fields), user);
+    }
+
+    private static ByteString bytes(DataInputStream fields) throws IOException {
+        return ByteString.copyFrom(fields.readNBytes(fields.readInt()));
+    }
+
+    @Override
+    public void close() throws IOException {
+        file.close();
+    }
+}

@@ -1,0 +1,226 @@
+package io.tenon.history;
+
+import io.tenon.api.Refusal;
+import io.tenon.api.StatusCode;
+import io.tenon.api.config.NodeConfig;
+import io.tenon.api.kv.KeyHistory;
+import io.tenon.api.loop.LoopHost;
+import io.tenon.spi.history.HistoryKeeper.News;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongPredicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gives the recorder its work in turn, on a thread that may block. There is no thread while there is nothing to record. Thread-safe; only {@link #await} and
+ * {@link #close} wait.
+ */
+final class RecorderThread {
+    private static final Logger LOG = LoggerFactory.getLogger(RecorderThread.class);
+    /** Of a MiB each at most. What does not find a place here is read from the rows later. */
+    private static final int MOST_NEWS = 16;
+    private static final long PATIENCE_SECONDS = 10;
+    private static final long LONGEST_PAUSE_MILLIS = 500;
+    /** The keyspace tells news once a second, and times have no fractions. */
+    private static final long LATEST_NEWS_SECONDS = 2;
+    private static final long USUAL_QUOTA_BYTES = 2L << 30;
+    private static final int BIN_PART_OF_QUOTA = 20;
+
+    private final LoopHost host;
+    private final CompletableFuture<Opened> opened = new CompletableFuture<>();
+    private final Deque<Task> tasks = new ArrayDeque<>();
+    private final LongAdder failures = new LongAdder();
+    private int newsWaiting;
+    private boolean running;
+    private boolean closed;
+
+    /** Work of the recorder. */
+    private interface Task {
+        void run(Opened open) throws IOException, InterruptedException;
+    }
+
+    /** Opens the files. */
+    interface Opener {
+        Opened open() throws IOException;
+    }
+
+    /** The recorder and its files, of which other threads read. */
+    record Opened(DeletionRecorder recorder, RevisionTimes times, RecycleBin bin) {
+    }
+
+    RecorderThread(LoopHost host, Opener opener) {
+        this.host = host;
+        running = true;
+        host.runBlocking("history", () -> {
+            try {
+                opened.complete(opener.open());
+            } catch (IOException | RuntimeException failure) {
+                LOG.warn("deletions are not recorded, because the files for that cannot be opened", failure);
+                opened.completeExceptionally(failure);
+            }
+            work();
+        });
+    }
+
+    static Opened open(KeyHistory history, NodeRequests node, NodeConfig config) throws IOException {
+        Path folder = config.dataDirectory().resolve("member/tenon/history");
+        Files.createDirectories(folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        long quota = config.storage().quotaBytes() == Long.MAX_VALUE ? USUAL_QUOTA_BYTES : config.storage().quotaBytes();
+        long asked = config.number("tenon-recycle-bin-bytes");
+        Duration age = config.duration("tenon-recycle-bin-age");
+        RecycleBin bin = RecycleBin.open(folder.resolve("bin"), new RecycleBin.Limits(age.isZero() ? 0 : asked > 0 ? asked : quota / BIN_PART_OF_QUOTA, age,
+                RecycleBin.PART_BYTES));
+        RevisionTimes times = new RevisionTimes(folder, RevisionTimes.MOST_FILE_BYTES);
+        return new Opened(new DeletionRecorder(history, () -> leases(node), new DeletionRecorder.Files(times, GroupFile.open(folder), bin)), times, bin);
+    }
+
+    private static LongPredicate leases(NodeRequests node) {
+        try {
+            Set<Long> all = node.leases();
+            return all::contains;
+        } catch (InterruptedException stopping) {
+            Thread.currentThread().interrupt();
+            return lease -> true;
+        }
+    }
+
+    /** Records what the keyspace tells, at the time of this call. */
+    void record(News news) {
+        long seconds = TimeUnit.MILLISECONDS.toSeconds(System.currentTimeMillis());
+        synchronized (this) {
+            if (newsWaiting == MOST_NEWS) {
+                return;
+            }
+            newsWaiting++;
+        }
+        add(open -> {
+            synchronized (this) {
+                newsWaiting--;
+            }
+            boolean hadGap = open.recorder.hasGap();
+            open.recorder.record(news, seconds);
+            if (open.recorder.hasGap() && !hadGap) {
+                add(this::readGap);
+            }
+        });
+    }
+
+    /** Reads missed deletions half of the time, so that clients do not notice. */
+    private void readGap(Opened open) throws IOException, InterruptedException {
+        if (open.recorder.hasGap()) {
+            TimeUnit.MILLISECONDS.sleep(Math.min(LONGEST_PAUSE_MILLIS, open.recorder.readGap().toMillis()));
+            add(this::readGap);
+        }
+    }
+
+    /** Saves the values of deleted keys before a compaction. */
+    CompletableFuture<?> save(long revision) {
+        CompletableFuture<Void> saved = new CompletableFuture<>();
+        boolean taken = add(open -> {
+            try {
+                open.recorder.save(revision);
+            } catch (IOException | RuntimeException failure) {
+                failures.increment();
+                throw failure;
+            } finally {
+                saved.complete(null);
+            }
+        });
+        return taken ? saved : CompletableFuture.completedFuture(null);
+    }
+
+    long failures() {
+        return failures.sum();
+    }
+
+    /** False if the files cannot be used, or are being closed. */
+    private synchronized boolean add(Task task) {
+        if (closed || opened.isCompletedExceptionally()) {
+            return false;
+        }
+        tasks.add(task);
+        if (!running) {
+            running = true;
+            host.runBlocking("history", this::work);
+        }
+        return true;
+    }
+
+    private void work() {
+        for (Optional<Task> task = next(); task.isPresent(); task = next()) {
+            try {
+                task.get().run(opened.join());
+            } catch (IOException | RuntimeException failure) {
+                LOG.warn("a deletion could not be recorded, or its values not be saved", failure);
+            } catch (InterruptedException stopping) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    private synchronized Optional<Task> next() {
+        Optional<Task> task = opened.isCompletedExceptionally() ? Optional.empty() : Optional.ofNullable(tasks.poll());
+        if (task.isEmpty()) {
+            tasks.clear();
+            running = false;
+            notifyAll();
+        }
+        return task;
+    }
+
+    /** Empty until the files are open, and if that failed. */
+    Optional<Opened> opened() {
+        return opened.isDone() && !opened.isCompletedExceptionally() ? Optional.of(opened.join()) : Optional.empty();
+    }
+
+    /** @throws io.tenon.api.RefusedException the files cannot be used */
+    Opened await() {
+        try {
+            return opened.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw unusable("interrupted");
+        } catch (ExecutionException | TimeoutException failure) {
+            throw unusable(String.valueOf(failure.getCause() == null ? "they take long to open" : failure.getCause().getMessage()));
+        }
+    }
+
+    private static RuntimeException unusable(String reason) {
+        return Refusal.of(StatusCode.UNAVAILABLE, "the files below member/tenon/history cannot be used: " + reason).asException();
+    }
+
+    /** Ends the work that waits, and closes the files. */
+    void close() throws InterruptedException {
+        long untilNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+        boolean idle;
+        synchronized (this) {
+            closed = true;
+            for (long left = untilNanos - System.nanoTime(); running && left > 0; left = untilNanos - System.nanoTime()) {
+                TimeUnit.NANOSECONDS.timedWait(this, left);
+            }
+            idle = !running;
+        }
+        opened().ifPresent(open -> {
+            try (DeletionRecorder recorder = open.recorder) {
+                if (idle) {
+                    recorder.end(TimeUnit.MILLISECONDS.toSeconds(System.currentTimeMillis()) - LATEST_NEWS_SECONDS);
+                }
+            } catch (IOException failure) {
+                LOG.warn("the records of deletions cannot be closed", failure);
+            }
+        });
+    }
+}

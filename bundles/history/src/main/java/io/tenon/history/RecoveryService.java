@@ -1,0 +1,213 @@
+package io.tenon.history;
+
+import com.google.protobuf.ByteString;
+import io.tenon.api.Refusal;
+import io.tenon.api.Slot;
+import io.tenon.api.StatusCode;
+import io.tenon.api.auth.Gate;
+import io.tenon.api.config.NodeConfig;
+import io.tenon.api.history.DeletedGroup;
+import io.tenon.api.history.KeyRecovery;
+import io.tenon.api.history.KeyVersion;
+import io.tenon.api.history.RestoreRequest;
+import io.tenon.api.history.RestoreRequest.Mode;
+import io.tenon.api.history.RestoreResult;
+import io.tenon.api.kv.KeyHistory;
+import io.tenon.api.kv.KeyHistory.DeletedKey;
+import io.tenon.api.kv.KeyHistory.Place;
+import io.tenon.api.kv.KeyValues;
+import io.tenon.api.lease.Leases;
+import io.tenon.api.loop.LoopHost;
+import io.tenon.api.metrics.MetricSink;
+import io.tenon.api.metrics.MetricSource;
+import io.tenon.api.proposal.Proposals;
+import io.tenon.history.DeletedGroups.Group;
+import io.tenon.history.KeyRestorer.Existing;
+import io.tenon.history.KeyRestorer.WantedKey;
+import io.tenon.spi.history.HistoryKeeper;
+import io.tenon.wire.mvccpb.KeyValue;
+import java.io.IOException;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+
+/** Restores keys for the shell and others, and connects the parts of this bundle. Thread-safe. */
+@Component(service = {KeyRecovery.class, HistoryKeeper.class, MetricSource.class}, immediate = true)
+public final class RecoveryService implements KeyRecovery, HistoryKeeper, MetricSource {
+    private final KeyHistory history;
+    private final NodeRequests node;
+    private final RecorderThread recorder;
+
+    @Activate
+    public RecoveryService(@Reference(target = Slot.TARGET) KeyHistory history, @Reference(target = Slot.TARGET) KeyValues keys,
+                           @Reference(target = Slot.TARGET) Leases leases, @Reference(target = Slot.TARGET) Proposals proposals,
+                           @Reference(target = Slot.TARGET) Gate gate, @Reference(target = Slot.TARGET) LoopHost host, @Reference NodeConfig config) {
+        this.history = history;
+        node = new NodeRequests(new NodeRequests.Services(keys, leases, proposals, gate), config);
+        recorder = new RecorderThread(host, () -> RecorderThread.open(history, node, config));
+    }
+
+    @Deactivate
+    void deactivate() throws InterruptedException {
+        recorder.close();
+    }
+
+    @Override
+    public void advanced(News news) {
+        recorder.record(news);
+    }
+
+    @Override
+    public CompletionStage<?> compacting(long revision) {
+        return recorder.save(revision);
+    }
+
+    @Override
+    public void report(MetricSink sink) {
+        bin().ifPresent(bin -> {
+            sink.gauge("tenon_recycle_bin_bytes", "Size of the saved values of deleted keys.", bin.sizeBytes());
+            sink.gauge("tenon_recycle_bin_limit_bytes", "The oldest saved values are removed beyond this size.", bin.limitBytes());
+            sink.gauge("tenon_recycle_bin_keys", "Deleted keys whose values are saved.", bin.keys());
+        });
+        sink.counter("tenon_recycle_bin_failures_total", "Compactions before which values of deleted keys could not be saved.", recorder.failures());
+    }
+
+    @Override
+    public Optional<BinSize> bin() {
+        return recorder.opened().map(open -> open.bin().size());
+    }
+
+    @Override
+    public List<DeletedGroup> deleted() {
+        RecorderThread.Opened open = recorder.await();
+        long readable = history.deletedFrom();
+        return open.recorder().groups().stream().sorted(Comparator.comparingLong(Group::seconds).thenComparingLong(Group::number).reversed())
+                .map(group -> new DeletedGroup(group.number(), Instant.ofEpochSecond(group.seconds()), group.keys(), group.prefix(), group.namespace(),
+                        group.first(), group.last(), group.request(), group.user(), values(group, readable, open.bin()))).toList();
+    }
+
+    private static DeletedGroup.Values values(Group group, long readable, RecycleBin bin) {
+        if (group.firstRevision() >= readable) {
+            return DeletedGroup.Values.HISTORY;
+        }
+        return bin.has(group.firstRevision(), Math.min(group.lastRevision(), readable - 1)) ? DeletedGroup.Values.BIN
+                : group.lastRevision() >= readable ? DeletedGroup.Values.HISTORY : DeletedGroup.Values.GONE;
+    }
+
+    @Override
+    public List<KeyVersion> versions(ByteString key, int most) {
+        return new KeyVersions(history, recorder.await()).of(key, most);
+    }
+
+    @Override
+    public RestoreResult restore(RestoreRequest request, Consumer<RestoreResult> progress) throws InterruptedException {
+        RecorderThread.Opened open = recorder.await();
+        if (request.mode() == Mode.WRITE) {
+            node.logIn();
+        }
+        try {
+            return switch (request.source()) {
+                case RestoreRequest.Deleted deleted -> undelete(group(open, deleted.number()), open, new KeyRestorer(node, request, Existing.KEEP, progress));
+                case RestoreRequest.PastTime past ->
+                        restore(past.prefix(), revision(open, past.time()), new KeyRestorer(node, request, Existing.REPLACE, progress));
+                case RestoreRequest.PastRevision past -> restore(past.prefix(), past.revision(), new KeyRestorer(node, request, Existing.REPLACE, progress));
+                case RestoreRequest.Backup backup -> restore(backup, new KeyRestorer(node, request, Existing.KEEP, progress));
+            };
+        } catch (IOException failure) {
+            throw refusal(StatusCode.UNAVAILABLE, "cannot read the values: " + failure);
+        }
+    }
+
+    private static RuntimeException refusal(StatusCode code, String text) {
+        return Refusal.of(code, text).asException();
+    }
+
+    private static Group group(RecorderThread.Opened open, long number) {
+        return open.recorder().groups().stream().filter(group -> group.number() == number).findFirst()
+                .orElseThrow(() -> refusal(StatusCode.NOT_FOUND, "there is no deletion " + number + " on this member; 'deleted' lists them"));
+    }
+
+    private RestoreResult undelete(Group group, RecorderThread.Opened open, KeyRestorer restorer) throws InterruptedException, IOException {
+        // Other groups may have deleted keys of the same folder between these.
+        Set<Long> ofOthers = group.isOfSingleKeys() ? DeletedGroups.revisionsOfSeveral(open.recorder().groups()) : Set.of();
+        Map<ByteString, Place> newest = new HashMap<>();
+        long[] found = {0};
+        if (group.isOfSingleKeys()) {
+            try (DeletedValues values = new DeletedValues(history, open.bin(), group.firstRevision(), group.lastRevision())) {
+                values.forEachRemaining(deleted -> {
+                    ByteString key = DeletionRecorder.keyValue(deleted).getKey();
+                    if (!ofOthers.contains(deleted.place().revision()) && group.hasKey(key)) {
+                        newest.put(key, deleted.place());
+                        found[0]++;
+                    }
+                });
+            }
+        }
+        try (DeletedValues values = new DeletedValues(history, open.bin(), group.firstRevision(), group.lastRevision())) {
+            restorer.restore(() -> {
+                while (values.hasNext()) {
+                    DeletedKey deleted = values.next();
+                    KeyValue kv = DeletionRecorder.keyValue(deleted);
+                    if (!group.isOfSingleKeys()) {
+                        found[0]++;
+                        return Optional.of(wanted(kv));
+                    }
+                    if (deleted.place().equals(newest.get(kv.getKey()))) {
+                        return Optional.of(wanted(kv));
+                    }
+                }
+                return Optional.empty();
+            });
+        }
+        return restorer.result(Math.max(0, group.keys() - found[0]));
+    }
+
+    private static WantedKey wanted(KeyValue kv) {
+        return new WantedKey(kv.getKey(), kv.getValue(), kv.getLease());
+    }
+
+    private long revision(RecorderThread.Opened open, Instant time) {
+        if (!time.isBefore(Instant.now().minusSeconds(1))) {
+            return history.revision();
+        }
+        RevisionTimes.Lookup times = open.times().lookup();
+        return times.revision(time).orElseThrow(() -> {
+            String nearest = times.nearest(time).stream().map(known -> LocalDateTime.ofInstant(known, ZoneId.systemDefault()).toString())
+                    .collect(Collectors.joining(" and "));
+            return refusal(StatusCode.OUT_OF_RANGE, "this member does not know the revision of that time: it did not record them then"
+                    + (nearest.isEmpty() ? "" : "; the nearest times that it knows: " + nearest));
+        });
+    }
+
+    private RestoreResult restore(ByteString prefix, long revision, KeyRestorer restorer) throws InterruptedException, IOException {
+        if (revision < history.compactRevision()) {
+            throw refusal(StatusCode.OUT_OF_RANGE, "a compaction has removed the state of that time (revision " + revision + ", the history begins at "
+                    + history.compactRevision() + "); 'deleted' lists deletions that can still be undone");
+        }
+        try (PastKeys past = new PastKeys(node.read(prefix, revision))) {
+            restorer.restore(() -> past.next().map(RecoveryService::wanted));
+        }
+        return restorer.result(0);
+    }
+
+    private static RestoreResult restore(RestoreRequest.Backup backup, KeyRestorer restorer) throws InterruptedException, IOException {
+        try (BackupKeys keys = BackupKeys.open(backup.file(), backup.prefix())) {
+            restorer.restore(() -> keys.next().map(kv -> new WantedKey(backup.into().concat(kv.getKey().substring(backup.prefix().size())), kv.getValue(),
+                    kv.getLease())));
+        }
+        return restorer.result(0);
+    }
+}

@@ -1,0 +1,305 @@
+package io.tenon.history;
+
+import com.google.protobuf.ByteString;
+import io.tenon.api.history.KeyRecovery;
+import io.tenon.api.kv.KeyHistory.DeletedKey;
+import io.tenon.api.kv.KeyHistory.Place;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Values of deleted keys, saved before a compaction removed them. The files are written once, each for some of the revisions. The recorder's thread writes
+ * and removes them; any thread reads.
+ */
+final class RecycleBin {
+    static final int PART_BYTES = 16 << 20;
+    /** A day has 288 compactions of a Kubernetes API server. */
+    private static final int MOST_PARTS = 4096;
+    private static final Logger LOG = LoggerFactory.getLogger(RecycleBin.class);
+    private static final Pattern NAME = Pattern.compile("(\\p{XDigit}{16})-(\\p{XDigit}{16})-(\\p{XDigit}{16})\\.bin");
+    private static final String UNFINISHED = "unfinished";
+    /** Place of the last record of a file, which has the number of those before it. */
+    private static final long END = -1;
+    private static final int PLACE_BYTES = 2 * Long.BYTES;
+    /** The log and the engine need what is left of the disk. */
+    private static final long FREE_BYTES = 256L << 20;
+
+    private static final Comparator<Part> BY_PLACE = Comparator.comparingLong((Part part) -> part.first.revision()).thenComparingLong(part -> part.first.sub());
+
+    private final Path folder;
+    private final Limits limits;
+    private volatile List<Part> parts;
+
+    /**
+     * @param bytes    of all files; 0 for no bin
+     * @param age      after which values are removed
+     * @param partSize after which the next file begins
+     */
+    record Limits(long bytes, Duration age, int partSize) {
+    }
+
+    /** A file with the values of the keys that were deleted from one place to a revision. */
+    private record Part(Path path, Place first, long lastRevision, Instant time, long sizeBytes, long keys) {
+    }
+
+    private RecycleBin(Path folder, Limits limits, List<Part> parts) {
+        this.folder = folder;
+        this.limits = limits;
+        this.parts = parts;
+    }
+
+    static RecycleBin open(Path folder, Limits limits) throws IOException {
+        Files.createDirectories(folder);
+        Files.deleteIfExists(folder.resolve(UNFINISHED));
+        List<Part> found = new ArrayList<>();
+        try (Stream<Path> files = Files.list(folder)) {
+            for (Path path : files.toList()) {
+                Matcher name = NAME.matcher(path.getFileName().toString());
+                if (name.matches()) {
+                    found.add(new Part(path, new Place(number(name.group(1)), number(name.group(2))), number(name.group(3)),
+                            Files.getLastModifiedTime(path).toInstant(), Files.size(path), keys(path)));
+                }
+            }
+        }
+        found.sort(BY_PLACE);
+        RecycleBin bin = new RecycleBin(folder, limits, List.copyOf(found));
+        bin.trim(Instant.EPOCH); // no value is too old yet: the clock may be wrong until the machine has asked a time server
+        return bin;
+    }
+
+    private static long number(String hex) {
+        return Long.parseUnsignedLong(hex, 16);
+    }
+
+    /** As its last record says; 0 if that is damaged, which is reported when the values are read. */
+    private static long keys(Path path) throws IOException {
+        return RecordFile.last(path, PLACE_BYTES).map(ByteBuffer::wrap).filter(end -> end.getLong() == END).map(ByteBuffer::getLong).orElse(0L);
+    }
+
+    KeyRecovery.BinSize size() {
+        List<Part> now = parts;
+        return new KeyRecovery.BinSize(now.stream().mapToLong(Part::sizeBytes).sum(), limits.bytes, now.stream().mapToLong(Part::keys).sum());
+    }
+
+    /** Whether there may be values of keys that were deleted in these revisions. */
+    boolean has(long fromRevision, long toRevision) {
+        return parts.stream().anyMatch(part -> part.first.revision() <= toRevision && part.lastRevision >= fromRevision);
+    }
+
+    /** Removes the oldest files beyond the limits. */
+    void trim(Instant now) throws IOException {
+        List<Part> kept = new ArrayList<>(parts);
+        long sizeBytes = size().sizeBytes();
+        while (!kept.isEmpty() && (sizeBytes > limits.bytes || kept.size() > MOST_PARTS || kept.getFirst().time.plus(limits.age).isBefore(now))) {
+            Part oldest = kept.removeFirst();
+            sizeBytes -= oldest.sizeBytes;
+            parts = List.copyOf(kept);
+            Files.deleteIfExists(oldest.path);
+        }
+    }
+
+    /** Values of keys that were deleted from a place up to a revision, in this order. A damaged file gives what is before the damage. */
+    Values read(Place from, long toRevision) {
+        Iterator<Part> asked = parts.stream().filter(part -> part.lastRevision >= from.revision() && part.first.revision() <= toRevision).iterator();
+        return new Values(asked, from, toRevision);
+    }
+
+    /** Saves values. They are durable and can be read after {@link #finish}. */
+    final class Writer implements Closeable {
+        private Optional<RecordFile> file = Optional.empty();
+        private Place first = Place.of(0);
+        private long lastRevision;
+        private long keys;
+
+        /** Keys come in the order of their places. */
+        void add(DeletedKey key) throws IOException {
+            if (file.isPresent() && file.get().sizeBytes() >= limits.partSize) {
+                finish();
+            }
+            if (file.isEmpty()) {
+                if (Files.getFileStore(folder).getUsableSpace() < FREE_BYTES) {
+                    throw new IOException("the disk has less than " + (FREE_BYTES >> 20) + " MiB left");
+                }
+                file = Optional.of(RecordFile.create(folder.resolve(UNFINISHED)));
+                first = key.place();
+                keys = 0;
+            }
+            file.get().add(record(key.place(), key.kv()));
+            lastRevision = key.place().revision();
+            keys++;
+        }
+
+        void finish() throws IOException {
+            if (file.isEmpty()) {
+                return;
+            }
+            try (RecordFile full = file.get()) {
+                full.add(record(new Place(END, keys), ByteString.EMPTY));
+                full.sync();
+                file = Optional.empty();
+                Path path = folder.resolve("%016x-%016x-%016x.bin".formatted(first.revision(), first.sub(), lastRevision));
+                if (parts.stream().anyMatch(part -> part.path.equals(path) && part.keys > keys)) {
+                    Files.delete(folder.resolve(UNFINISHED)); // a crash interrupted the compaction, which had removed some of these values
+                    return;
+                }
+                Files.move(folder.resolve(UNFINISHED), path, StandardCopyOption.ATOMIC_MOVE);
+                syncNames();
+                List<Part> all = new ArrayList<>(parts);
+                all.removeIf(part -> part.path.equals(path));
+                all.add(new Part(path, first, lastRevision, Instant.now(), full.sizeBytes(), keys));
+                all.sort(BY_PLACE);
+                parts = List.copyOf(all);
+            }
+            trim(Instant.now());
+        }
+
+        private void syncNames() throws IOException {
+            try (FileChannel names = FileChannel.open(folder, StandardOpenOption.READ)) {
+                names.force(true);
+            }
+        }
+
+        private static byte[] record(Place place, ByteString kv) {
+            byte[] record = new byte[PLACE_BYTES + kv.size()];
+            ByteBuffer.wrap(record).putLong(place.revision()).putLong(place.sub());
+            kv.copyTo(record, PLACE_BYTES);
+            return record;
+        }
+
+        /** Drops values that were not finished. */
+        @Override
+        public void close() throws IOException {
+            if (file.isPresent()) {
+                file.get().close();
+                Files.deleteIfExists(folder.resolve(UNFINISHED));
+            }
+        }
+    }
+
+    /** Reads one file. */
+    private static final class PartReader implements Closeable {
+        private final Path path;
+        private final RecordFile.Reader records;
+        private long keys;
+
+        PartReader(Path path) throws IOException {
+            this.path = path;
+            records = new RecordFile.Reader(path);
+        }
+
+        Optional<DeletedKey> next() throws IOException {
+            Optional<byte[]> record = records.next();
+            if (record.isEmpty() || record.get().length < PLACE_BYTES) {
+                LOG.warn("a file of deleted values is damaged, the values behind that place are lost file={} at-byte={}", path, records.validBytes());
+                return Optional.empty();
+            }
+            ByteBuffer bytes = ByteBuffer.wrap(record.get());
+            Place place = new Place(bytes.getLong(), bytes.getLong());
+            if (place.revision() == END) {
+                if (place.sub() != keys) {
+                    LOG.warn("a file of deleted values has lost some of them file={} expected={} found={}", path, place.sub(), keys);
+                }
+                return Optional.empty();
+            }
+            keys++;
+            return Optional.of(new DeletedKey(place, ByteString.copyFrom(bytes)));
+        }
+
+        @Override
+        public void close() throws IOException {
+            records.close();
+        }
+    }
+
+    /** Reads one file after the other. Used by one thread. */
+    static final class Values implements Iterator<DeletedKey>, Closeable {
+        private final Iterator<Part> left;
+        private final long toRevision;
+        /** Behind the last value that was found: some are in two files, if a compaction began again after a crash. */
+        private Place from;
+        private Optional<PartReader> open = Optional.empty();
+        private Optional<DeletedKey> next;
+
+        private Values(Iterator<Part> left, Place from, long toRevision) {
+            this.left = left;
+            this.from = from;
+            this.toRevision = toRevision;
+            next = find();
+        }
+
+        @Override
+        public boolean hasNext() {
+            return next.isPresent();
+        }
+
+        @Override
+        public DeletedKey next() {
+            DeletedKey found = next.orElseThrow(NoSuchElementException::new);
+            next = find();
+            return found;
+        }
+
+        private Optional<DeletedKey> find() {
+            try {
+                while (open.isPresent() || left.hasNext()) {
+                    if (open.isEmpty()) {
+                        open = open(left.next().path);
+                    }
+                    Optional<DeletedKey> key = open.isPresent() ? open.get().next() : Optional.empty();
+                    if (key.isEmpty()) {
+                        close();
+                    } else if (isAsked(key.get().place())) {
+                        from = new Place(key.get().place().revision(), key.get().place().sub() + 1);
+                        return key;
+                    }
+                }
+                return Optional.empty();
+            } catch (IOException failure) {
+                throw new UncheckedIOException("the recycle bin cannot be read", failure);
+            }
+        }
+
+        /** Empty if the file was removed since, because it was the oldest. */
+        private static Optional<PartReader> open(Path path) throws IOException {
+            try {
+                return Optional.of(new PartReader(path));
+            } catch (NoSuchFileException removed) {
+                return Optional.empty();
+            }
+        }
+
+        private boolean isAsked(Place place) {
+            boolean before = place.revision() < from.revision() || place.revision() == from.revision() && place.sub() < from.sub();
+            return !before && place.revision() <= toRevision;
+        }
+
+        @Override
+        public void close() throws IOException {
+            if (open.isPresent()) {
+                open.get().close();
+                open = Optional.empty();
+            }
+        }
+    }
+}

@@ -1,0 +1,222 @@
+package io.tenon.history;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import io.tenon.api.RefusedException;
+import io.tenon.api.Refusals;
+import io.tenon.api.history.DeletedGroup.Request;
+import io.tenon.api.kv.KeyHistory;
+import io.tenon.history.DeletedGroups.Group;
+import io.tenon.spi.history.HistoryKeeper;
+import io.tenon.spi.history.HistoryKeeper.Deletion;
+import io.tenon.spi.history.HistoryKeeper.News;
+import io.tenon.wire.mvccpb.KeyValue;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class DeletionRecorderTest {
+    private static final long ENDED_LEASE = 7;
+
+    @TempDir
+    private Path folder;
+    private final PastDeletions history = new PastDeletions();
+    /** Of the newest recorder. */
+    private RevisionTimes times;
+
+    /** Deletions in the order of their places; those before the first readable revision are refused. */
+    private static final class PastDeletions implements KeyHistory {
+        private final List<DeletedKey> deleted = new ArrayList<>();
+        private long readable;
+        /** Pages that can be read before a compaction removes everything. */
+        private int pagesLeft = Integer.MAX_VALUE;
+
+        void add(long revision, long sub, String key, long lease) {
+            KeyValue kv = KeyValue.newBuilder().setKey(ByteString.copyFromUtf8(key)).setValue(ByteString.copyFromUtf8("value of " + key)).setLease(lease)
+                    .build();
+            deleted.add(new DeletedKey(new Place(revision, sub), kv.toByteString()));
+        }
+
+        @Override
+        public long revision() {
+            return Long.MAX_VALUE;
+        }
+
+        @Override
+        public long compactRevision() {
+            return readable - 1;
+        }
+
+        @Override
+        public Page read(long fromRevision, int mostRevisions, long mostBytes) {
+            throw new AssertionError("only deletions are read");
+        }
+
+        @Override
+        public Optional<ByteString> valueBefore(ByteString key, long revision) {
+            throw new AssertionError("only deletions are read");
+        }
+
+        @Override
+        public long deletedFrom() {
+            return readable;
+        }
+
+        /** A page has two keys. */
+        @Override
+        public DeletedPage deleted(Place from, long toRevision) {
+            if (from.revision() < readable || pagesLeft-- == 0) {
+                throw Refusals.COMPACTED.asException();
+            }
+            List<DeletedKey> left = deleted.stream().filter(key -> key.place().revision() <= toRevision).filter(key ->
+                    key.place().revision() > from.revision() || key.place().revision() == from.revision() && key.place().sub() >= from.sub()).toList();
+            return new DeletedPage(left.subList(0, Math.min(2, left.size())), left.size() > 2 ? Optional.of(left.get(2).place()) : Optional.empty());
+        }
+    }
+
+    private DeletionRecorder recorder(RecycleBin bin) throws IOException {
+        times = new RevisionTimes(folder, 1 << 20);
+        return new DeletionRecorder(history, () -> lease -> lease != ENDED_LEASE,
+                new DeletionRecorder.Files(times, GroupFile.open(folder), bin));
+    }
+
+    private RecycleBin bin() throws IOException {
+        return RecycleBin.open(folder.resolve("bin"), new RecycleBin.Limits(1 << 20, Duration.ofHours(1), 1 << 20));
+    }
+
+    private static Deletion deletion(long revision, long keys, String first, String last) {
+        return new Deletion(revision, keys, ByteString.copyFromUtf8(first), ByteString.copyFromUtf8(last), HistoryKeeper.Request.RANGE, "");
+    }
+
+    private static List<String> keys(DeletedValues values) {
+        List<String> keys = new ArrayList<>();
+        values.forEachRemaining(key -> keys.add(key.place().revision() + " " + DeletionRecorder.keyValue(key).getKey().toStringUtf8()));
+        return keys;
+    }
+
+    @Test
+    void recordedValuesAreSavedBeforeACompaction() throws IOException {
+        history.add(3, 0, "/app/a", 0);
+        history.add(3, 1, "/app/b", 0);
+        history.add(3, 2, "/app/c", 0);
+        history.add(4, 0, "/lease/x", ENDED_LEASE); // not told, because its lease has ended
+        history.add(5, 0, "/app/d", 0);
+        history.add(8, 0, "/app/e", 0);
+        RecycleBin bin = bin();
+        try (DeletionRecorder recorder = recorder(bin)) {
+            recorder.record(new News(0, 9, List.of(
+                    deletion(3, 3, "/app/a", "/app/c"), deletion(5, 1, "/app/d", "/app/d"), deletion(8, 1, "/app/e", "/app/e"))), 50);
+            recorder.save(6);
+            history.readable = 7;
+            assertEquals(4, bin.size().keys());
+            try (DeletedValues values = new DeletedValues(history, bin, 3, 9)) {
+                assertEquals(List.of("3 /app/a", "3 /app/b", "3 /app/c", "5 /app/d", "8 /app/e"), keys(values));
+            }
+            assertEquals(List.of(1L, 2L), recorder.groups().stream().map(Group::number).toList());
+        }
+    }
+
+    @Test
+    void missedDeletionsAreFoundInTheRows() throws IOException {
+        history.add(3, 0, "/app/a", 0);
+        history.add(3, 1, "/app/b", 0);
+        history.add(3, 2, "/app/c", 0);
+        history.add(4, 0, "/lease/x", ENDED_LEASE);
+        history.add(5, 0, "/app/d", 0);
+        try (DeletionRecorder recorder = recorder(bin())) {
+            recorder.record(new News(6, 6, List.of()), 50);
+            assertTrue(recorder.hasGap());
+            while (recorder.hasGap()) {
+                recorder.readGap();
+            }
+            assertEquals(List.of("3 UNKNOWN", "1 KEYS"), recorder.groups().stream().map(group -> group.keys() + " " + group.request()).toList());
+            assertEquals("/app/c", recorder.groups().getFirst().last().toStringUtf8());
+        }
+    }
+
+    @Test
+    void deletionsAppliedAgainAfterARestartCountOnce() throws IOException {
+        News news = new News(0, 9, List.of(deletion(3, 3, "/app/a", "/app/c")));
+        try (DeletionRecorder recorder = recorder(bin())) {
+            recorder.record(news, 50);
+        }
+        try (DeletionRecorder recorder = recorder(bin())) {
+            recorder.record(news, 60);
+            assertEquals(List.of(Request.RANGE), recorder.groups().stream().map(Group::request).toList());
+            assertEquals(50, recorder.groups().getFirst().seconds());
+        }
+    }
+
+    @Test
+    void timesWithoutRecordsAreUnknown() throws IOException {
+        try (DeletionRecorder recorder = recorder(bin())) {
+            recorder.record(new News(0, 5, List.of()), 100);
+            recorder.record(new News(5, 6, List.of()), 200);
+            recorder.record(new News(50, 51, List.of()), 300); // a snapshot was received
+            assertEquals(OptionalLong.of(5), times.lookup().revision(Instant.ofEpochSecond(199)));
+            assertEquals(OptionalLong.empty(), times.lookup().revision(Instant.ofEpochSecond(250)));
+            recorder.end(400);
+        }
+        try (DeletionRecorder recorder = recorder(bin())) {
+            recorder.record(new News(40, 60, List.of()), 500);
+            assertEquals(OptionalLong.of(51), times.lookup().revision(Instant.ofEpochSecond(400)));
+            assertEquals(OptionalLong.empty(), times.lookup().revision(Instant.ofEpochSecond(450)));
+            assertEquals(OptionalLong.of(60), times.lookup().revision(Instant.ofEpochSecond(501)));
+        }
+    }
+
+    private void deleteFourKeys(DeletionRecorder recorder) throws IOException {
+        for (int sub = 0; sub < 4; sub++) {
+            history.add(3, sub, "/app/" + sub, 0);
+        }
+        recorder.record(new News(0, 9, List.of(deletion(3, 4, "/app/0", "/app/3"))), 50);
+    }
+
+    @Test
+    void nextCompactionDoesNotSaveTheSameValues() throws IOException {
+        RecycleBin bin = bin();
+        try (DeletionRecorder recorder = recorder(bin)) {
+            deleteFourKeys(recorder);
+            history.add(10, 0, "/app/later", 0);
+            recorder.record(new News(9, 10, List.of(deletion(10, 1, "/app/later", "/app/later"))), 51);
+            recorder.save(6);
+            recorder.save(10);
+            assertEquals(5, bin.size().keys());
+        }
+    }
+
+    @Test
+    void valuesThatWereReadInTimeAreSaved() throws IOException {
+        RecycleBin bin = bin();
+        try (DeletionRecorder recorder = recorder(bin)) {
+            deleteFourKeys(recorder);
+            history.pagesLeft = 1;
+            assertThrows(RefusedException.class, () -> recorder.save(6));
+            assertEquals(2, bin.size().keys());
+        }
+    }
+
+    @Test
+    void compactionSavesWhatWasFoundOfUnfinishedGaps() throws IOException {
+        RecycleBin bin = bin();
+        try (DeletionRecorder recorder = recorder(bin)) {
+            for (int revision = 3; revision < 9; revision++) {
+                history.add(revision, 0, "/app/" + revision, 0);
+            }
+            recorder.record(new News(9, 9, List.of()), 50);
+            recorder.save(4);
+            assertTrue(recorder.hasGap());
+            assertEquals(2, bin.size().keys());
+        }
+    }
+}

@@ -1,0 +1,236 @@
+package io.tenon.mvcc;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.tenon.api.RefusedException;
+import io.tenon.api.kv.KeyHistory.DeletedKey;
+import io.tenon.api.kv.KeyHistory.DeletedPage;
+import io.tenon.api.kv.KeyHistory.KeyRevision;
+import io.tenon.api.kv.KeyHistory.Place;
+import io.tenon.mvcc.read.StoredKeyValue;
+import io.tenon.spi.history.HistoryKeeper;
+import io.tenon.testkit.state.MemoryTables;
+import io.tenon.wire.etcdserverpb.CompactionRequest;
+import io.tenon.wire.etcdserverpb.DeleteRangeRequest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class HistoryKeepersTest {
+
+    /** Records what it is told, and saves for as long as the test wants. */
+    private static final class RecordingKeeper implements HistoryKeeper {
+        final List<News> news = new ArrayList<>();
+        final List<Long> compactions = new ArrayList<>();
+        final CompletableFuture<Void> saved = new CompletableFuture<>();
+
+        @Override
+        public void advanced(News now) {
+            news.add(now);
+        }
+
+        @Override
+        public CompletionStage<?> compacting(long revision) {
+            compactions.add(revision);
+            return saved;
+        }
+
+        List<Deletion> deletions() {
+            return news.stream().flatMap(one -> one.deletions().stream()).toList();
+        }
+    }
+
+    private static MvccNode node(HistoryKeeper keeper) {
+        MvccNode node = MvccNode.start(new MemoryTables(), Map.of());
+        node.mvcc.bindKeeper(keeper);
+        return node;
+    }
+
+    private static void tickFor(MvccNode node, int seconds) {
+        for (int tick = 0; tick < seconds * 10; tick++) {
+            node.workers.runAll();
+            node.state.tick(MvccNode.TICK_NANOS);
+        }
+    }
+
+    private static List<String> values(DeletedPage page) {
+        return page.keys().stream().map(DeletedKey::kv).map(StoredKeyValue::message)
+                .map(kv -> kv.getKey().toStringUtf8() + "=" + kv.getValue().toStringUtf8()).toList();
+    }
+
+    @Test
+    void keeperGetsDeletionsOnceASecondAndNothingWhenIdle() {
+        RecordingKeeper keeper = new RecordingKeeper();
+        MvccNode node = node(keeper);
+        for (String key : List.of("a/1", "a/2", "a/3", "b")) {
+            node.put(key, "value");
+        }
+        node.delete(DeleteRangeRequest.newBuilder().setKey(MvccNode.bytes("a/")).setRangeEnd(MvccNode.bytes("a0")).build()).answer();
+        node.delete("b");
+        tickFor(node, 3);
+        assertEquals(List.of(6L, 7L), keeper.deletions().stream().map(HistoryKeeper.Deletion::revision).toList());
+        HistoryKeeper.Deletion range = keeper.deletions().getFirst();
+        assertEquals(List.of(3L, "a/1", "a/3", HistoryKeeper.Request.RANGE),
+                List.of(range.keys(), range.first().toStringUtf8(), range.last().toStringUtf8(), range.request()));
+        assertEquals(HistoryKeeper.Request.KEY, keeper.deletions().getLast().request());
+        assertEquals(7, keeper.news.getLast().revision());
+        int told = keeper.news.size();
+        tickFor(node, 5);
+        assertEquals(told, keeper.news.size());
+    }
+
+    @Test
+    void rowsStayUntilTheKeeperHasSavedThem() {
+        RecordingKeeper keeper = new RecordingKeeper();
+        MvccNode node = node(keeper);
+        node.put("a", "1");
+        node.put("a", "2");
+        node.delete("a");
+        node.put("b", "1");
+        node.compact(CompactionRequest.newBuilder().setRevision(5).build()).answer();
+        tickFor(node, 2);
+        assertEquals(List.of(5L), keeper.compactions);
+        assertEquals(1, keeper.deletions().size());
+        assertEquals(List.of("a=2"), values(node.past.deleted(Place.of(2), 5)));
+        keeper.saved.complete(null);
+        tickFor(node, 2);
+        assertThrows(RefusedException.class, () -> node.past.deleted(Place.of(2), 5));
+        assertEquals(List.of(), values(node.past.deleted(Place.of(6), 9)));
+    }
+
+    @Test
+    void keeperThatHangsDelaysRemovalForALimitedTime() {
+        RecordingKeeper keeper = new RecordingKeeper();
+        MvccNode node = node(keeper);
+        node.put("a", "1");
+        node.delete("a");
+        node.compact(CompactionRequest.newBuilder().setRevision(3).build()).answer();
+        tickFor(node, (int) HistoryKeepers.LONGEST_SAVING.toSeconds() - 2);
+        assertEquals(0, node.past.deletedFrom());
+        tickFor(node, 4);
+        assertEquals(4, node.past.deletedFrom());
+        assertTrue(node.mvcc.isAtRest());
+    }
+
+    @Test
+    void keeperThatThrowsIsNotCalledAgain() {
+        int[] calls = {0};
+        MvccNode node = node(new HistoryKeeper() {
+            @Override
+            public void advanced(News news) {
+                calls[0]++;
+                throw new IllegalStateException("planned");
+            }
+
+            @Override
+            public CompletionStage<?> compacting(long revision) {
+                throw new AssertionError("called again");
+            }
+        });
+        node.put("a", "1");
+        tickFor(node, 2);
+        node.put("a", "2");
+        node.compactNow(3);
+        assertEquals(1, calls[0]);
+        assertTrue(node.mvcc.isAtRest());
+    }
+
+    @Test
+    void droppedNotesAreAnnouncedAsIncomplete() {
+        MvccNode node = MvccNode.start(new MemoryTables(), Map.of());
+        String longKey = "k".repeat(100_000);
+        for (int round = 0; round < 8; round++) {
+            node.put(longKey, "value");
+            node.delete(longKey);
+        }
+        RecordingKeeper keeper = new RecordingKeeper();
+        node.mvcc.bindKeeper(keeper);
+        tickFor(node, 2);
+        long completeAfter = keeper.news.getFirst().completeAfter();
+        assertTrue(completeAfter > 2, "nothing was dropped");
+        assertEquals(completeAfter + 2, keeper.deletions().getFirst().revision());
+        assertEquals(17, keeper.deletions().getLast().revision());
+    }
+
+    @Test
+    void deletedKeysAreReadInPages() {
+        MvccNode node = MvccNode.start(new MemoryTables(), Map.of());
+        for (int key = 0; key < 1500; key++) {
+            node.put("k%04d".formatted(key), "v" + key);
+        }
+        long revision = node.mvcc.revision() + 1;
+        node.delete(DeleteRangeRequest.newBuilder().setKey(MvccNode.bytes("k")).setRangeEnd(MvccNode.bytes("l")).build()).answer();
+        DeletedPage first = node.past.deleted(Place.of(0), revision);
+        List<String> all = new ArrayList<>(values(first));
+        DeletedPage second = node.past.deleted(first.next().orElseThrow(), revision);
+        all.addAll(values(second));
+        assertTrue(second.next().isEmpty());
+        assertEquals(1500, all.size());
+        assertEquals(List.of("k0000=v0", "k1499=v1499"), List.of(all.getFirst(), all.getLast()));
+    }
+
+    @Test
+    void revisionsOfAKeyEndAtTheCompaction() {
+        MvccNode node = MvccNode.start();
+        node.put("a", "1");
+        node.put("a", "2");
+        node.delete("a");
+        node.put("a", "3");
+        assertEquals(List.of(new KeyRevision(5, false), new KeyRevision(4, true), new KeyRevision(3, false), new KeyRevision(2, false)),
+                node.past.revisions(MvccNode.bytes("a")));
+        node.compactNow(3);
+        assertEquals(List.of(new KeyRevision(5, false), new KeyRevision(4, true), new KeyRevision(3, false)), node.past.revisions(MvccNode.bytes("a")));
+    }
+
+    @Test
+    void frequentCompactionsDoNotExtendTheWait() {
+        RecordingKeeper keeper = new RecordingKeeper();
+        MvccNode node = node(keeper);
+        node.put("a", "1");
+        node.delete("a");
+        for (int revision = 3; revision < 8; revision++) {
+            node.put("b", "1");
+            node.compact(CompactionRequest.newBuilder().setRevision(revision).build()).answer();
+            tickFor(node, 8);
+        }
+        assertTrue(node.past.deletedFrom() > 3, () -> "rows are left from revision " + node.past.deletedFrom() + " on");
+    }
+
+    /** A node whose keepers have not started yet. */
+    private static MvccNode started(Path data) {
+        MvccNode node = MvccNode.start(new MemoryTables(), Map.of("data-dir", data.toString()));
+        node.put("a", "1");
+        node.delete("a");
+        node.compact(CompactionRequest.newBuilder().setRevision(3).build()).answer();
+        tickFor(node, 5);
+        return node;
+    }
+
+    @Test
+    void compactionsAtAStartWaitForAKnownKeeper(@TempDir Path data) throws IOException {
+        assertEquals(4, started(data).past.deletedFrom());
+        Files.createDirectories(data.resolve("member/tenon/history"));
+        MvccNode node = started(data);
+        assertEquals(0, node.past.deletedFrom());
+        RecordingKeeper keeper = new RecordingKeeper();
+        node.mvcc.bindKeeper(keeper);
+        tickFor(node, 1);
+        assertEquals(List.of(3L), keeper.compactions);
+        keeper.saved.complete(null);
+        tickFor(node, 1);
+        assertEquals(4, node.past.deletedFrom());
+
+        MvccNode without = started(data);
+        tickFor(without, (int) HistoryKeepers.LONGEST_START.toSeconds());
+        assertEquals(4, without.past.deletedFrom());
+    }
+}

@@ -1,0 +1,112 @@
+package io.tenon.shell.command;
+
+import io.tenon.api.Slot;
+import io.tenon.api.comparison.ComparedMember;
+import io.tenon.api.comparison.ComparedMember.Difference;
+import io.tenon.api.comparison.ComparisonResult;
+import io.tenon.api.comparison.MemberComparison;
+import io.tenon.shell.text.Cell;
+import io.tenon.shell.text.Report;
+import io.tenon.shell.text.Table;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+
+/** {@code tenon:compare}: whether all members have the same data, and which one has not. */
+@Component(service = Command.class, immediate = true)
+@Command.Name(function = "compare")
+public final class CompareCommand extends Command {
+    private static final String NOW = "--now";
+    /** Each member may take a minute for its hash. */
+    private static final long PATIENCE_SECONDS = 600;
+    private static final Help HELP = new Help("whether all members have the same data, and which one differs", List.of(
+            "compare          the last comparison: program, revision, hash and verdict of every member",
+            "compare --now    compares now; every member hashes its whole keyspace for it, one after the other",
+            "This member compares by itself every minute, and large keyspaces less often (--tenon-compare-interval)",
+            "A keyspace whose hash takes more than two seconds is compared as a whole only with --now, because members of etcd apply no writes meanwhile"),
+            "compare");
+    private static final DateTimeFormatter CLOCK = DateTimeFormatter.ofPattern("HH:mm", Locale.ROOT);
+    private static final DateTimeFormatter DAY_AND_CLOCK = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm", Locale.ROOT);
+
+    private final MemberComparison comparison;
+
+    @Activate
+    public CompareCommand(@Reference(target = Slot.TARGET) MemberComparison comparison) {
+        super(HELP, NOW);
+        this.comparison = comparison;
+    }
+
+    @Override
+    protected String run(CommandArguments arguments) throws InterruptedException {
+        boolean now = arguments.flag(NOW);
+        arguments.end();
+        ComparisonResult result = ReplyFuture.<ComparisonResult>begin(now ? comparison::compareNow : comparison::latest).await(PATIENCE_SECONDS);
+        return arguments.answer(report(result, ZoneId.systemDefault(), Instant.now()));
+    }
+
+    /** @param now times of another day are shown with their date */
+    static Report report(ComparisonResult result, ZoneId zone, Instant now) {
+        Table table = new Table(Table.Column.of("member"), Table.Column.forPrograms("id"), Table.Column.of("program"), Table.Column.of("revision"),
+                Table.Column.of("hash"), Table.Column.of("verdict"), Table.Column.forPrograms("sinceRevision"), Table.Column.forPrograms("sinceTime"),
+                Table.Column.forPrograms("agreedRevision"));
+        for (ComparedMember member : result.members().stream().sorted(Comparator.comparing(one -> one.member().name())).toList()) {
+            Optional<Difference> difference = member.difference();
+            Cell name = Cell.of(member.member().name().isEmpty() ? Long.toHexString(member.member().id()) : member.member().name());
+            table.row(member.member().id() == result.self() ? name.reads(name.text() + " *") : name, Cell.id(member.member().id()),
+                    member.program().isEmpty() ? Cell.none() : Cell.of(member.program()),
+                    member.data().map(data -> Cell.number(data.revision())).orElseGet(Cell::none),
+                    member.data().map(data -> Cell.of(HexFormat.of().toHexDigits((int) data.hash()))).orElseGet(Cell::none),
+                    Cell.of(member.verdict()).reads(words(member, result.finding(), zone, now)),
+                    difference.map(since -> Cell.number(since.revision())).orElseGet(Cell::none),
+                    difference.map(since -> Cell.of(since.time().toString())).orElseGet(Cell::none),
+                    difference.flatMap(Difference::agreedRevision).map(Cell::number).orElseGet(Cell::none));
+        }
+        Report report = new Report().fact("compared at revision", "revision", Cell.number(result.revision()))
+                .fact("time", Cell.of(result.time().toString()).reads(clock(result.time(), zone, now)))
+                .fact("finding", Cell.of(result.finding()).reads(words(result)))
+                .table("members", table, "no members").forPrograms("next", Cell.of(result.nextCommand()));
+        result.nextCommand().ifPresent(next -> report.remark("next: " + next));
+        return report;
+    }
+
+    private static String words(ComparisonResult result) {
+        return switch (result.finding()) {
+            case AGREEMENT -> {
+                long agreeing = result.members().stream().filter(member -> member.verdict() == ComparedMember.Verdict.AGREES).count();
+                yield agreeing == result.members().size() ? "all members have the same data"
+                        : agreeing > 1 ? "all members that could be compared have the same data" : "no other member could be compared";
+            }
+            case MAJORITY -> "a majority agrees, and the other members are wrong";
+            case NO_MAJORITY -> "members differ, and no majority agrees: it is not known which of them is wrong";
+            case LOST_KEYS -> "a member had no keys at a revision at which others had some: it has lost them";
+            case PROGRAMS_DIFFER -> "most members agree, but another program does not: one program has a defect, or a store is damaged (storage verify)";
+        };
+    }
+
+    private static String words(ComparedMember member, ComparisonResult.Finding finding, ZoneId zone, Instant now) {
+        String verdict = switch (member.verdict()) {
+            case AGREES -> finding == ComparisonResult.Finding.LOST_KEYS ? "has its keys" : "agrees";
+            case DIFFERS, UNDECIDED -> "differs";
+            case LOST_KEYS -> "has lost keys";
+            case LISTS_OTHER_MEMBERS -> "lists other members";
+            case HAS_OTHER_USERS -> "has other users or roles";
+            case BEHIND -> "not compared, it has been behind";
+            case NOT_COMPARED -> "not compared, it has another compaction";
+            case NO_ANSWER -> "does not answer";
+        };
+        return member.difference().map(since -> verdict + " since revision " + since.revision() + " (" + clock(since.time(), zone, now) + ")").orElse(verdict);
+    }
+
+    private static String clock(Instant time, ZoneId zone, Instant now) {
+        boolean today = time.atZone(zone).toLocalDate().equals(now.atZone(zone).toLocalDate());
+        return (today ? CLOCK : DAY_AND_CLOCK).format(time.atZone(zone));
+    }
+}

@@ -1,0 +1,95 @@
+package io.tenon.shell.command;
+
+import com.google.protobuf.ByteString;
+import io.tenon.api.Slot;
+import io.tenon.api.history.DeletedGroup;
+import io.tenon.api.history.KeyRecovery;
+import io.tenon.shell.text.Cell;
+import io.tenon.shell.text.Report;
+import io.tenon.shell.text.Table;
+import io.tenon.shell.text.Table.Column;
+import io.tenon.shell.text.TimeFormat;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+
+/** {@code tenon:deleted}: what was deleted, and can come back. */
+@Component(service = Command.class, immediate = true)
+@Command.Name(function = "deleted")
+public final class DeletedCommand extends Command {
+    private static final String ALL = "--all";
+    private static final int USUAL_LIMIT = 20;
+    private static final Help HELP = new Help("keys that were deleted, and can come back", List.of(
+            "deleted            the " + USUAL_LIMIT + " deletions with most keys, newest first; 'undelete N' restores one",
+            "deleted PREFIX     those whose keys may begin with this",
+            "deleted --all      all of them",
+            "Keys that ended with their lease are not listed."), "deleted");
+
+    private final KeyRecovery recovery;
+
+    @Activate
+    public DeletedCommand(@Reference(target = Slot.TARGET) KeyRecovery recovery) {
+        super(HELP, ALL);
+        this.recovery = recovery;
+    }
+
+    @Override
+    protected String run(CommandArguments arguments) {
+        boolean all = arguments.flag(ALL);
+        ByteString prefix = ByteString.copyFromUtf8(arguments.next().orElse(""));
+        arguments.end();
+        return arguments.answer(report(recovery, prefix, all ? Integer.MAX_VALUE : USUAL_LIMIT));
+    }
+
+    static Report report(KeyRecovery recovery, ByteString prefix, int most) {
+        List<DeletedGroup> found = recovery.deleted().stream().filter(group -> group.prefix().startsWith(prefix) || prefix.startsWith(group.prefix())).toList();
+        Set<Long> shown = found.stream().sorted(Comparator.comparingLong(DeletedGroup::keys).reversed()).limit(most).map(DeletedGroup::number)
+                .collect(Collectors.toSet());
+        Instant now = Instant.now();
+        Table table = new Table(new Column("n", "number"), new Column("when", "time"), new Column("ago", "agoSeconds"), Column.of("keys"), Column.of("prefix"),
+                Column.forPrograms("namespace"), Column.of("by"), Column.of("request"), Column.of("values"));
+        found.stream().filter(group -> shown.contains(group.number())).forEach(group -> table.row(Cell.number(group.number()),
+                TimeFormat.when(group.time(), now), TimeFormat.ago(group.time(), now), Cell.count(group.keys()), prefix(group),
+                group.namespace().isEmpty() ? Cell.none() : namespace(group), name(group.user()), request(group), Cell.of(group.values())));
+        Report report = new Report().table("deleted", table, "no deletion is recorded on this member");
+        if (found.size() > shown.size()) {
+            report.remark("those with most keys, " + shown.size() + " of " + found.size() + "; deleted --all shows the others, too");
+        }
+        return table.isEmpty() ? report : report.remark("restore with:  undelete N");
+    }
+
+    private static Cell name(String name) {
+        return name.isEmpty() ? Cell.none() : Cell.of(name);
+    }
+
+    private static Cell prefix(DeletedGroup group) {
+        Cell prefix = Cell.key(group.prefix());
+        return group.namespace().isEmpty() ? prefix : prefix.reads(prefix.text() + "*/" + namespace(group).text() + "/");
+    }
+
+    /** It is a part of keys, which may have any bytes. */
+    private static Cell namespace(DeletedGroup group) {
+        return Cell.key(ByteString.copyFromUtf8(group.namespace()));
+    }
+
+    private static Cell request(DeletedGroup group) {
+        String first = rest(group, group.first());
+        String keys = ", " + first + " to " + rest(group, group.last());
+        return Cell.of(group.request()).reads(switch (group.request()) {
+            case KEYS -> group.keys() == 1 ? "one key, " + first : "single keys";
+            case RANGE -> "one range" + keys;
+            case TRANSACTION -> "one transaction" + keys;
+            case UNKNOWN -> "unknown, at that time or before";
+        });
+    }
+
+    /** What follows the prefix. */
+    private static String rest(DeletedGroup group, ByteString key) {
+        return Cell.key(key.substring(Math.min(group.prefix().size(), key.size()))).text();
+    }
+}

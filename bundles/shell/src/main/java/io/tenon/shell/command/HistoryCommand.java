@@ -1,0 +1,62 @@
+package io.tenon.shell.command;
+
+import com.google.protobuf.ByteString;
+import io.tenon.api.Slot;
+import io.tenon.api.history.KeyRecovery;
+import io.tenon.api.history.KeyVersion;
+import io.tenon.shell.text.Cell;
+import io.tenon.shell.text.Report;
+import io.tenon.shell.text.Table;
+import io.tenon.shell.text.Table.Column;
+import io.tenon.shell.text.TimeFormat;
+import java.time.Instant;
+import java.util.List;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+
+/** {@code tenon:history}: the versions of a key. */
+@Component(service = Command.class, immediate = true)
+@Command.Name(function = "history")
+public final class HistoryCommand extends Command {
+    private static final String DIFF = "--diff";
+    private static final String LIMIT = "--limit";
+    private static final int USUAL_LIMIT = 20;
+    private static final Help HELP = new Help("versions of a key that are still there", List.of(
+            "history KEY             the newest " + USUAL_LIMIT + " versions: when, revision, size, and how the value begins",
+            "history KEY --diff      the same with the changes of each",
+            "history KEY --limit N   the newest N",
+            "Versions before a compaction are gone, except the last ones of deleted keys."), "history /any/key");
+
+    private final KeyRecovery recovery;
+
+    @Activate
+    public HistoryCommand(@Reference(target = Slot.TARGET) KeyRecovery recovery) {
+        super(HELP, DIFF, LIMIT);
+        this.recovery = recovery;
+    }
+
+    @Override
+    protected String run(CommandArguments arguments) {
+        boolean diff = arguments.flag(DIFF);
+        int limit = Math.clamp(arguments.number(LIMIT).orElse(USUAL_LIMIT), 1, Integer.MAX_VALUE - 1);
+        String key = arguments.next().orElseThrow(() -> arguments.complaint("needs a key"));
+        arguments.end();
+        Instant now = Instant.now();
+        Table table = new Table(new Column("when", "time"), Column.of("revision"), Column.of("size"), Column.of("lease"),
+                diff ? Column.of("changes") : Column.of("value"));
+        for (KeyVersion version : recovery.versions(ByteString.copyFromUtf8(key), limit)) {
+            table.row(version.time().map(time -> TimeFormat.when(time, now)).orElseGet(Cell::none), Cell.number(version.revision()),
+                    version.value().map(value -> Cell.bytes(value.size())).orElseGet(Cell::none),
+                    version.lease() == 0 ? Cell.none() : Cell.lease(version.lease()),
+                    diff ? changes(version) : version.value().map(Cell::key).orElseGet(() -> Cell.none().reads("(deleted)")));
+        }
+        return arguments.answer(new Report().table("versions", table, "no version of " + key + " is on this member"));
+    }
+
+    private static Cell changes(KeyVersion version) {
+        Cell lines = Cell.list(version.changes());
+        return lines.reads(version.value().isEmpty() ? "(deleted)" : version.changes().isEmpty() ? "(no older version, or the same value)"
+                : String.join("\n", version.changes()));
+    }
+}

@@ -1,0 +1,98 @@
+package io.tenon.shell.command;
+
+import com.google.protobuf.ByteString;
+import io.tenon.api.Slot;
+import io.tenon.api.history.KeyRecovery;
+import io.tenon.api.history.RestoreRequest;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeParseException;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+
+/** {@code tenon:restore}: sets the keys with a prefix to what they were, or copies them from a backup. */
+@Component(service = Command.class, immediate = true)
+@Command.Name(function = "restore")
+public final class RestoreCommand extends Command {
+    private static final String AT = "--at";
+    private static final String REVISION = "--revision";
+    private static final String FROM = "--from";
+    private static final String INTO = "--into";
+    private static final Help HELP = new Help("restores the keys with a prefix from a past time or a backup", List.of(
+            "restore PREFIX --at TIME              what would change; deleted keys come back, later values are replaced, new keys stay",
+            "restore PREFIX --at TIME --yes        does it",
+            "    TIME         02:55, 02:55:30, 2026-01-31T02:55, 10m (ago) or now, in the node's time zone",
+            "    --revision N in the place of --at",
+            "restore PREFIX --from FILE [--into PREFIX2] [--yes]   copies keys of a snapshot; keys that exist are not changed",
+            "    FILE         the whole path; the node reads it",
+            "    --into       the keys begin with PREFIX2 instead",
+            "--without-lease  also keys whose lease has ended, without it"), "restore /app/ --at now");
+
+    private final KeyRecovery recovery;
+
+    @Activate
+    public RestoreCommand(@Reference(target = Slot.TARGET) KeyRecovery recovery) {
+        super(HELP, AT, REVISION, FROM, INTO, RestoreRun.YES, RestoreRun.WITHOUT_LEASE);
+        this.recovery = recovery;
+    }
+
+    @Override
+    protected String run(CommandArguments arguments) throws InterruptedException {
+        RestoreRun restore = RestoreRun.of(arguments);
+        Optional<String> time = arguments.option(AT);
+        OptionalLong revision = arguments.number(REVISION);
+        Optional<String> file = arguments.option(FROM);
+        Optional<String> into = arguments.option(INTO);
+        String prefix = arguments.next().orElseThrow(() -> arguments.complaint("needs a prefix, such as /app/"));
+        arguments.end();
+        if ((time.isPresent() ? 1 : 0) + (revision.isPresent() ? 1 : 0) + (file.isPresent() ? 1 : 0) != 1) {
+            throw arguments.complaint("needs one of " + AT + " TIME, " + REVISION + " N and " + FROM + " FILE");
+        }
+        if (into.isPresent() && file.isEmpty()) {
+            throw arguments.complaint(INTO + " needs " + FROM + " FILE");
+        }
+        ByteString keys = ByteString.copyFromUtf8(prefix);
+        String command = "restore " + prefix;
+        if (file.isPresent()) {
+            return restore.run(recovery, new RestoreRequest.Backup(Path.of(file.get()), keys, into.map(ByteString::copyFromUtf8).orElse(keys)),
+                    command + " " + FROM + " " + file.get() + into.map(other -> " " + INTO + " " + other).orElse(""));
+        }
+        if (revision.isPresent()) {
+            return restore.run(recovery, new RestoreRequest.PastRevision(keys, revision.getAsLong()), command + " " + REVISION + " " + revision.getAsLong());
+        }
+        ZonedDateTime now = ZonedDateTime.now(ZoneId.systemDefault()).truncatedTo(ChronoUnit.SECONDS);
+        Instant at = time(arguments, time.get(), now);
+        // The same time again when the next command is typed, also in the hour that comes twice when summer time ends.
+        return restore.run(recovery, new RestoreRequest.PastTime(keys, at), command + " " + AT + " " + at);
+    }
+
+    /** A time of day is the last one that is past. */
+    static Instant time(CommandArguments arguments, String word, ZonedDateTime now) {
+        try {
+            if (word.equals("now")) {
+                return now.toInstant();
+            }
+            if (word.matches("(\\d+h)?(\\d+m)?(\\d+s)?") && !word.isEmpty()) {
+                return now.toInstant().minus(Duration.parse("PT" + word.toUpperCase(Locale.ROOT)));
+            }
+            if (word.indexOf('T') > 0) {
+                return word.endsWith("Z") ? Instant.parse(word) : LocalDateTime.parse(word).atZone(now.getZone()).toInstant();
+            }
+            ZonedDateTime today = now.with(LocalTime.parse(word));
+            return (today.isAfter(now) ? today.minusDays(1) : today).toInstant();
+        } catch (DateTimeParseException noTime) {
+            throw arguments.complaint("does not know the time " + word + "; 02:55, 2026-01-31T02:55 and 10m are times");
+        }
+    }
+}

@@ -1,0 +1,51 @@
+package io.tenon.shell.command;
+
+import com.google.protobuf.ByteString;
+import io.tenon.api.Slot;
+import io.tenon.api.history.KeyRecovery;
+import io.tenon.api.history.RestoreRequest;
+import java.util.List;
+import java.util.Optional;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+
+/** {@code tenon:undelete}: restores deleted keys. */
+@Component(service = Command.class, immediate = true)
+@Command.Name(function = "undelete")
+public final class UndeleteCommand extends Command {
+    private static final int LISTED = 20;
+    private static final Help HELP = new Help("restores deleted keys", List.of(
+            "undelete                        the same as 'deleted'",
+            "undelete N                      what would be restored; changes nothing",
+            "undelete N --yes                restores the keys; those that exist again are not changed",
+            "undelete N --without-lease ...  also keys whose lease has ended, without it",
+            "If it is interrupted, the same command continues."), "undelete");
+
+    private final KeyRecovery recovery;
+
+    @Activate
+    public UndeleteCommand(@Reference(target = Slot.TARGET) KeyRecovery recovery) {
+        super(HELP, RestoreRun.YES, RestoreRun.WITHOUT_LEASE);
+        this.recovery = recovery;
+    }
+
+    @Override
+    protected String run(CommandArguments arguments) throws InterruptedException {
+        RestoreRun restore = RestoreRun.of(arguments);
+        Optional<String> number = arguments.next();
+        arguments.end();
+        if (number.isEmpty()) {
+            return arguments.answer(DeletedCommand.report(recovery, ByteString.EMPTY, LISTED));
+        }
+        return restore.run(recovery, new RestoreRequest.Deleted(number(arguments, number.get())), "undelete " + number.get());
+    }
+
+    private static long number(CommandArguments arguments, String word) {
+        try {
+            return Long.parseLong(word);
+        } catch (NumberFormatException noNumber) {
+            throw arguments.complaint("takes a number of the list that 'deleted' shows, not " + word);
+        }
+    }
+}

@@ -1,0 +1,30 @@
+package io.tenon.shell.command;
+
+import com.google.protobuf.ByteString;
+import io.tenon.api.history.DeletedGroup;
+import io.tenon.api.history.KeyRecovery;
+import io.tenon.api.history.KeyVersion;
+import io.tenon.api.history.RestoreRequest;
+import io.tenon.api.history.RestoreResult;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Has these deletions, and restores one key at each call. */
+record FixedRecovery(List<DeletedGroup> deleted) implements KeyRecovery {
+
+    @Override
+    public Optional<BinSize> bin() {
+        return Optional.empty();
+    }
+
+    @Override
+    public List<KeyVersion> versions(ByteString key, int most) {
+        return List.of();
+    }
+
+    @Override
+    public RestoreResult restore(RestoreRequest request, Consumer<RestoreResult> progress) {
+        return new RestoreResult(1, 1, 10, 0, 0, 0, 0, 0, 0);
+    }
+}

@@ -1,0 +1,43 @@
+package io.tenon.shell.command;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class RestoreCommandTest {
+    private static final ZonedDateTime NOW = ZonedDateTime.of(2026, 3, 1, 3, 10, 0, 0, ZoneId.of("Europe/Berlin"));
+
+    private static String time(String word) {
+        return RestoreCommand.time(new CommandArguments("restore", List.of(), System.out), word, NOW).toString();
+    }
+
+    @Test
+    void timesAreReadInTheNodesZone() {
+        assertEquals("2026-03-01T01:55:00Z", time("02:55"));
+        assertEquals("2026-02-28T22:55:07Z", time("23:55:07"));
+        assertEquals("2026-02-28T01:55:00Z", time("2026-02-28T02:55"));
+        assertEquals("2026-02-28T02:55:00Z", time("2026-02-28T02:55:00Z"));
+        assertEquals("2026-03-01T00:39:30Z", time("1h30m30s"));
+        assertEquals("2026-03-01T02:10:00Z", time("now"));
+    }
+
+    @Test
+    void unknownTimesAreRefused() {
+        for (String word : List.of("soon", "", "25:00", "2026-02-30T00:00")) {
+            assertThrows(IllegalArgumentException.class, () -> time(word), word);
+        }
+    }
+
+    /** In the hour after summer time ends, a local time would be one of two. */
+    @Test
+    void suggestedCommandHasTheTimeInUtc() throws InterruptedException {
+        CommandArguments arguments = new CommandArguments("restore", List.of("/app/", "--at", "10m"), System.out);
+        String answer = new RestoreCommand(new FixedRecovery(List.of())).run(arguments);
+        assertTrue(answer.matches("(?s).* restore /app/ --at [-0-9]+T[:0-9]+Z --yes"), answer);
+    }
+}

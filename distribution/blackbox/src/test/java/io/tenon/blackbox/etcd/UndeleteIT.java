@@ -1,0 +1,103 @@
+package io.tenon.blackbox.etcd;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import com.google.protobuf.ByteString;
+import io.tenon.blackbox.EtcdClient;
+import io.tenon.blackbox.EtcdServer;
+import io.tenon.blackbox.Etcdctl;
+import io.tenon.blackbox.InitialCluster;
+import io.tenon.blackbox.TenonServer;
+import io.tenon.harness.CommandResult;
+import io.tenon.wire.etcdserverpb.DeleteRangeRequest;
+import io.tenon.wire.etcdserverpb.LeaseGrantRequest;
+import io.tenon.wire.etcdserverpb.RangeRequest;
+import io.tenon.wire.etcdserverpb.RangeResponse;
+import io.tenon.wire.mvccpb.KeyValue;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Deleted keys come back on every member of a cluster, of which one is etcd's. */
+class UndeleteIT {
+    private static final int KEYS = 300;
+    private static final long LEASE = 5;
+    private static final ByteString PREFIX = EtcdClient.bytes("/app/");
+    private static final ByteString END = EtcdClient.bytes("/app0");
+
+    @TempDir
+    private Path folder;
+
+    @Test
+    void deletedKeysComeBackAfterCompactionAndRestart() throws Exception {
+        InitialCluster members = InitialCluster.of("first", "second", "go");
+        try (TenonServer first = TenonServer.launch(folder.resolve("first"), members.flags("first"));
+                TenonServer second = TenonServer.launch(folder.resolve("second"), members.flags("second"));
+                EtcdServer go = EtcdServer.start(folder.resolve("go"), members.flags("go"));
+                EtcdClient client = new EtcdClient(go.endpoint())) {
+            first.awaitReady();
+            second.awaitReady();
+            fill(client);
+            Map<String, String> before = keys(go.endpoint());
+            client.ok("KV/DeleteRange", DeleteRangeRequest.newBuilder().setKey(PREFIX).setRangeEnd(END).build());
+            client.putOk("/app/1", EtcdClient.bytes("written later"));
+            Path backup = folder.resolve("backup.db");
+            Etcdctl.ok(go.endpoint(), "snapshot", "save", backup.toString());
+            try (EtcdClient compacting = new EtcdClient(first)) {
+                compacting.compact(client.putOk("other", ByteString.EMPTY));
+            }
+            first.stop();
+            first.start();
+
+            JsonObject deletion = json(first, "deleted").getAsJsonArray("deleted").get(0).getAsJsonObject();
+            assertEquals(KEYS, deletion.get("keys").getAsInt());
+            assertEquals("bin", deletion.get("values").getAsString());
+            String undelete = "undelete " + deletion.get("number").getAsLong();
+            assertEquals(KEYS - 1, json(first, undelete).get("restored").getAsInt());
+            assertEquals(1, keys(go.endpoint()).size());
+            JsonObject result = json(first, undelete + " --yes");
+            assertEquals(KEYS - 1, result.get("restored").getAsInt());
+            assertEquals(1, result.get("changed").getAsInt());
+            assertEquals(1, result.get("withLease").getAsInt());
+
+            before.put("/app/1", "written later 0");
+            assertEquals(before, keys(go.endpoint()));
+            assertEquals(before, keys(second.endpoint()));
+            assertEquals(0, json(first, undelete + " --yes").get("restored").getAsInt());
+
+            JsonObject copy = json(second, "restore /app/1 --from " + backup + " --into /copy/1 --yes");
+            assertEquals(1, copy.get("restored").getAsInt());
+            assertEquals("written later", client.get("/copy/1").getKvs(0).getValue().toStringUtf8());
+        }
+    }
+
+    private static void fill(EtcdClient client) throws Exception {
+        client.ok("Lease/LeaseGrant", LeaseGrantRequest.newBuilder().setID(LEASE).setTTL(3000).build());
+        for (int key = 0; key < KEYS; key++) {
+            client.ok("KV/Put", EtcdClient.putOf("/app/" + key, EtcdClient.bytes("value " + key)).toBuilder().setLease(key == 7 ? LEASE : 0).build());
+        }
+    }
+
+    /** Value and lease of each key, as this member has them. */
+    private static Map<String, String> keys(String endpoint) throws Exception {
+        Map<String, String> keys = new TreeMap<>();
+        try (EtcdClient client = new EtcdClient(endpoint)) {
+            RangeResponse found = RangeResponse.parseFrom(client.ok("KV/Range", RangeRequest.newBuilder().setKey(PREFIX).setRangeEnd(END).build()));
+            for (KeyValue kv : found.getKvsList()) {
+                keys.put(kv.getKey().toStringUtf8(), kv.getValue().toStringUtf8() + " " + kv.getLease());
+            }
+        }
+        return keys;
+    }
+
+    private static JsonObject json(TenonServer server, String command) {
+        CommandResult answer = server.shell().run(command + " --json");
+        assertTrue(answer.exitCode() == 0, answer::output);
+        return JsonParser.parseString(answer.output()).getAsJsonObject();
+    }
+}

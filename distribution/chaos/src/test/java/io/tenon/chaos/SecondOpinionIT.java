@@ -1,0 +1,100 @@
+package io.tenon.chaos;
+
+import static io.tenon.chaos.MixedCluster.ETCD;
+import static io.tenon.chaos.MixedCluster.TENON;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
+import io.tenon.chaos.member.MemberProcess;
+import io.tenon.chaos.member.ProcessCluster;
+import io.tenon.harness.CommandResult;
+import io.tenon.harness.OperatorShell;
+import io.tenon.harness.RawCalls;
+import io.tenon.wire.etcdserverpb.CompactionRequest;
+import io.tenon.wire.etcdserverpb.DeleteRangeRequest;
+import io.tenon.wire.etcdserverpb.PutRequest;
+import io.tenon.wire.etcdserverpb.RangeRequest;
+import io.tenon.wire.etcdserverpb.RangeResponse;
+import io.tenon.wire.etcdserverpb.RequestOp;
+import io.tenon.wire.etcdserverpb.TxnRequest;
+import io.tenon.wire.etcdserverpb.TxnResponse;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A learner of Tenon beside members of etcd finds those whose data is wrong. */
+class SecondOpinionIT {
+    private static final Duration CALL_LIMIT = Duration.ofSeconds(20);
+    private static final ByteString KEY = ByteString.copyFromUtf8("k");
+    private static final ByteString FROM_FIRST_TO_LAST = ByteString.copyFrom(new byte[1]);
+
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    private Path folder;
+
+    private static byte[] sure(RawCalls member, String method, MessageLite request) {
+        RawCalls.Reply answer = member.call(method, request, "");
+        assertEquals("OK ", answer.verdict(), method);
+        return answer.first();
+    }
+
+    private static PutRequest put(String value) {
+        return PutRequest.newBuilder().setKey(KEY).setValue(ByteString.copyFromUtf8(value)).build();
+    }
+
+    private static String compare(MemberProcess learner) {
+        CommandResult answer = new OperatorShell(learner.data()).run("compare", "--now", "--json");
+        assertEquals(0, answer.exitCode(), answer.output());
+        return answer.output();
+    }
+
+    private static void assertContains(String text, String part) {
+        assertTrue(text.contains(part), () -> part + " is missing in " + text);
+    }
+
+    /** One member refuses such a transaction, and the others make its changes: so its data differs from then on. */
+    @Test
+    void memberWithOtherDataIsNamed() throws Exception {
+        try (MixedCluster mixed = MixedCluster.start(folder, List.of(), ETCD, ETCD, ETCD); RawCalls etcd = mixed.calls(0)) {
+            MemberProcess learner = mixed.cluster().add(TENON, ProcessCluster.Role.LEARNER);
+            sure(etcd, "KV/Put", put("first"));
+            assertContains(compare(learner), "\"finding\":\"agreement\"");
+            etcd.call("KV/Txn", TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestPut(put("second")))
+                    .addSuccess(RequestOp.newBuilder().setRequestRange(RangeRequest.newBuilder().setKey(KEY).setRevision(1_000))).build(), "");
+            String wanted = "\"next\":\"etcdctl member remove " + Long.toHexString(mixed.cluster().id(mixed.member(0))) + "\"";
+            // Its revision is one behind for good, so it has a hash to compare only while others write.
+            mixed.workWhile(() -> ProcessCluster.await(wanted, () -> compare(learner).contains(wanted)));
+            assertContains(new OperatorShell(learner.data()).run("status").output(), "learner");
+        }
+    }
+
+    /**
+     * Compaction of etcd loses the value of a key that was deleted and put again in the compacted revision (etcd-io/etcd#22376). Its members agree with one
+     * another, answer reads by crashing, and are empty and healthy afterwards.
+     */
+    @Test
+    void lostKeysOfAllEtcdMembersAreFound() throws Exception {
+        try (MixedCluster mixed = MixedCluster.start(folder, List.of(), ETCD, ETCD, ETCD); RawCalls etcd = mixed.calls(0)) {
+            MemberProcess learner = mixed.cluster().add(TENON, ProcessCluster.Role.LEARNER);
+            sure(etcd, "KV/Put", put("first"));
+            TxnResponse rewritten = TxnResponse.parseFrom(sure(etcd, "KV/Txn", TxnRequest.newBuilder()
+                    .addSuccess(RequestOp.newBuilder().setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(FROM_FIRST_TO_LAST)
+                            .setRangeEnd(FROM_FIRST_TO_LAST)))
+                    .addSuccess(RequestOp.newBuilder().setRequestPut(put("second"))).build()));
+            assertContains(compare(learner), "\"finding\":\"agreement\"");
+            sure(etcd, "KV/Compact", CompactionRequest.newBuilder().setRevision(rewritten.getHeader().getRevision()).setPhysical(true).build());
+            String found = compare(learner);
+            assertContains(found, "\"finding\":\"lost keys\"");
+            assertEquals(4, found.split("\"verdict\":\"lost keys\"", -1).length, found);
+            assertContains(found, "\"next\":\"ETCDCTL_ENDPOINTS=http://" + learner.endpoint() + " etcdctl snapshot save keys.db\"");
+            try (RawCalls kept = new RawCalls(learner.endpoint(), CALL_LIMIT)) {
+                RangeResponse value = RangeResponse.parseFrom(sure(kept, "KV/Range", RangeRequest.newBuilder().setKey(KEY).setSerializable(true).build()));
+                assertEquals("second", value.getKvs(0).getValue().toStringUtf8());
+            }
+        }
+    }
+}

@@ -1,0 +1,168 @@
+package io.tenon.offline;
+
+import io.tenon.mvcc.read.StoredKeyValue;
+import io.tenon.spi.storage.Bucket;
+import io.tenon.spi.storage.EngineCorruptException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** What one pass over a damaged store has found. Rows are checked, counted and passed on. One owner. */
+final class StoreFindings {
+    private static final String PLACE_IN_LOG = "consistent_index";
+    private static final String TERM = "term";
+    private static final byte[] V2_KEYS = "/1/".getBytes(StandardCharsets.US_ASCII);
+    /** A revision, an underscore and a second number; a deletion has a letter behind them. */
+    private static final int REVISION_BYTES = 17;
+    private static final int MOST_LOSSES = 1_000;
+
+    private final Rows target;
+    private final List<String> losses = new ArrayList<>();
+    private String extent = "";
+    private long rows;
+    private long lastRevision;
+    private OptionalLong applied = OptionalLong.empty();
+    private boolean v2Keys;
+
+    /** Receives rows. */
+    @FunctionalInterface
+    interface Rows {
+        void row(Bucket bucket, byte[] key, byte[] value) throws IOException;
+    }
+
+    /** @param target gets the valid rows, but not the place in the old log */
+    StoreFindings(Rows target) {
+        this.target = target;
+    }
+
+    void row(Bucket bucket, byte[] key, byte[] value) throws IOException {
+        if (bucket == Bucket.TENON) {
+            return;
+        }
+        if (bucket == Bucket.TENON_V2) {
+            v2Keys |= key.length > V2_KEYS.length && Arrays.equals(key, 0, V2_KEYS.length, V2_KEYS, 0, V2_KEYS.length);
+            return;
+        }
+        if (bucket == Bucket.META && isPlace(key)) {
+            if (PLACE_IN_LOG.equals(new String(key, StandardCharsets.US_ASCII)) && value.length == Long.BYTES) {
+                applied = OptionalLong.of(ByteBuffer.wrap(value).getLong());
+            }
+            return;
+        }
+        if (bucket == Bucket.KEY) {
+            if (!isRevision(key, value)) {
+                lost("a damaged row of key" + (key.length < Long.BYTES ? "" : ", revision " + revisionOf(key)));
+                return;
+            }
+            lastRevision = Math.max(lastRevision, revisionOf(key));
+        }
+        rows++;
+        target.row(bucket, key, value);
+    }
+
+    private static boolean isPlace(byte[] key) {
+        String name = new String(key, StandardCharsets.US_ASCII);
+        return name.equals(PLACE_IN_LOG) || name.equals(TERM);
+    }
+
+    /** Whether a row is one of the keyspace: what its key says agrees with its value. */
+    static boolean isRevision(byte[] key, byte[] value) {
+        boolean deletion = key.length == REVISION_BYTES + 1 && key[REVISION_BYTES] == 't';
+        if (key.length != REVISION_BYTES && !deletion || key[Long.BYTES] != '_' || revisionOf(key) <= 0) {
+            return false;
+        }
+        try {
+            // As a start reads it.
+            StoredKeyValue content = StoredKeyValue.parse(value);
+            boolean hasKey = content.key().length() > 0;
+            // After a restore with a higher revision, the newest row is empty.
+            return deletion ? hasKey : value.length == 0 || hasKey && content.modified() == revisionOf(key) && content.version() > 0
+                    && content.created() > 0 && content.created() <= content.modified();
+        } catch (EngineCorruptException damaged) {
+            return false;
+        }
+    }
+
+    static long revisionOf(byte[] key) {
+        return ByteBuffer.wrap(key).getLong();
+    }
+
+    /** @param what as the operator reads it behind "missing" */
+    void lost(String what) {
+        if (losses.size() < MOST_LOSSES) {
+            losses.add("store: " + what);
+        } else if (losses.size() == MOST_LOSSES) {
+            losses.add("store: more than these " + MOST_LOSSES);
+        }
+    }
+
+    /**
+     * Rows {@code [from, to)} cannot be read.
+     *
+     * @param bucket name; empty if all buckets between the bounds are lost
+     * @param to     empty if there is no bound
+     */
+    void lost(Optional<String> bucket, byte[] from, Optional<byte[]> to, String reason) {
+        boolean revisions = bucket.equals(Optional.of(Bucket.KEY.bucketName()));
+        String begin = from.length == 0 ? "" : " from " + text(from, revisions);
+        String end = to.map(bound -> " to before " + text(bound, revisions)).orElse("");
+        lost((bucket.isEmpty() ? "buckets" : revisions ? "revisions of keys" : "rows of " + bucket.get()) + begin + end
+                + (begin.isEmpty() && end.isEmpty() ? ", all of them" : "") + " (" + reason + ")");
+    }
+
+    private static String text(byte[] key, boolean revision) {
+        if (revision) {
+            return Long.toString(revisionOf(Arrays.copyOf(key, Math.max(key.length, Long.BYTES))));
+        }
+        StringBuilder text = new StringBuilder();
+        for (byte one : key) {
+            text.append(one > ' ' && one < 127 ? Character.toString(one) : String.format("\\x%02x", one & 0xff));
+        }
+        return text.toString();
+    }
+
+    /** How much of the files could be read. */
+    void extent(String words) {
+        extent = words + ", ";
+    }
+
+    List<String> losses() {
+        return losses;
+    }
+
+    boolean isComplete() {
+        return losses.isEmpty() && applied.isPresent();
+    }
+
+    long rows() {
+        return rows;
+    }
+
+    long lastRevision() {
+        return lastRevision;
+    }
+
+    boolean hasV2Keys() {
+        return v2Keys;
+    }
+
+    /** The last entry that the store has applied; empty if that cannot be read. */
+    OptionalLong applied() {
+        return applied;
+    }
+
+    void applied(long index) {
+        applied = OptionalLong.of(index);
+    }
+
+    String summary() {
+        return extent + String.format(Locale.ROOT, "%,d rows", rows) + ", last revision " + lastRevision
+                + (applied.isPresent() ? ", as of entry " + applied.getAsLong() : "");
+    }
+}

@@ -1,0 +1,43 @@
+package io.tenon.api.history;
+
+import com.google.protobuf.ByteString;
+import java.time.Instant;
+
+/**
+ * Deleted keys that come back together.
+ *
+ * @param number    names this deletion on this member, and is never used for another one
+ * @param time      of the first deletion, to the second
+ * @param keys      how many were deleted
+ * @param prefix    what their keys have in common
+ * @param namespace of Kubernetes, if objects of several kinds were deleted there; otherwise empty
+ * @param first     in key order; cut if it is long
+ * @param last      in key order; cut if it is long
+ * @param user      empty without authentication
+ * @param values    whether their values are still there
+ */
+public record DeletedGroup(long number, Instant time, long keys, ByteString prefix, String namespace, ByteString first, ByteString last,
+                           Request request, String user, Values values) {
+
+    /** How the keys were deleted. */
+    public enum Request {
+        /** By requests for one key each. */
+        KEYS,
+        /** By a request for a range. */
+        RANGE,
+        /** By a transaction. */
+        TRANSACTION,
+        /** That was not recorded: the deletion was found later, and the time is when that was. */
+        UNKNOWN
+    }
+
+    /** Where the values are. */
+    public enum Values {
+        /** In the keyspace's history. */
+        HISTORY,
+        /** In the recycle bin, all or some of them. */
+        BIN,
+        /** Nowhere on this member. */
+        GONE
+    }
+}

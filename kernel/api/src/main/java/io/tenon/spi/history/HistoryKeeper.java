@@ -1,0 +1,50 @@
+package io.tenon.spi.history;
+
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.osgi.annotation.versioning.ConsumerType;
+
+/**
+ * Follows which revisions are made and which keys are deleted, and saves values before a compaction removes them. An OSGi service of any bundle, which the
+ * keyspace collects; usually there is none. The methods are called on the apply loop: they return at once, and work on another thread. A keeper that throws
+ * is not called again.
+ */
+@ConsumerType
+public interface HistoryKeeper {
+
+    /** Revisions were made. Called at most once a second, and never while nothing changes. */
+    void advanced(News news);
+
+    /**
+     * A compaction was applied, and its rows are still there: {@link io.tenon.api.kv.KeyHistory#deleted} reads them. They are removed when the returned stage
+     * is complete, and after 30 seconds in any case. {@link #advanced} has told every deletion up to the revision before.
+     *
+     * @param revision of the compaction
+     */
+    CompletionStage<?> compacting(long revision);
+
+    /**
+     * What happened since the last call.
+     *
+     * @param completeAfter all deletions of later revisions are listed; those up to this one may be missing
+     * @param revision      the newest
+     * @param deletions     ascending by revision; those of expired and revoked leases are left out
+     */
+    record News(long completeAfter, long revision, List<Deletion> deletions) {
+    }
+
+    /**
+     * Keys that were deleted in one revision.
+     *
+     * @param keys  how many
+     * @param first in key order
+     * @param last  in key order
+     * @param user  empty without authentication
+     */
+    record Deletion(long revision, long keys, ByteString first, ByteString last, Request request, String user) {
+    }
+
+    /** The request that deleted keys. */
+    enum Request { KEY, RANGE, TRANSACTION }
+}

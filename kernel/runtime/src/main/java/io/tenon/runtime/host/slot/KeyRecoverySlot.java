@@ -1,0 +1,44 @@
+package io.tenon.runtime.host.slot;
+
+import com.google.protobuf.ByteString;
+import io.tenon.api.Refusal;
+import io.tenon.api.StatusCode;
+import io.tenon.api.history.DeletedGroup;
+import io.tenon.api.history.KeyRecovery;
+import io.tenon.api.history.KeyVersion;
+import io.tenon.api.history.RestoreRequest;
+import io.tenon.api.history.RestoreResult;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** The slot of the recovery of keys. Its callers do not wait for a provider, because a node may run without. */
+final class KeyRecoverySlot implements KeyRecovery {
+    private static final Refusal ABSENT = Refusal.of(StatusCode.UNAVAILABLE, "the bundle history, which restores keys, does not run: "
+            + "'start history' starts it if it is stopped; otherwise copy bundles/5-tools/tenon-history-*.jar of the image into its folder deploy/");
+    final SlotQueue<KeyRecovery> slotQueue = new SlotQueue<>("the recovery of keys");
+
+    private KeyRecovery present() {
+        return slotQueue.provider().orElseThrow(ABSENT::asException);
+    }
+
+    @Override
+    public List<DeletedGroup> deleted() {
+        return present().deleted();
+    }
+
+    @Override
+    public Optional<BinSize> bin() {
+        return slotQueue.provider().flatMap(KeyRecovery::bin);
+    }
+
+    @Override
+    public List<KeyVersion> versions(ByteString key, int most) {
+        return present().versions(key, most);
+    }
+
+    @Override
+    public RestoreResult restore(RestoreRequest request, Consumer<RestoreResult> progress) throws InterruptedException {
+        return present().restore(request, progress);
+    }
+}
