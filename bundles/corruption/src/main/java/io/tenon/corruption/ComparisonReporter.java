@@ -6,10 +6,12 @@ import io.tenon.api.comparison.ComparedMember.Verdict;
 import io.tenon.api.comparison.ComparisonResult;
 import io.tenon.api.metrics.MetricSink;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,6 +21,8 @@ final class ComparisonReporter implements Consumer<ComparisonResult> {
 
     private final Optional<CorruptAlarm> alarm;
     private volatile Optional<ComparisonResult> latest = Optional.empty();
+    /** By member, the last verdict that found a difference. It holds while the member does not answer: one that has lost its values crashes. */
+    private volatile Map<Long, ComparedMember> differing = Map.of();
 
     /** @param alarm empty if none shall be raised */
     ComparisonReporter(Optional<CorruptAlarm> alarm) {
@@ -29,6 +33,9 @@ final class ComparisonReporter implements Consumer<ComparisonResult> {
     public void accept(ComparisonResult result) {
         Set<Long> before = latest.map(ComparisonReporter::different).orElse(Set.of());
         Set<Long> now = different(result);
+        differing = result.members().stream().filter(member -> member.verdict() != Verdict.AGREES)
+                .flatMap(member -> member.verdict().isDifference() ? Stream.of(member) : Stream.ofNullable(differing.get(member.member().id())))
+                .collect(Collectors.toMap(member -> member.member().id(), member -> member));
         latest = Optional.of(result);
         if (!now.equals(before)) {
             result.members().stream().filter(member -> member.verdict().isDifference()).forEach(member -> log(result, member));
@@ -63,8 +70,14 @@ final class ComparisonReporter implements Consumer<ComparisonResult> {
     }
 
     void report(MetricSink sink) {
-        latest.ifPresent(result -> result.members().forEach(member -> sink.gauge("tenon_member_differs",
-                "1 if the data of a member differs from that of others, by the last comparison.", member.verdict().isDifference() ? 1 : 0,
-                "member", MemberIds.hex(member.member().id()), "name", member.member().name())));
+        for (ComparedMember member : latest.map(ComparisonResult::members).orElse(List.of())) {
+            String[] labels = {"member", MemberIds.hex(member.member().id()), "name", member.member().name()};
+            Optional<ComparedMember> found = Optional.ofNullable(differing.get(member.member().id()));
+            sink.gauge("tenon_member_differs", "1 if the data of a member differs from that of others, until it agrees.", found.isPresent() ? 1 : 0, labels);
+            found.flatMap(ComparedMember::difference).ifPresent(since -> {
+                sink.gauge("tenon_member_differs_since_revision", "The revision at which the difference was first found.", since.revision(), labels);
+                sink.gauge("tenon_member_differs_since_seconds", "When it was first found, in seconds since 1970.", since.time().getEpochSecond(), labels);
+            });
+        }
     }
 }

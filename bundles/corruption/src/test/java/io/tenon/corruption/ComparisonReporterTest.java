@@ -45,6 +45,19 @@ class ComparisonReporterTest {
         assertEquals(List.of("tenon_member_differs 0 member=1 name=m1", "tenon_member_differs 1 member=2 name=m2"), metrics(reporter));
     }
 
+    @Test
+    void metricHoldsUntilTheMemberAgrees() {
+        ComparisonReporter reporter = new ComparisonReporter(Optional.empty());
+        ComparedMember lost = new ComparedMember(compared(2, Verdict.LOST_KEYS).member(), "", Optional.empty(), Verdict.LOST_KEYS,
+                Optional.of(new ComparedMember.Difference(7, Instant.ofEpochSecond(99), Optional.empty())));
+        reporter.accept(new ComparisonResult(8, Instant.EPOCH, 1, Finding.LOST_KEYS, List.of(compared(1, Verdict.AGREES), lost)));
+        reporter.accept(result(Verdict.NO_ANSWER));
+        assertEquals(List.of("tenon_member_differs 0 member=1 name=m1", "tenon_member_differs 1 member=2 name=m2",
+                "tenon_member_differs_since_revision 7 member=2 name=m2", "tenon_member_differs_since_seconds 99 member=2 name=m2"), metrics(reporter));
+        reporter.accept(result(Verdict.AGREES));
+        assertEquals(List.of("tenon_member_differs 0 member=1 name=m1", "tenon_member_differs 0 member=2 name=m2"), metrics(reporter));
+    }
+
     private static ComparisonResult result(Verdict ofSecond) {
         return new ComparisonResult(8, Instant.EPOCH, 1, Finding.MAJORITY, List.of(compared(1, Verdict.AGREES), compared(2, ofSecond)));
     }

@@ -24,8 +24,10 @@ import java.util.Optional;
 
 /** The newest keys with a prefix in a snapshot of etcd: a database file with its SHA-256 behind it. Used by one thread; blocks on the disk. */
 final class BackupKeys implements Closeable {
-    /** Some 200 bytes of memory each. */
-    static final int MOST_KEYS = 1_000_000;
+    /** The names of the keys are in memory, and may take this part of the heap. */
+    private static final int HEAP_PART = 16;
+    /** Of the heap, beside the name. */
+    private static final int BYTES_OF_A_KEY = 150;
     private static final byte[] BUCKET = "key".getBytes(StandardCharsets.US_ASCII);
     private static final int TOMBSTONE_BYTES = 18;
     private static final int HASH_BYTES = 32;
@@ -103,19 +105,21 @@ final class BackupKeys implements Closeable {
     /** The rows of the newest versions, in the order of the file. */
     private static List<byte[]> newest(BoltFile file, ByteString prefix) throws IOException {
         Map<ByteString, byte[]> rows = new HashMap<>();
+        long mostBytes = Runtime.getRuntime().maxMemory() / HEAP_PART;
+        long[] bytes = {0};
         file.scan(BUCKET, new byte[0], new byte[0], (row, value) -> {
             ByteString key = parse(value).getKey();
             if (key.startsWith(prefix) && !key.isEmpty()) {
                 if (row.length == TOMBSTONE_BYTES) {
-                    rows.remove(key);
+                    bytes[0] -= rows.remove(key) == null ? 0 : BYTES_OF_A_KEY + key.size();
                 } else {
-                    rows.put(key, row);
+                    bytes[0] += rows.put(key, row) == null ? BYTES_OF_A_KEY + key.size() : 0;
                 }
             }
-            return rows.size() <= MOST_KEYS;
+            return bytes[0] <= mostBytes;
         });
-        if (rows.size() > MOST_KEYS) {
-            throw refusal("more than " + MOST_KEYS + " keys begin with this prefix; restore them by longer prefixes");
+        if (bytes[0] > mostBytes) {
+            throw refusal("more than " + (rows.size() - 1) + " keys begin with this prefix, too many for the heap; restore them by longer prefixes");
         }
         return rows.values().stream().sorted(Arrays::compareUnsigned).toList();
     }

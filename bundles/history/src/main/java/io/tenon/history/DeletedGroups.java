@@ -31,10 +31,14 @@ final class DeletedGroups {
 
     private final TreeMap<Long, Group> byNumber = new TreeMap<>();
     /** Groups of single keys that take more, by family. All of them are in {@link #byNumber}, too. */
-    private final Map<ByteString, Group> open = new HashMap<>();
+    private final Map<Kin, Group> open = new HashMap<>();
     /** When closed groups were last removed from the open ones. */
     private long sweptSeconds;
     private long nextNumber;
+
+    /** Single keys that were found in the rows may be months old, so they never join those that are deleted now. */
+    private record Kin(ByteString family, Request request) {
+    }
 
     /**
      * Deleted keys that come back together.
@@ -49,7 +53,7 @@ final class DeletedGroups {
                  ByteString first, ByteString last, String user) {
 
         boolean isOfSingleKeys() {
-            return request == Request.KEYS;
+            return request == Request.KEYS || request == Request.UNKNOWN && (keys == 1 || firstRevision != lastRevision);
         }
 
         /** Whether this group has a key that was deleted in one of its revisions, if no request for several keys did that. */
@@ -94,10 +98,11 @@ final class DeletedGroups {
     /**
      * Records a deletion, and returns the group that has it now.
      *
-     * @param request how its keys were deleted, if there are several
+     * @param request how its keys were deleted
      */
     Group add(long seconds, Deletion deletion, Request request) {
-        Group group = deletion.keys() == 1 ? single(seconds, deletion) : several(seconds, deletion, request);
+        Group group = deletion.keys() == 1 ? single(seconds, deletion, request == Request.UNKNOWN ? request : Request.KEYS)
+                : several(seconds, deletion, request);
         byNumber.put(group.number, group);
         if (byNumber.size() > MOST_GROUPS) {
             dropSmall();
@@ -114,18 +119,18 @@ final class DeletedGroups {
                 folder.isEmpty() ? common : folder, first, last, deletion.user());
     }
 
-    private Group single(long seconds, Deletion deletion) {
+    private Group single(long seconds, Deletion deletion, Request request) {
         ByteString key = cut(deletion.first());
         ByteString family = family(deletion.first());
-        Group before = open.get(family);
+        Group before = open.get(new Kin(family, request));
         boolean continues = before != null && seconds - before.seconds < SECONDS_OF_GROUP && before.keys < MOST_SINGLE_KEYS;
         Group group = continues ? before.with(seconds, deletion) : new Group(nextNumber++, seconds, deletion.revision(), deletion.revision(), 1,
-                Request.KEYS, family, folder(key), key, key, deletion.user());
+                request, family, folder(key), key, key, deletion.user());
         if (seconds != sweptSeconds) {
             sweptSeconds = seconds;
             open.values().removeIf(old -> seconds - old.seconds >= SECONDS_OF_GROUP);
         }
-        open.put(family, group);
+        open.put(new Kin(family, request), group);
         return group;
     }
 
@@ -133,7 +138,7 @@ final class DeletedGroups {
     void removeAll(List<Group> gone) {
         for (Group group : gone) {
             byNumber.remove(group.number);
-            open.computeIfPresent(group.family, (family, now) -> now.number == group.number ? null : now);
+            open.computeIfPresent(new Kin(group.family, group.request), (_, now) -> now.number == group.number ? null : now);
         }
     }
 

@@ -12,6 +12,7 @@ import io.tenon.history.DeletedGroups.Group;
 import io.tenon.spi.history.HistoryKeeper;
 import io.tenon.spi.history.HistoryKeeper.Deletion;
 import io.tenon.spi.history.HistoryKeeper.News;
+import io.tenon.spi.storage.EngineClosedException;
 import io.tenon.wire.mvccpb.KeyValue;
 import java.io.Closeable;
 import java.io.IOException;
@@ -23,6 +24,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -34,6 +36,9 @@ import org.slf4j.LoggerFactory;
  */
 final class DeletionRecorder implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(DeletionRecorder.class);
+    /** As long as a compaction waits. */
+    private static final Duration ENGINE_PATIENCE = Duration.ofSeconds(30);
+    private static final long RETRY_MILLIS = 50;
 
     private final KeyHistory history;
     private final Supplier<LongPredicate> leases;
@@ -41,6 +46,8 @@ final class DeletionRecorder implements Closeable {
     private final GroupFile file;
     private final DeletedGroups deletedGroups;
     private final RecycleBin bin;
+    private final MissedRevisions missed;
+    /** The first of the missed revisions, while it is being read. */
     private Optional<Gap> gap = Optional.empty();
     /** The bin has the values up to this revision. */
     private long savedRevision;
@@ -56,12 +63,13 @@ final class DeletionRecorder implements Closeable {
         times = files.times;
         file = files.file;
         bin = files.bin;
+        missed = files.missed;
         deletedGroups = file.groups();
         groups = deletedGroups.all();
     }
 
     /** The files that the recorder writes. */
-    record Files(RevisionTimes times, GroupFile file, RecycleBin bin) {
+    record Files(RevisionTimes times, GroupFile file, RecycleBin bin, MissedRevisions missed) {
     }
 
     /** Recorded deletions, oldest first. */
@@ -72,12 +80,12 @@ final class DeletionRecorder implements Closeable {
     /** Records what happened. Revisions that were recorded before are left out: a restart applies some of them again. */
     void record(News news, long seconds) throws IOException {
         long known = times.lastRevision();
-        if (news.completeAfter() > known) {
-            times.pause(); // revisions were missed, for example because a snapshot was received
+        if (news.completeAfter() > known || news.timing() == HistoryKeeper.Timing.UNKNOWN) {
+            times.pause(); // revisions were missed or come late, for example by a snapshot
         }
-        if (news.completeAfter() > known && gap.isEmpty()) {
-            long from = Math.max(known + 1, history.deletedFrom());
-            gap = from > news.completeAfter() ? Optional.empty() : Optional.of(new Gap(Place.of(from), news.completeAfter(), seconds, leases.get()));
+        long from = Math.max(known + 1, history.deletedFrom());
+        if (from <= news.completeAfter()) {
+            missed.add(new MissedRevisions.Span(from, news.completeAfter(), seconds));
         }
         for (Deletion deletion : news.deletions()) {
             if (deletion.revision() > known) {
@@ -101,34 +109,49 @@ final class DeletionRecorder implements Closeable {
 
     /** Whether deletions are still to be found that were made while this bundle did not run. */
     boolean hasGap() {
-        return gap.isPresent();
+        return !missed.isEmpty();
     }
 
     /** Reads a piece of the rows of that time, and returns how long that took. */
     Duration readGap() throws IOException {
         long startNanos = System.nanoTime();
-        Gap now = gap.orElseThrow();
+        Gap now = gap.orElseGet(() -> new Gap(missed.first(), leases.get()));
+        gap = Optional.of(now);
         if (now.place.revision() < history.deletedFrom()) {
             now.place = Place.of(history.deletedFrom());
         }
-        Optional<Place> next = now.place.revision() > now.toRevision ? Optional.empty() : now.read(history.deleted(now.place, now.toRevision));
+        Optional<Place> next = now.place.revision() > now.toRevision ? Optional.empty() : now.read(deleted(now.place, now.toRevision));
         if (next.isPresent()) {
             now.place = next.get();
         } else {
             now.end();
             gap = Optional.empty();
-            publish();
         }
+        // In this order: after a crash a piece is rather found twice than never.
+        publish();
+        missed.readBefore(next.map(Place::revision).orElse(now.toRevision + 1));
         return Duration.ofNanos(System.nanoTime() - startNanos);
+    }
+
+    /** Waits while the bundle of the storage engine is replaced. */
+    private DeletedPage deleted(Place from, long toRevision) throws IOException {
+        long startNanos = System.nanoTime();
+        while (true) {
+            try {
+                return history.deleted(from, toRevision);
+            } catch (EngineClosedException away) {
+                if (System.nanoTime() - startNanos > ENGINE_PATIENCE.toNanos() || Thread.currentThread().isInterrupted()) {
+                    throw new IOException("the storage engine is away", away);
+                }
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS));
+            }
+        }
     }
 
     /** Saves the values of recorded deletions that a compaction is about to remove. They are durable on return. */
     void save(long revision) throws IOException {
-        while (gap.isPresent() && gap.get().place.revision() <= revision) {
+        while (hasGap() && missed.first().from() <= revision) {
             readGap();
-        }
-        if (gap.isPresent()) {
-            publish();
         }
         // The compaction before may not have removed its rows yet.
         long from = Math.max(history.deletedFrom(), savedRevision + 1);
@@ -139,11 +162,17 @@ final class DeletionRecorder implements Closeable {
                 save(due, writer, from, revision);
                 writer.finish();
                 savedRevision = revision;
+                writer.checkAllKept();
             }
             LOG.info("saved values of deleted keys before a compaction revision={} bin-bytes={} took-ms={}", revision, bin.size().sizeBytes(),
                     TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
         }
-        bin.trim(Instant.now());
+        expire(Instant.now());
+    }
+
+    /** Removes the values that are too old, and the records that have none left. */
+    void expire(Instant now) throws IOException {
+        bin.trim(now);
         forget();
     }
 
@@ -156,7 +185,7 @@ final class DeletionRecorder implements Closeable {
         while (place.isPresent()) {
             DeletedPage page;
             try {
-                page = history.deleted(place.get(), last);
+                page = deleted(place.get(), last);
             } catch (RefusedException compacted) {
                 writer.finish(); // the time is over, but these values are saved
                 throw compacted;
@@ -216,10 +245,10 @@ final class DeletionRecorder implements Closeable {
         private final List<ByteString> keys = new ArrayList<>();
         private long count;
 
-        Gap(Place place, long toRevision, long seconds, LongPredicate leaseExists) {
-            this.place = place;
-            this.toRevision = toRevision;
-            this.seconds = seconds;
+        Gap(MissedRevisions.Span span, LongPredicate leaseExists) {
+            place = Place.of(span.from());
+            toRevision = span.to();
+            seconds = span.seconds();
             this.leaseExists = leaseExists;
         }
 

@@ -18,6 +18,9 @@ import java.util.TreeMap;
 
 /** Finds the versions of a key: in the keyspace's history, and in the recycle bin if the key was deleted before the last compaction. */
 final class KeyVersions {
+    /** Of all values together. Older versions are left out beyond it. */
+    private static final long MOST_BYTES = 16 << 20;
+
     private final KeyHistory history;
     private final RecorderThread.Opened open;
     /** By revision; empty for a deletion. */
@@ -30,12 +33,17 @@ final class KeyVersions {
 
     List<KeyVersion> of(ByteString key, int most) {
         List<KeyRevision> revisions = history.revisions(key);
+        long bytes = 0;
         // One more than is shown, to tell what the last one changed.
         for (KeyRevision one : revisions.subList(0, (int) Math.min(revisions.size(), most + 1L))) {
             long readable = Math.max(one.revision(), history.compactRevision());
             found.put(one.revision(), one.deleted() ? Optional.empty() : history.valueBefore(key, readable + 1).map(NodeRequests::parse));
+            bytes += found.get(one.revision()).map(kv -> kv.getValue().size()).orElse(0);
+            if (bytes > MOST_BYTES && found.size() > 1) {
+                break;
+            }
         }
-        if (found.size() <= most) {
+        if (found.size() == revisions.size() && found.size() <= most) {
             addSaved(key);
         }
         RevisionTimes.Lookup times = open.times().lookup();

@@ -1,6 +1,7 @@
 package io.tenon.history;
 
 import com.google.protobuf.ByteString;
+import io.tenon.api.ReplyFuture;
 import io.tenon.api.kv.RangePages;
 import io.tenon.wire.mvccpb.KeyValue;
 import java.util.Iterator;
@@ -21,7 +22,7 @@ final class PastKeys implements AutoCloseable {
     /** Empty at the end. */
     Optional<KeyValue> next() throws InterruptedException {
         while (!page.hasNext() && !ended) {
-            RangePages.Page next = NodeRequests.await(pages::next);
+            RangePages.Page next = ReplyFuture.of(pages::next);
             page = next.kvs().iterator();
             ended = next instanceof RangePages.Page.End;
         }

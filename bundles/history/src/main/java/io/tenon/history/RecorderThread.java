@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
@@ -46,6 +47,8 @@ final class RecorderThread {
     private int newsWaiting;
     private boolean running;
     private boolean closed;
+    /** Used by tasks alone. */
+    private boolean gapQueued;
 
     /** Work of the recorder. */
     private interface Task {
@@ -81,10 +84,10 @@ final class RecorderThread {
         long quota = config.storage().quotaBytes() == Long.MAX_VALUE ? USUAL_QUOTA_BYTES : config.storage().quotaBytes();
         long asked = config.number("tenon-recycle-bin-bytes");
         Duration age = config.duration("tenon-recycle-bin-age");
-        RecycleBin bin = RecycleBin.open(folder.resolve("bin"), new RecycleBin.Limits(age.isZero() ? 0 : asked > 0 ? asked : quota / BIN_PART_OF_QUOTA, age,
-                RecycleBin.PART_BYTES));
+        RecycleBin bin = RecycleBin.open(folder.resolve("bin"), new RecycleBin.Limits(age.isZero() ? 0 : asked > 0 ? asked : quota / BIN_PART_OF_QUOTA, age));
         RevisionTimes times = new RevisionTimes(folder, RevisionTimes.MOST_FILE_BYTES);
-        return new Opened(new DeletionRecorder(history, () -> leases(node), new DeletionRecorder.Files(times, GroupFile.open(folder), bin)), times, bin);
+        var files = new DeletionRecorder.Files(times, GroupFile.open(folder), bin, new MissedRevisions(folder));
+        return new Opened(new DeletionRecorder(history, () -> leases(node), files), times, bin);
     }
 
     private static LongPredicate leases(NodeRequests node) {
@@ -110,19 +113,23 @@ final class RecorderThread {
             synchronized (this) {
                 newsWaiting--;
             }
-            boolean hadGap = open.recorder.hasGap();
             open.recorder.record(news, seconds);
-            if (open.recorder.hasGap() && !hadGap) {
-                add(this::readGap);
-            }
+            readGapSoon(open);
         });
+    }
+
+    private void readGapSoon(Opened open) {
+        if (open.recorder.hasGap() && !gapQueued) {
+            gapQueued = add(this::readGap);
+        }
     }
 
     /** Reads missed deletions half of the time, so that clients do not notice. */
     private void readGap(Opened open) throws IOException, InterruptedException {
+        gapQueued = false;
         if (open.recorder.hasGap()) {
             TimeUnit.MILLISECONDS.sleep(Math.min(LONGEST_PAUSE_MILLIS, open.recorder.readGap().toMillis()));
-            add(this::readGap);
+            readGapSoon(open);
         }
     }
 
@@ -140,6 +147,13 @@ final class RecorderThread {
             }
         });
         return taken ? saved : CompletableFuture.completedFuture(null);
+    }
+
+    /** Removes saved values that are too old. */
+    void expire() {
+        if (opened().filter(open -> open.bin.size().sizeBytes() > 0).isPresent()) {
+            add(open -> open.recorder.expire(Instant.now()));
+        }
     }
 
     long failures() {

@@ -37,6 +37,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.osgi.service.component.annotations.Activate;
@@ -50,6 +53,8 @@ public final class RecoveryService implements KeyRecovery, HistoryKeeper, Metric
     private final KeyHistory history;
     private final NodeRequests node;
     private final RecorderThread recorder;
+    /** Deleted secrets must leave the disk in time, even if no compaction comes. */
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().name("tenon-history-age").factory());
 
     @Activate
     public RecoveryService(@Reference(target = Slot.TARGET) KeyHistory history, @Reference(target = Slot.TARGET) KeyValues keys,
@@ -58,10 +63,12 @@ public final class RecoveryService implements KeyRecovery, HistoryKeeper, Metric
         this.history = history;
         node = new NodeRequests(new NodeRequests.Services(keys, leases, proposals, gate), config);
         recorder = new RecorderThread(host, () -> RecorderThread.open(history, node, config));
+        timer.scheduleWithFixedDelay(recorder::expire, 1, 1, TimeUnit.MINUTES);
     }
 
     @Deactivate
     void deactivate() throws InterruptedException {
+        timer.shutdownNow();
         recorder.close();
     }
 

@@ -33,7 +33,9 @@ import org.slf4j.LoggerFactory;
  * and removes them; any thread reads.
  */
 final class RecycleBin {
-    static final int PART_BYTES = 16 << 20;
+    private static final int LARGEST_PART_BYTES = 16 << 20;
+    /** Whole files are removed, so one must be a small part of the bin. */
+    private static final int FEWEST_PARTS = 8;
     /** A day has 288 compactions of a Kubernetes API server. */
     private static final int MOST_PARTS = 4096;
     private static final Logger LOG = LoggerFactory.getLogger(RecycleBin.class);
@@ -57,6 +59,10 @@ final class RecycleBin {
      * @param partSize after which the next file begins
      */
     record Limits(long bytes, Duration age, int partSize) {
+
+        Limits(long bytes, Duration age) {
+            this(bytes, age, Math.clamp(bytes / FEWEST_PARTS, 1, LARGEST_PART_BYTES));
+        }
     }
 
     /** A file with the values of the keys that were deleted from one place to a revision. */
@@ -131,6 +137,8 @@ final class RecycleBin {
         private Place first = Place.of(0);
         private long lastRevision;
         private long keys;
+        /** The first file that was finished. */
+        private Optional<Path> oldest = Optional.empty();
 
         /** Keys come in the order of their places. */
         void add(DeletedKey key) throws IOException {
@@ -165,6 +173,7 @@ final class RecycleBin {
                 }
                 Files.move(folder.resolve(UNFINISHED), path, StandardCopyOption.ATOMIC_MOVE);
                 syncNames();
+                oldest = oldest.or(() -> Optional.of(path));
                 List<Part> all = new ArrayList<>(parts);
                 all.removeIf(part -> part.path.equals(path));
                 all.add(new Part(path, first, lastRevision, Instant.now(), full.sizeBytes(), keys));
@@ -172,6 +181,14 @@ final class RecycleBin {
                 parts = List.copyOf(all);
             }
             trim(Instant.now());
+        }
+
+        /** @throws IOException the values have displaced some of their own */
+        void checkAllKept() throws IOException {
+            if (oldest.isPresent() && parts.stream().noneMatch(part -> part.path.equals(oldest.get()))) {
+                throw new IOException("the values of this compaction need more than the " + limits.bytes
+                        + " bytes of --tenon-recycle-bin-bytes, so the oldest of them are lost");
+            }
         }
 
         private void syncNames() throws IOException {

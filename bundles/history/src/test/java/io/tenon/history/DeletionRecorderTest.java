@@ -5,16 +5,18 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import io.tenon.api.RefusedException;
 import io.tenon.api.Refusals;
+import io.tenon.api.RefusedException;
 import io.tenon.api.history.DeletedGroup.Request;
 import io.tenon.api.kv.KeyHistory;
 import io.tenon.history.DeletedGroups.Group;
 import io.tenon.spi.history.HistoryKeeper;
 import io.tenon.spi.history.HistoryKeeper.Deletion;
 import io.tenon.spi.history.HistoryKeeper.News;
+import io.tenon.spi.storage.EngineClosedException;
 import io.tenon.wire.mvccpb.KeyValue;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,6 +24,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,6 +44,8 @@ class DeletionRecorderTest {
         private long readable;
         /** Pages that can be read before a compaction removes everything. */
         private int pagesLeft = Integer.MAX_VALUE;
+        /** Reads that fail because the engine is away. */
+        private int closedReads;
 
         void add(long revision, long sub, String key, long lease) {
             KeyValue kv = KeyValue.newBuilder().setKey(ByteString.copyFromUtf8(key)).setValue(ByteString.copyFromUtf8("value of " + key)).setLease(lease)
@@ -75,6 +81,9 @@ class DeletionRecorderTest {
         /** A page has two keys. */
         @Override
         public DeletedPage deleted(Place from, long toRevision) {
+            if (closedReads-- > 0) {
+                throw new EngineClosedException();
+            }
             if (from.revision() < readable || pagesLeft-- == 0) {
                 throw Refusals.COMPACTED.asException();
             }
@@ -87,7 +96,7 @@ class DeletionRecorderTest {
     private DeletionRecorder recorder(RecycleBin bin) throws IOException {
         times = new RevisionTimes(folder, 1 << 20);
         return new DeletionRecorder(history, () -> lease -> lease != ENDED_LEASE,
-                new DeletionRecorder.Files(times, GroupFile.open(folder), bin));
+                new DeletionRecorder.Files(times, GroupFile.open(folder), bin, new MissedRevisions(folder)));
     }
 
     private RecycleBin bin() throws IOException {
@@ -139,7 +148,7 @@ class DeletionRecorderTest {
             while (recorder.hasGap()) {
                 recorder.readGap();
             }
-            assertEquals(List.of("3 UNKNOWN", "1 KEYS"), recorder.groups().stream().map(group -> group.keys() + " " + group.request()).toList());
+            assertEquals(List.of("3 UNKNOWN", "1 UNKNOWN"), recorder.groups().stream().map(group -> group.keys() + " " + group.request()).toList());
             assertEquals("/app/c", recorder.groups().getFirst().last().toStringUtf8());
         }
     }
@@ -217,6 +226,101 @@ class DeletionRecorderTest {
             recorder.save(4);
             assertTrue(recorder.hasGap());
             assertEquals(2, bin.size().keys());
+        }
+    }
+
+    private static List<String> summary(DeletionRecorder recorder) throws IOException {
+        while (recorder.hasGap()) {
+            recorder.readGap();
+        }
+        return recorder.groups().stream().map(group -> group.keys() + " " + group.request() + " " + group.prefix().toStringUtf8()).sorted().toList();
+    }
+
+    @Test
+    void oldDeletionsDoNotJoinNewOnes() throws IOException {
+        history.add(3, 0, "/app/old", 0);
+        history.add(4, 0, "/app/older", 0);
+        try (DeletionRecorder recorder = recorder(bin())) {
+            recorder.record(new News(6, 7, List.of(deletion(7, 1, "/app/new", "/app/new"))), 50);
+            assertEquals(List.of("1 KEYS /app/", "2 UNKNOWN /app/"), summary(recorder));
+            assertTrue(recorder.groups().stream().allMatch(Group::isOfSingleKeys));
+        }
+    }
+
+    @Test
+    void gapsSurviveOtherGapsAndARestart() throws IOException {
+        for (int revision = 3; revision < 9; revision++) {
+            history.add(revision, 0, "/" + revision + "/key", 0);
+        }
+        try (DeletionRecorder recorder = recorder(bin())) {
+            recorder.record(new News(6, 6, List.of()), 50);
+            recorder.readGap();
+            recorder.record(new News(8, 9, List.of()), 51);
+        }
+        try (DeletionRecorder recorder = recorder(bin())) {
+            assertEquals(IntStream.range(3, 9).mapToObj(revision -> "1 UNKNOWN /" + revision + "/").toList(), summary(recorder));
+        }
+    }
+
+    @Test
+    void timesBeforeACatchUpAreUnknown() throws IOException {
+        try (DeletionRecorder recorder = recorder(bin())) {
+            recorder.record(new News(0, 5, List.of()), 100);
+            recorder.record(new News(5, 900, List.of(), HistoryKeeper.Timing.UNKNOWN), 3700);
+            assertEquals(OptionalLong.empty(), times.lookup().revision(Instant.ofEpochSecond(3400)));
+        }
+    }
+
+    @Test
+    void savingWaitsForTheEngine() throws IOException {
+        RecycleBin bin = bin();
+        try (DeletionRecorder recorder = recorder(bin)) {
+            deleteFourKeys(recorder);
+            history.closedReads = 2;
+            recorder.save(6);
+            assertEquals(4, bin.size().keys());
+        }
+    }
+
+    @Test
+    void valuesBeyondTheBinAreReportedAndTheRestIsKept() throws IOException {
+        RecycleBin bin = RecycleBin.open(folder.resolve("bin"), new RecycleBin.Limits(200, Duration.ofHours(1)));
+        try (DeletionRecorder recorder = recorder(bin)) {
+            deleteFourKeys(recorder);
+            assertTrue(assertThrows(IOException.class, () -> recorder.save(6)).getMessage().contains("--tenon-recycle-bin-bytes"));
+            assertEquals(2, bin.size().keys());
+        }
+    }
+
+    @Test
+    void oldValuesExpireWithoutACompaction() throws IOException {
+        RecycleBin bin = bin();
+        try (DeletionRecorder recorder = recorder(bin)) {
+            deleteFourKeys(recorder);
+            recorder.save(6);
+            history.readable = 7;
+            recorder.expire(Instant.now().plus(Duration.ofHours(2)));
+            assertEquals(0, bin.size().sizeBytes());
+            assertEquals(List.of(), recorder.groups());
+        }
+    }
+
+    /** The files were written in format 1: four keys were deleted and saved, and revisions 10 to 12 were missed. */
+    @Test
+    void filesOfFormatOneAreRead() throws Exception {
+        Path golden = Path.of(DeletionRecorderTest.class.getResource("/format-1").toURI());
+        try (Stream<Path> files = Files.walk(golden)) {
+            for (Path file : files.skip(1).toList()) {
+                Files.copy(file, folder.resolve(golden.relativize(file).toString()));
+            }
+        }
+        history.readable = 7;
+        history.add(11, 0, "/missed/key", 0);
+        RecycleBin bin = bin();
+        try (DeletionRecorder recorder = recorder(bin); DeletedValues values = new DeletedValues(history, bin, 3, 3)) {
+            assertEquals(List.of("3 /app/0", "3 /app/1", "3 /app/2", "3 /app/3"), keys(values));
+            assertEquals(List.of("1 UNKNOWN /missed/", "4 RANGE /app/"), summary(recorder));
+            assertEquals(OptionalLong.of(9), times.lookup().revision(Instant.ofEpochSecond(50)));
         }
     }
 }

@@ -4,6 +4,7 @@ import io.tenon.mvcc.read.MvccView;
 import io.tenon.spi.history.HistoryKeeper;
 import io.tenon.spi.history.HistoryKeeper.Deletion;
 import io.tenon.spi.history.HistoryKeeper.News;
+import io.tenon.spi.history.HistoryKeeper.Timing;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,6 +30,8 @@ final class HistoryKeepers {
     /** Of the notes that wait for a keeper; older ones are dropped, and keepers read those revisions from the rows. */
     static final long MOST_BYTES = 1 << 20;
     private static final Logger LOG = LoggerFactory.getLogger(HistoryKeepers.class);
+    /** Longer than an election, in which no revisions are made. */
+    private static final long LONGEST_ABSENCE_NANOS = Duration.ofSeconds(5).toNanos();
     private static final long NOTE_BYTES = 200;
     private static final long INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
 
@@ -42,6 +45,9 @@ final class HistoryKeepers {
     private long completeAfter = MvccView.FIRST_REVISION;
     private long toldRevision = MvccView.FIRST_REVISION;
     private long toldNanos;
+    /** Time of the last tick at which this member knew a leader. */
+    private OptionalLong ledNanos = OptionalLong.empty();
+    private Timing timing = Timing.LIVE;
     /** The last compaction that keepers were asked about. */
     private long askedRevision = MvccView.NEVER_COMPACTED;
     private List<CompletableFuture<?>> saving = List.of();
@@ -93,6 +99,14 @@ final class HistoryKeepers {
         return NOTE_BYTES + deletion.first().size() + deletion.last().size();
     }
 
+    /** Called before each tick at which this member knows a leader. */
+    void leaderKnown(long nowNanos) {
+        if (nowNanos - ledNanos.orElse(nowNanos) > LONGEST_ABSENCE_NANOS) {
+            timing = Timing.UNKNOWN;
+        }
+        ledNanos = OptionalLong.of(nowNanos);
+    }
+
     /** @param revision the newest */
     void tick(long nowNanos, long revision) {
         if (startNanos.isEmpty()) {
@@ -104,7 +118,8 @@ final class HistoryKeepers {
     }
 
     private void tell(long nowNanos, long revision) {
-        News news = new News(completeAfter, revision, List.copyOf(notes));
+        News news = new News(completeAfter, revision, List.copyOf(notes), timing);
+        timing = Timing.LIVE;
         notes.clear();
         notesBytes = 0;
         completeAfter = revision;

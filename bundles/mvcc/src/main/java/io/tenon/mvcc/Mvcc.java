@@ -216,6 +216,9 @@ public final class Mvcc extends KeyValueService implements StateMachine, Keyspac
     public void tick(ApplyContext context, long nowNanos) {
         reads.retryParked();
         compaction.published(reads.newest());
+        if (hasLeader()) {
+            historyKeepers.leaderKnown(nowNanos);
+        }
         historyKeepers.tick(nowNanos, keyspace.revision());
         compaction.tick(context, nowNanos);
         autoCompaction.tick(nowNanos, keyspace.revision());

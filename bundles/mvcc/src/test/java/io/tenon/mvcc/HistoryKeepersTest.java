@@ -11,12 +11,14 @@ import io.tenon.api.kv.KeyHistory.KeyRevision;
 import io.tenon.api.kv.KeyHistory.Place;
 import io.tenon.mvcc.read.StoredKeyValue;
 import io.tenon.spi.history.HistoryKeeper;
+import io.tenon.spi.history.HistoryKeeper.Timing;
 import io.tenon.testkit.state.MemoryTables;
 import io.tenon.wire.etcdserverpb.CompactionRequest;
 import io.tenon.wire.etcdserverpb.DeleteRangeRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -232,5 +234,19 @@ class HistoryKeepersTest {
         MvccNode without = started(data);
         tickFor(without, (int) HistoryKeepers.LONGEST_START.toSeconds());
         assertEquals(4, without.past.deletedFrom());
+    }
+
+    @Test
+    void newsAfterAnAbsenceHaveNoTime() {
+        RecordingKeeper keeper = new RecordingKeeper();
+        HistoryKeepers keepers = new HistoryKeepers(Path.of("no records"));
+        keepers.add(keeper);
+        long revision = 1;
+        // An election lies before second 4, and a partition before second 60.
+        for (long second : new long[] {1, 4, 60, 61}) {
+            keepers.leaderKnown(Duration.ofSeconds(second).toNanos());
+            keepers.tick(Duration.ofSeconds(second).toNanos(), ++revision);
+        }
+        assertEquals(List.of(Timing.LIVE, Timing.LIVE, Timing.UNKNOWN, Timing.LIVE), keeper.news.stream().map(HistoryKeeper.News::timing).toList());
     }
 }

@@ -1,5 +1,6 @@
 package io.tenon.shell.command;
 
+import io.tenon.api.ReplyFuture;
 import io.tenon.api.Slot;
 import io.tenon.api.comparison.ComparedMember;
 import io.tenon.api.comparison.ComparedMember.Difference;
@@ -72,7 +73,8 @@ public final class CompareCommand extends Command {
         Report report = new Report().fact("compared at revision", "revision", Cell.number(result.revision()))
                 .fact("time", Cell.of(result.time().toString()).reads(clock(result.time(), zone, now)))
                 .fact("finding", Cell.of(result.finding()).reads(words(result)))
-                .table("members", table, "no members").forPrograms("next", Cell.of(result.nextCommand()));
+                .table("members", table, "no members").forPrograms("text", Cell.of(words(result)))
+                .forPrograms("next", Cell.of(result.nextCommand()));
         result.nextCommand().ifPresent(next -> report.remark("next: " + next));
         return report;
     }

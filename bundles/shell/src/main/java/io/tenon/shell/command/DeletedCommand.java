@@ -52,10 +52,12 @@ public final class DeletedCommand extends Command {
                 .collect(Collectors.toSet());
         Instant now = Instant.now();
         Table table = new Table(new Column("n", "number"), new Column("when", "time"), new Column("ago", "agoSeconds"), Column.of("keys"), Column.of("prefix"),
-                Column.forPrograms("namespace"), Column.of("by"), Column.of("request"), Column.of("values"));
+                Column.forPrograms("namespace"), Column.of("by"), Column.of("request"), Column.of("values"), Column.forPrograms("first"),
+                Column.forPrograms("last"));
         found.stream().filter(group -> shown.contains(group.number())).forEach(group -> table.row(Cell.number(group.number()),
                 TimeFormat.when(group.time(), now), TimeFormat.ago(group.time(), now), Cell.count(group.keys()), prefix(group),
-                group.namespace().isEmpty() ? Cell.none() : namespace(group), name(group.user()), request(group), Cell.of(group.values())));
+                group.namespace().isEmpty() ? Cell.none() : namespace(group), name(group.user()), request(group), Cell.of(group.values()),
+                Cell.key(group.first()), Cell.key(group.last())));
         Report report = new Report().table("deleted", table, "no deletion is recorded on this member");
         if (found.size() > shown.size()) {
             report.remark("those with most keys, " + shown.size() + " of " + found.size() + "; deleted --all shows the others, too");

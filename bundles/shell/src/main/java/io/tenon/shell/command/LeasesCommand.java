@@ -1,7 +1,10 @@
 package io.tenon.shell.command;
 
+import com.google.protobuf.ByteString;
 import io.tenon.api.RefusedException;
+import io.tenon.api.ReplyFuture;
 import io.tenon.api.Slot;
+import io.tenon.api.auth.NodeOwner;
 import io.tenon.api.lease.Leases;
 import io.tenon.shell.text.AmountFormat;
 import io.tenon.shell.text.Cell;
@@ -15,6 +18,7 @@ import io.tenon.wire.etcdserverpb.LeaseTimeToLiveResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -29,7 +33,7 @@ public final class LeasesCommand extends Command {
     private static final Help HELP = new Help("leases, their remaining time and their keys", List.of(
             "leases                how many there are; id, TTL, remaining time and number of keys of the first " + USUAL_LIMIT,
             "leases --limit N      the same of the first N",
-            "leases ID             one lease with its keys"), "leases --limit 10");
+            "leases ID             one lease with its keys; the first N of them with --limit N"), "leases --limit 10");
 
     private final Leases leases;
 
@@ -41,10 +45,10 @@ public final class LeasesCommand extends Command {
 
     @Override
     protected String run(CommandArguments arguments) throws InterruptedException {
-        long limit = arguments.number(LIMIT).orElse(USUAL_LIMIT);
+        OptionalLong limit = arguments.number(LIMIT);
         Optional<String> id = arguments.next();
         arguments.end();
-        return arguments.answer(id.isPresent() ? one(id(arguments, id.get())) : all(limit));
+        return arguments.answer(id.isPresent() ? one(id(arguments, id.get()), limit.orElse(Long.MAX_VALUE)) : all(limit.orElse(USUAL_LIMIT)));
     }
 
     private static long id(CommandArguments arguments, String hex) {
@@ -55,7 +59,7 @@ public final class LeasesCommand extends Command {
         }
     }
 
-    private Report one(long id) throws InterruptedException {
+    private Report one(long id, long limit) throws InterruptedException {
         LeaseTimeToLiveResponse lease = ask(id).await();
         if (lease.getTTL() < 0) {
             throw new IllegalStateException("there is no lease " + Long.toHexString(id));
@@ -63,12 +67,12 @@ public final class LeasesCommand extends Command {
         Report report = new Report().fact("lease", Cell.lease(id)).fact("ttl", "ttlSeconds", Cell.seconds(lease.getGrantedTTL()))
                 .fact("remaining", "remainingSeconds", Cell.seconds(lease.getTTL()));
         Table keys = Table.of("key");
-        lease.getKeysList().forEach(key -> keys.row(Cell.key(key)));
-        return report.table("keys", keys, "no keys");
+        lease.getKeysList().stream().sorted(ByteString.unsignedLexicographicalComparator()).limit(limit).forEach(key -> keys.row(Cell.key(key)));
+        return report.forPrograms("totalKeys", Cell.count(lease.getKeysCount())).table("keys", keys, "no keys");
     }
 
     private Report all(long limit) throws InterruptedException {
-        LeaseLeasesResponse list = ReplyFuture.of(reply -> leases.leases(ReplyFuture.OPERATOR, reply));
+        LeaseLeasesResponse list = ReplyFuture.of(reply -> leases.leases(NodeOwner.READER, reply));
         List<Long> ids = list.getLeasesList().stream().map(LeaseStatus::getID).sorted(Long::compareUnsigned).limit(limit).toList();
         List<ReplyFuture<LeaseTimeToLiveResponse>> questions = new ArrayList<>();
         ids.forEach(id -> questions.add(ask(id)));
@@ -82,7 +86,7 @@ public final class LeasesCommand extends Command {
     }
 
     private ReplyFuture<LeaseTimeToLiveResponse> ask(long id) {
-        return ReplyFuture.begin(reply -> leases.timeToLive(LeaseTimeToLiveRequest.newBuilder().setID(id).setKeys(true).build(), ReplyFuture.OPERATOR, reply));
+        return ReplyFuture.begin(reply -> leases.timeToLive(LeaseTimeToLiveRequest.newBuilder().setID(id).setKeys(true).build(), NodeOwner.READER, reply));
     }
 
     /** Leaves out a lease that has ended meanwhile. Without a leader, the remaining time is unknown. */

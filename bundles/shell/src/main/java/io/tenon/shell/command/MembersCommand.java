@@ -1,6 +1,8 @@
 package io.tenon.shell.command;
 
+import io.tenon.api.ReplyFuture;
 import io.tenon.api.Slot;
+import io.tenon.api.auth.NodeOwner;
 import io.tenon.api.cluster.Cluster;
 import io.tenon.api.consensus.ConsensusStatus;
 import io.tenon.api.status.NodeStatus;
@@ -36,7 +38,7 @@ public final class MembersCommand extends Command {
     @Override
     protected String run(CommandArguments arguments) throws InterruptedException {
         arguments.end();
-        MemberListResponse list = ReplyFuture.of(reply -> cluster.memberList(MemberListRequest.getDefaultInstance(), ReplyFuture.OPERATOR, reply));
+        MemberListResponse list = ReplyFuture.of(reply -> cluster.memberList(MemberListRequest.getDefaultInstance(), NodeOwner.READER, reply));
         NodeStatus now = board.read();
         long self = now.running().map(running -> running.identity().memberId()).orElse(0L);
         long leader = now.running().flatMap(NodeStatus.Running::consensus).map(ConsensusStatus::leader).orElse(0L);

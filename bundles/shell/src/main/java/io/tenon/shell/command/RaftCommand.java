@@ -2,7 +2,9 @@ package io.tenon.shell.command;
 
 import io.tenon.api.Refusals;
 import io.tenon.api.RefusedException;
+import io.tenon.api.ReplyFuture;
 import io.tenon.api.Slot;
+import io.tenon.api.auth.NodeOwner;
 import io.tenon.api.cluster.Cluster;
 import io.tenon.api.cluster.Reconfiguration;
 import io.tenon.api.consensus.ConsensusStatus;
@@ -87,7 +89,7 @@ public final class RaftCommand extends Command {
     }
 
     private Map<Long, String> names() throws InterruptedException {
-        MemberListResponse list = ReplyFuture.of(reply -> cluster.memberList(MemberListRequest.getDefaultInstance(), ReplyFuture.OPERATOR, reply));
+        MemberListResponse list = ReplyFuture.of(reply -> cluster.memberList(MemberListRequest.getDefaultInstance(), NodeOwner.READER, reply));
         return list.getMembersList().stream().collect(Collectors.toMap(Member::getID, Member::getName, (one, _) -> one));
     }
 }

@@ -1,7 +1,9 @@
 package io.tenon.shell.command;
 
 import com.google.protobuf.ByteString;
+import io.tenon.api.ReplyFuture;
 import io.tenon.api.Slot;
+import io.tenon.api.auth.NodeOwner;
 import io.tenon.api.history.KeyRecovery;
 import io.tenon.api.kv.KeyHistory;
 import io.tenon.api.kv.KeyValues;
@@ -117,7 +119,7 @@ public final class StorageCommand extends Command {
     /** The number of keys that have a value now on this member. The index counts them. */
     private long keys() throws InterruptedException {
         RangeRequest all = RangeRequest.newBuilder().setKey(EVERYTHING).setRangeEnd(EVERYTHING).setCountOnly(true).setSerializable(true).build();
-        RangeResult result = ReplyFuture.of(reply -> keys.range(all, ReplyFuture.OPERATOR, reply));
+        RangeResult result = ReplyFuture.of(reply -> keys.range(all, NodeOwner.READER, reply));
         return result.count();
     }
 

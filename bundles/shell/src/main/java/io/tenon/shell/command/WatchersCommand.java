@@ -1,6 +1,7 @@
 package io.tenon.shell.command;
 
 import com.google.protobuf.ByteString;
+import io.tenon.api.ReplyFuture;
 import io.tenon.api.Slot;
 import io.tenon.api.watch.WatcherList;
 import io.tenon.api.watch.WatchersNow;

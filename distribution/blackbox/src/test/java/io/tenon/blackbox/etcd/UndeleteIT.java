@@ -11,13 +11,16 @@ import io.tenon.blackbox.EtcdServer;
 import io.tenon.blackbox.Etcdctl;
 import io.tenon.blackbox.InitialCluster;
 import io.tenon.blackbox.TenonServer;
+import io.tenon.harness.Await;
 import io.tenon.harness.CommandResult;
 import io.tenon.wire.etcdserverpb.DeleteRangeRequest;
 import io.tenon.wire.etcdserverpb.LeaseGrantRequest;
+import io.tenon.wire.etcdserverpb.LeaseRevokeRequest;
 import io.tenon.wire.etcdserverpb.RangeRequest;
 import io.tenon.wire.etcdserverpb.RangeResponse;
 import io.tenon.wire.mvccpb.KeyValue;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -73,6 +76,35 @@ class UndeleteIT {
             JsonObject copy = json(second, "restore /app/1 --from " + backup + " --into /copy/1 --yes");
             assertEquals(1, copy.get("restored").getAsInt());
             assertEquals("written later", client.get("/copy/1").getKvs(0).getValue().toStringUtf8());
+        }
+    }
+
+    /** With authentication, with transactions that take few keys, and on a member that has swapped its engine since. */
+    @Test
+    void pastTimeIsRestoredAndEndedLeasesAreLeftOut() throws Exception {
+        try (TenonServer server = TenonServer.start(folder.resolve("one"), "--max-txn-ops=8"); EtcdClient client = new EtcdClient(server)) {
+            fill(client);
+            Map<String, String> before = keys(server.endpoint());
+            Await.until("a time for the last put", () -> !json(server, "history /app/" + (KEYS - 1)).getAsJsonArray("versions").get(0).getAsJsonObject()
+                    .get("time").isJsonNull());
+            Instant good = Instant.now();
+            Await.until("a later second", () -> Instant.now().isAfter(good.plusSeconds(2)));
+            client.putOk("/app/1", EtcdClient.bytes("overwritten"));
+            client.putOk("/app/new", EtcdClient.bytes("stays"));
+            client.ok("KV/DeleteRange", DeleteRangeRequest.newBuilder().setKey(EtcdClient.bytes("/app/2")).setRangeEnd(EtcdClient.bytes("/app/8")).build());
+            client.ok("Lease/LeaseRevoke", LeaseRevokeRequest.newBuilder().setID(LEASE).build());
+            json(server, "storage swap memory --wait");
+            assertEquals("[\"- value 1\",\"+ overwritten\"]",
+                    json(server, "history /app/1 --diff").getAsJsonArray("versions").get(0).getAsJsonObject().get("changes").toString());
+            Etcdctl.ok(server.endpoint(), "user", "add", "root:secret");
+            Etcdctl.ok(server.endpoint(), "auth", "enable");
+
+            assertEquals(1, json(server, "restore /app/ --at " + good + " --yes").get("leaseEnded").getAsInt());
+            assertEquals(1, json(server, "restore /app/ --at " + good + " --yes --without-lease").get("restored").getAsInt());
+
+            Etcdctl.ok(server.endpoint(), "--user", "root:secret", "auth", "disable");
+            before.putAll(Map.of("/app/new", "stays 0", "/app/7", "value 7 0"));
+            assertEquals(before, keys(server.endpoint()));
         }
     }
 

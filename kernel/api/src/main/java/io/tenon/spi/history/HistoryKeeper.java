@@ -31,7 +31,20 @@ public interface HistoryKeeper {
      * @param revision      the newest
      * @param deletions     ascending by revision; those of expired and revoked leases are left out
      */
-    record News(long completeAfter, long revision, List<Deletion> deletions) {
+    record News(long completeAfter, long revision, List<Deletion> deletions, Timing timing) {
+
+        /** Of revisions that were applied when they were made. */
+        public News(long completeAfter, long revision, List<Deletion> deletions) {
+            this(completeAfter, revision, deletions, Timing.LIVE);
+        }
+    }
+
+    /** When the revisions of news were made. */
+    enum Timing {
+        /** Within the last seconds. */
+        LIVE,
+        /** At any time since the news before: the member was cut off or paused, and may be catching up. */
+        UNKNOWN
     }
 
     /**

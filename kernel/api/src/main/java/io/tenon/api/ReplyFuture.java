@@ -1,39 +1,44 @@
-package io.tenon.shell.command;
+package io.tenon.api;
 
-import io.tenon.api.CallContext;
-import io.tenon.api.Reply;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
-/** The answer of a slot, which a command may wait for: commands have threads of their own. */
-record ReplyFuture<T>(CompletableFuture<T> answer) {
-    /** Calls are made as the node itself: users of the shell have all permissions. */
-    static final CallContext OPERATOR = new CallContext(Runnable::run, "");
+/**
+ * The answer of a slot, for a thread that may block. Never wait for one on a loop.
+ *
+ * @param answer fails with a {@link RefusedException} if the request is refused
+ */
+public record ReplyFuture<T>(CompletableFuture<T> answer) {
     /** Longer than any request of a client may take with default flags. */
     private static final long PATIENCE_SECONDS = 15;
 
     /** Sends the request and does not wait for the answer. */
-    static <T> ReplyFuture<T> begin(Consumer<Reply<T>> question) {
+    public static <T> ReplyFuture<T> begin(Consumer<Reply<T>> question) {
         var answer = new CompletableFuture<T>();
         question.accept(Reply.of(answer::complete, refusal -> answer.completeExceptionally(refusal.asException())));
         return new ReplyFuture<>(answer);
     }
 
-    /** Sends the request and waits for the answer. */
-    static <T> T of(Consumer<Reply<T>> question) throws InterruptedException {
+    /** Sends the request and waits for the answer, as {@link #await()} does. */
+    public static <T> T of(Consumer<Reply<T>> question) throws InterruptedException {
         return begin(question).await();
     }
 
-    /** @throws io.tenon.api.RefusedException if the request was refused */
-    T await() throws InterruptedException {
+    /**
+     * Waits for the answer.
+     *
+     * @throws RefusedException      the request was refused
+     * @throws IllegalStateException there was no answer in time
+     */
+    public T await() throws InterruptedException {
         return await(PATIENCE_SECONDS);
     }
 
     /** As {@link #await()}, for work that may take longer than a request. */
-    T await(long seconds) throws InterruptedException {
+    public T await(long seconds) throws InterruptedException {
         try {
             return answer.get(seconds, TimeUnit.SECONDS);
         } catch (ExecutionException refused) {
