@@ -8,7 +8,8 @@ import picocli.CommandLine.Command;
         description = "Loads an etcd v3 endpoint and reports throughput, latency percentiles and, with --pid, the server's CPU time.",
         subcommands = {PutCommand.class, RangeCommand.class, TxnPutCommand.class, TxnMixedCommand.class, StmCommand.class, WatchCommand.class,
             KeepAliveCommand.class, EchoCommand.class, CompareServersCommand.class, FootprintCommand.class, EnginesCommand.class, CompareClustersCommand.class,
-            FailoverCommand.class, CatchUpCommand.class, StartTimeCommand.class, ColdCommand.class, OrdinaryCommand.class, ReportCommand.class})
+            FailoverCommand.class, CatchUpCommand.class, StartTimeCommand.class, ColdCommand.class, OrdinaryCommand.class, KubernetesCommand.class,
+            CostsCommand.class, UpdatesCommand.class, ReportCommand.class})
 public final class Bench {
 
     /** @param args as on the command line */

@@ -73,6 +73,15 @@ final class ClusterUnderTest implements AutoCloseable {
         return server.name();
     }
 
+    Optional<MemberUnderTest.Tls> tls() {
+        return tls;
+    }
+
+    /** Of all members, since their start. */
+    double cpuSeconds() {
+        return members.stream().mapToDouble(member -> member.usage().cpuSeconds()).sum();
+    }
+
     /** Starts all members without waiting. */
     void launch() {
         members.forEach(member -> member.launch(bootstrapFlags("new")));

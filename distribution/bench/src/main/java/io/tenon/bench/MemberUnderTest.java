@@ -34,6 +34,8 @@ final class MemberUnderTest extends ServerProcess {
     private final ServerAddresses addresses;
     private final String metricsUrl;
     private final Connections connection;
+    private final Path data;
+    private final Optional<Tls> tls;
 
     /** Files in PEM that its clients and the member need for TLS. */
     record Tls(Path authority, Path certificate, Path key) {
@@ -58,11 +60,27 @@ final class MemberUnderTest extends ServerProcess {
         metricsUrl = metrics;
         this.name = name;
         this.addresses = addresses;
-        LoadOptions options = LoadOptions.of(List.of(addresses.endpoint()));
+        this.tls = tls;
+        data = folder.resolve(name);
+        connection = new Connections(secured(LoadOptions.of(List.of(addresses.endpoint()))));
+    }
+
+    private LoadOptions secured(LoadOptions options) {
         options.authorities = tls.map(files -> files.authority.toFile());
         options.certificate = tls.map(files -> files.certificate.toFile());
         options.key = tls.map(files -> files.key.toFile());
-        connection = new Connections(options);
+        return options;
+    }
+
+    /** A load for this member, as on the command line. */
+    LoadCommand load(String line) {
+        LoadCommand load = LoadCommand.parse(List.of((line + " --endpoints " + addresses.endpoint() + " --pid " + pid()).split(" ")));
+        secured(load.options);
+        return load;
+    }
+
+    Path data() {
+        return data;
     }
 
     String name() {

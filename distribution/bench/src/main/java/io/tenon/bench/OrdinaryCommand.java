@@ -3,7 +3,6 @@ package io.tenon.bench;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.tenon.bench.ClusterUnderTest.Security;
-import io.tenon.harness.ProcessUsage;
 import io.tenon.wire.etcdserverpb.RangeRequest;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -96,16 +95,14 @@ final class OrdinaryCommand implements Callable<Integer> {
     private record Usage(double cpuSeconds, double collections, double collectionSeconds) {
 
         static Usage of(ClusterUnderTest cluster) throws IOException {
-            double cpuSeconds = 0;
             double collections = 0;
             double collectionSeconds = 0;
             for (MemberUnderTest member : cluster.members()) {
-                cpuSeconds += new ProcessUsage(member.pid()).cpuSeconds();
                 Optional<Map<String, Double>> metrics = member.metrics();
                 collections += ofCollector(metrics, "count");
                 collectionSeconds += ofCollector(metrics, "sum");
             }
-            return new Usage(cpuSeconds, collections, collectionSeconds);
+            return new Usage(cluster.cpuSeconds(), collections, collectionSeconds);
         }
 
         /** Of the JVM or of Go; no number if the server does not tell. */

@@ -1,5 +1,6 @@
 package io.tenon.bench;
 
+import io.tenon.harness.CommandResult;
 import io.tenon.testkit.process.ChildProcess;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
@@ -21,7 +23,7 @@ import picocli.CommandLine.Option;
 
 /** {@code tenon-bench report}: runs the usual comparisons one after the other and writes their tables to one page. */
 @Command(name = "report", mixinStandardHelpOptions = true, sortOptions = false,
-        description = "Runs the usual comparisons of servers in turn, which takes about 11 minutes a round, and writes their tables, with machine and date, as "
+        description = "Runs the usual comparisons of servers in turn, which takes about half an hour with one round, and writes their tables, with machine and date, as "
                 + "one page in Markdown. Run nothing else on the machine meanwhile, and give this generator memory: TENON_BENCH_HEAP=4g.")
 final class ReportCommand implements Callable<Integer> {
     private static final List<Section> SECTIONS = List.of(
@@ -33,8 +35,12 @@ final class ReportCommand implements Callable<Integer> {
             new Section("Starts", "From the start of the processes of a new cluster until every member has answered a linearizable read.", "start --rounds %1$d"),
             new Section("First seconds after a start", "Puts of 64 clients.", "cold --seconds 10 --rounds %1$d"),
             new Section("Ordinary load", "Clusters of three that have just started get 100 puts and 200 linearizable reads a second. CPU is that of all\n"
-                    + "members. A restart begins with SIGKILL of a follower and ends with its first answer.", "ordinary --restarts 3 --rounds %1$d"),
+                    + "members. A restart begins with SIGKILL of a follower and ends with its first answer.",
+                    "ordinary --windows 30,30,180,30 --restarts 3 --rounds %1$d"),
+            new Section("Idle, and TLS", "One member. The loads have 64 clients.", "costs"),
+            new Section("Updates of bundles", "One member under 200 puts a second.", "updates"),
             new Section("Memory and restart", "A million keys are put, listed with one request, and the server is started again.", "footprint"));
+    private static final String BY_ETCD = "By etcd's own benchmark";
     private static final int KILLS_IN_A_ROUND = 5;
 
     @Option(names = "--server", required = true, paramLabel = "NAME=COMMAND", description = "first the server to measure, then the baseline")
@@ -48,6 +54,12 @@ final class ReportCommand implements Callable<Integer> {
 
     @Option(names = "--only", defaultValue = "", description = "sections whose title contains this text")
     private String only;
+
+    @Option(names = "--kube-apiserver", paramLabel = "PROGRAM", description = "adds a section with this kube-apiserver as the client")
+    private Optional<Path> apiServer = Optional.empty();
+
+    @Option(names = "--etcd-benchmark", paramLabel = "SCRIPT", description = "adds a section by etcd's own load generator: distribution/bench/etcd-benchmark")
+    private Optional<Path> etcdBenchmark = Optional.empty();
 
     /** @param command a format string for the number of rounds and of kills; the servers are added to it */
     private record Section(String title, String note, String command) {
@@ -64,7 +76,17 @@ final class ReportCommand implements Callable<Integer> {
         for (String server : servers) {
             page.append("* ").append(server, 0, server.indexOf('=')).append(": ").append(version(server)).append('\n');
         }
-        List<Section> chosen = SECTIONS.stream().filter(section -> section.title.contains(only)).toList();
+        Stream<Section> kubernetes = apiServer.stream().map(program -> new Section("kube-apiserver", "Clusters of three that have just started, with TLS. CPU is "
+                + "that of all members.", "kubernetes"));
+        List<Section> chosen = Stream.concat(SECTIONS.stream(), kubernetes).filter(section -> section.title.contains(only)).toList();
+        if (apiServer.isPresent()) {
+            page.append("* ").append(version("=" + apiServer.get())).append('\n');
+        }
+        if (etcdBenchmark.isPresent() && BY_ETCD.contains(only)) {
+            page.append("\n## ").append(BY_ETCD).append("\n\n`distribution/bench/etcd-benchmark`\n\nOne member, after a round that warms it up.\n\n")
+                    .append(tableByEtcd(etcdBenchmark.get()));
+            Files.writeString(output, page);
+        }
         for (int at = 0; at < chosen.size(); at++) {
             Section section = chosen.get(at);
             System.err.printf("%n%s (%d of %d)%n", section.title, at + 1, chosen.size());
@@ -81,6 +103,9 @@ final class ReportCommand implements Callable<Integer> {
     private String table(Section section) throws IOException {
         List<String> words = new ArrayList<>(List.of(section.line(rounds).split(" ")));
         servers.forEach(server -> words.addAll(List.of("--server", server)));
+        if (words.getFirst().equals("kubernetes")) {
+            words.add("--kube-apiserver=" + apiServer.orElseThrow());
+        }
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
         PrintStream before = System.out;
         System.setOut(new PrintStream(printed, true, StandardCharsets.UTF_8));
@@ -96,17 +121,24 @@ final class ReportCommand implements Callable<Integer> {
         return printed.toString(StandardCharsets.UTF_8);
     }
 
+    private String tableByEtcd(Path script) {
+        System.err.println(BY_ETCD);
+        List<String> words = new ArrayList<>(List.of(script.toString()));
+        servers.forEach(server -> words.add(server.substring(server.indexOf('=') + 1)));
+        return CommandResult.of(words, Map.of("ROUNDS", Integer.toString(rounds)), "").ok() + "\n";
+    }
+
+    /** The value of the first line with this name in a file of {@code /proc}. */
+    private static Optional<String> systemFact(String file, String name) throws IOException {
+        Path path = Path.of("/proc", file);
+        return Files.exists(path) ? Files.readAllLines(path).stream().filter(line -> line.startsWith(name)).findFirst()
+                .map(line -> line.substring(line.indexOf(':') + 1).strip()) : Optional.empty();
+    }
+
     private static String machine() throws IOException {
-        long memoryKib = 0;
-        Path memory = Path.of("/proc/meminfo");
-        if (Files.exists(memory)) {
-            try (Stream<String> lines = Files.lines(memory)) {
-                memoryKib = lines.filter(line -> line.startsWith("MemTotal:")).mapToLong(line -> Long.parseLong(line.replaceAll("\\D", ""))).findFirst()
-                        .orElse(0);
-            }
-        }
-        return String.format(Locale.ROOT, "%d cores, %.0f GiB, %s", Runtime.getRuntime().availableProcessors(), memoryKib / 1048576.0,
-                System.getProperty("os.name"));
+        long memoryKib = systemFact("meminfo", "MemTotal").map(text -> Long.parseLong(text.replaceAll("\\D", ""))).orElse(0L);
+        return String.format(Locale.ROOT, "%d cores (%s), %.0f GiB, %s", Runtime.getRuntime().availableProcessors(),
+                systemFact("cpuinfo", "model name").orElse(System.getProperty("os.arch")), memoryKib / 1048576.0, System.getProperty("os.name"));
     }
 
     /** The first line that the server prints for {@code --version}. */

@@ -41,4 +41,12 @@ class TenonBenchIT {
                 "--tls", "--puts", "20", "--reads", "20", "--windows", "1", "--warmup", "0").ok();
         assertTrue(said.lines().anyMatch(line -> line.matches("\\| 0 to 1 \\| tenon .* \\| 0 \\|")), said);
     }
+
+    @Test
+    void costsAreMeasuredWithAndWithoutTls() {
+        Path image = ServerKind.image().resolve("bin");
+        String said = CommandResult.of(image.resolve("tenon-bench").toString(), "costs", "--server", "tenon=" + image.resolve("tenon"), "--idle", "1",
+                "--seconds", "1", "--warmup", "0").ok();
+        assertTrue(said.lines().anyMatch(line -> line.matches("\\| tenon( \\| [0-9.,]+){8} \\|")), said);
+    }
 }
