@@ -3,9 +3,9 @@
 PREPARE_SECONDS=120
 PREPARE_SERVES='ready to serve client requests'
 
-# $1: which member, $2: port. Addresses of the loopback network that nobody else uses.
+# $1: which member, $2: port. Addresses of the loopback network that nobody else uses. With TLS, as most clusters have it.
 prepare_url() {
-    echo "http://127.$(($$ % 250 + 1)).$(($$ / 250 % 250 + 1)).$1:$2"
+    echo "https://127.$(($$ % 250 + 1)).$(($$ / 250 % 250 + 1)).$1:$2"
 }
 
 # $1: folder, $2: which member, $3: the cluster's state. Says the process.
@@ -16,7 +16,7 @@ prepare_member() {
     "$self" --data-dir "$1/$2" --name "$2" --listen-client-urls "$client" --advertise-client-urls "$client" --listen-peer-urls "$peer" \
         --initial-advertise-peer-urls "$peer" --initial-cluster-state "$3" \
         --initial-cluster "1=$(prepare_url 1 2380),2=$(prepare_url 2 2380),3=$(prepare_url 3 2380)" \
-        --snapshot-count 3 --experimental-snapshot-catchup-entries 1 >"$1/$2.log" 2>&1 &
+        --auto-tls --peer-auto-tls --snapshot-count 3 --experimental-snapshot-catchup-entries 1 >"$1/$2.log" 2>&1 &
     members="$members $!"
     member=$!
 }
@@ -34,11 +34,10 @@ prepare_await() {
     done
 }
 
-# $1: folder, $2: which member
+# $1: folder, $2: which member, $3: which load
 prepare_load() {
-    endpoint=$(prepare_url "$2" 2379)
-    "$home/bin/tenon-bench" txn-mixed --endpoints "${endpoint#http://}" --clients 10 --key-space 100 --total 200 --warmup 0 \
-        --seconds "$PREPARE_SECONDS" >"$1/load.log" 2>&1 || prepare_fail "the cluster that was to be learned from does not answer" "$1/load.log"
+    "$home/bin/tenon-bench" "$3" --endpoints "$(prepare_url "$2" 2379)" --cacert "$1/$2/fixtures/client/cert.pem" --clients 10 --key-space 100 \
+        --total 200 --warmup 0 --seconds "$PREPARE_SECONDS" >"$1/load.log" 2>&1 || prepare_fail "the cluster that was to be learned from does not answer" "$1/load.log"
 }
 
 # $1: what happened, $2: file that tells more
@@ -70,19 +69,28 @@ prepare() {
 
     export TENON_AOT_OUTPUT="$work/aot"
     prepare_member "$work" 3 existing
-    prepare_await "$work" 3 "$member" "$PREPARE_SERVES"
-    prepare_load "$work" 3
+    unset TENON_AOT_OUTPUT
+    third=$member
+    prepare_await "$work" 3 "$third" "$PREPARE_SERVES"
+    prepare_load "$work" 3 txn-mixed
     # A leader that ends hands over to one that is left.
     for other in "$first" "$second"; do
         kill "$other"
         wait "$other" 2>/dev/null
     done
-    members=" $member"
-    prepare_await "$work" 3 "$member" 'became LEADER'
-    kill "$member"
-    # It dies of the signal, which a shell would tell.
-    wait "$member" 2>/dev/null
-    members=${members% "$member"}
+    members=" $third"
+    prepare_await "$work" 3 "$third" 'became LEADER'
+    # The last member has the longer log, so it leads this one.
+    rm "$work/1.log"
+    prepare_member "$work" 1 new
+    prepare_await "$work" 1 "$member" "$PREPARE_SERVES"
+    prepare_load "$work" 3 put
+    for other in "$third" "$member"; do
+        kill "$other"
+        # It dies of the signal, which a shell would tell.
+        wait "$other" 2>/dev/null
+    done
+    members=
     [ -s "$work/aot" ] || prepare_fail "this Java keeps no classes" "$work/3.log"
 
     # A folder of its own has what was learned from older jars; one that was named may be shared.
