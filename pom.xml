@@ -36,6 +36,8 @@
     <bundle.name>set.me.in.the.module</bundle.name>
     <!-- Folder of a bundle in the image, which begins with its start level. -->
     <bundle.folder>1-libraries</bundle.folder>
+    <!-- Runs programs of the build that were compiled for Java 25. -->
+    <build.java>${java.home}/bin/java</build.java>
     <!-- Only generated code switches these off. -->
     <java.lint>-Xlint:all,-processing,-serial,-exports,-requires-automatic,-classfile,-path</java.lint>
     <java.warnings.fail>true</java.warnings.fail>
@@ -117,6 +119,7 @@
       <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-bolt</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-tls</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-bcrypt</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-json</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-http</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-rocksdb</artifactId><version>${project.version}</version></dependency>
 
@@ -315,6 +318,8 @@
       <properties>
         <!-- With more than one, Surefire loads test classes into Maven itself. -->
         <test.forks>1</test.forks>
+        <!-- That of the toolchain. -->
+        <build.java>java</build.java>
       </properties>
       <build>
         <pluginManagement>
@@ -381,6 +386,7 @@
         <module>distribution/template</module>
         <module>distribution/blackbox</module>
         <module>distribution/chaos</module>
+        <module>distribution/browser</module>
         <module>distribution/test-programs</module>
         <!-- Last: it reads what the others have built. -->
         <module>distribution/tidy</module>

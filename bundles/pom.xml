@@ -25,6 +25,7 @@
     <module>lib-tls</module>
     <module>lib-http</module>
     <module>lib-bcrypt</module>
+    <module>lib-json</module>
     <module>lib-rocksdb</module>
     <module>raft</module>
     <module>raft-prevote</module>
@@ -52,6 +53,7 @@
     <module>metrics</module>
     <module>history</module>
     <module>shell</module>
+    <module>console</module>
   </modules>
 
   <dependencies>

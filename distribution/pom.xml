@@ -47,11 +47,13 @@
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-metrics</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-history</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-shell</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.tenon</groupId><artifactId>tenon-console</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-grpc</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-bolt</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-tls</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-bcrypt</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-http</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-json</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-rocksdb</artifactId><version>${project.version}</version></dependency>
     <!-- Their folders are copied as they are: modules are built side by side, and these two have to be ready before. -->
     <dependency>

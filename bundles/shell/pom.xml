@@ -34,6 +34,11 @@
     <dependency>
       <groupId>com.google.code.gson</groupId>
       <artifactId>gson</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.tenon</groupId>
+      <artifactId>tenon-lib-json</artifactId>
     </dependency>
     <dependency>
       <groupId>org.jline</groupId>

@@ -161,6 +161,9 @@ public final class Main {
         if (config.number("tenon-delete-limit") > 0 || !config.text("tenon-protect").isEmpty()) {
             bundles.add("delete-limit");
         }
+        if (!config.text("tenon-console-url").isBlank()) {
+            bundles.add("console");
+        }
         return bundles;
     }
 

@@ -14,13 +14,7 @@ import java.util.Optional;
  * @param commands run one after the other; if empty, they are read from the terminal or standard input
  */
 record ShellArguments(NodeSelector nodeSelector, List<String> commands) {
-    static final String USAGE = """
-            Usage:
-
-              tenon shell [WHERE]                 commands as you type them: history, completion with TAB, Ctrl-D leaves
-              tenon shell [WHERE] -c COMMAND      runs a command, prints its answer; more than one -c may be given
-              tenon shell [WHERE] < FILE          runs the commands of a file, a line each
-
+    static final String WHERE = """
             WHERE selects a node on this machine:
 
               --data-dir DIR     the node with this data directory (default: $ETCD_DATA_DIR)
@@ -29,7 +23,15 @@ record ShellArguments(NodeSelector nodeSelector, List<String> commands) {
               --socket PATH      the node with this socket
 
             Without any of them it is the node that was started in this folder.
+            """;
+    static final String USAGE = """
+            Usage:
 
+              tenon shell [WHERE]                 commands as you type them: history, completion with TAB, Ctrl-D leaves
+              tenon shell [WHERE] -c COMMAND      runs a command, prints its answer; more than one -c may be given
+              tenon shell [WHERE] < FILE          runs the commands of a file, a line each
+
+            %s
             Only root and the user that runs the node may use its shell. The exit code is 0 if every command succeeded, 1 if one did not, and
             2 if the node cannot be reached.
 
@@ -39,7 +41,7 @@ record ShellArguments(NodeSelector nodeSelector, List<String> commands) {
               tenon shell -c 'storage swap rocksdb --wait'         another storage engine, while the node serves
               tenon shell --data-dir m1.etcd -c 'members --json'   for programs
               tenon shell -c help                                  every command, with an example of each
-            """;
+            """.formatted(WHERE);
     private static final String DATA_DIR = "data-dir";
     private static final String NAME = "name";
     private static final String SOCKET = "socket";

@@ -66,7 +66,7 @@ public final class ShellClient {
         }
     }
 
-    private static NodeConnection connect(Path socket) throws IOException {
+    static NodeConnection connect(Path socket) throws IOException {
         try {
             return NodeConnection.open(socket, NodeConnection.PATIENCE);
         } catch (IOException unreachable) {
@@ -75,7 +75,7 @@ public final class ShellClient {
         }
     }
 
-    private static Path socket(NodeSelector nodeSelector) throws IOException {
+    static Path socket(NodeSelector nodeSelector) throws IOException {
         return switch (nodeSelector) {
             case NodeSelector.Socket socket -> socket.path();
             case NodeSelector.ConfigFile file -> {

@@ -23,7 +23,7 @@ class BundleUpdateIT {
     private static final List<String> UPDATED = List.of(System.getProperty("tenon.swap.bundles",
             "io.tenon.mvcc,io.tenon.lease,io.tenon.auth,io.tenon.watch,io.tenon.cluster,io.tenon.v2store,io.tenon.corruption,io.tenon.discovery,"
                     + "io.tenon.storage.mvstore,io.tenon.raft,io.tenon.wal,io.tenon.raft.prevote,io.tenon.raft.checkquorum,io.tenon.transport.http,"
-                    + "io.tenon.shell,io.tenon.history").split(","));
+                    + "io.tenon.shell,io.tenon.history,io.tenon.console").split(","));
 
     @TempDir
     private Path directory;

@@ -98,7 +98,7 @@ public final class EmbeddedNode implements AutoCloseable {
     /** Starts the shell as well. */
     public void addTools() throws IOException, BundleException {
         for (Path jar : jarsOf(NODE_LEVEL + 1)) {
-            if (Stream.of("gogo.runtime", "tenon-shell", "tenon-history").anyMatch(jar.toString()::contains)) {
+            if (Stream.of("gogo.runtime", "tenon-lib-json", "tenon-shell", "tenon-history").anyMatch(jar.toString()::contains)) {
                 install(jar, NODE_LEVEL);
             }
         }

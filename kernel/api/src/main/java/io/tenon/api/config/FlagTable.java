@@ -268,6 +268,9 @@ public final class FlagTable {
         served(Group.TENON, "tenon-compare-alarm", BOOL, "false", "raise the alarm CORRUPT, which stops writes, if that comparison finds a difference");
         served(Group.TENON, "tenon-recycle-bin-bytes", INT, "0", "size of the values that are kept of deleted keys after compactions (0: 5 % of the quota)");
         served(Group.TENON, "tenon-recycle-bin-age", DURATION, "24h", "how long values of deleted keys are kept after compactions (0s: not at all)");
+        served(Group.TENON, "tenon-console-url", TEXT, "", "URL at which the web console is open for etcd's users; https unless the address is loopback");
+        served(Group.TENON, "tenon-console-cert-file", TEXT, "", "TLS certificate of the web console (default: that of --cert-file)");
+        served(Group.TENON, "tenon-console-key-file", TEXT, "", "TLS key of the web console (default: that of --key-file)");
         row(Group.COMMAND, "config-file", TEXT, "", "YAML configuration file; all other flags and variables are ignored", Standing.COMMAND, Versions.ALL);
         row(Group.COMMAND, "version", BOOL, "false", "print the version and exit", Standing.COMMAND, Versions.ALL);
         row(Group.COMMAND, "help", BOOL, "false", "print this and exit", Standing.COMMAND, Versions.ALL);

@@ -20,6 +20,9 @@ final class HelpText {
               tenon shell [--data-dir DIR] [-c COMMAND]
                 Inspect and manage a server that runs on this machine; see "tenon shell --help".
 
+              tenon console [--data-dir DIR] [--read-only]
+                Open the web console of a server that runs on this machine; see "tenon console --help".
+
               tenon --version
                 Show the version.
 

@@ -1,0 +1,156 @@
+package io.tenon.console;
+
+import static io.tenon.console.http.Route.Right.ANYONE;
+import static io.tenon.console.http.Route.Right.OWNER;
+import static io.tenon.console.http.Route.Right.ROOT;
+import static io.tenon.console.http.Route.Right.USER;
+import static io.tenon.console.http.Route.json;
+
+import io.tenon.api.Refusals;
+import io.tenon.api.RefusedException;
+import io.tenon.api.auth.Demand;
+import io.tenon.api.history.RestoreRequest.Mode;
+import io.tenon.console.http.ApiException;
+import io.tenon.console.http.Caller;
+import io.tenon.console.http.Exchange;
+import io.tenon.console.http.Route;
+import io.tenon.console.keys.Accounts;
+import io.tenon.console.keys.KeyFolders;
+import io.tenon.console.keys.KeyReads;
+import io.tenon.console.keys.KeyWrites;
+import io.tenon.console.keys.LiveWatches;
+import io.tenon.console.node.BundleChanges;
+import io.tenon.console.node.ClusterOverview;
+import io.tenon.console.node.MetricHistory;
+import io.tenon.console.node.ShellCommands;
+import io.tenon.console.node.StorageSwaps;
+import io.tenon.spi.console.PageSource;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.eclipse.jetty.http.HttpStatus;
+
+/** All routes of the JSON API, with the right that each needs. {@code docs/console-api.md} describes them. Thread-safe. */
+final class ConsoleApi {
+    private static final String GET = "GET";
+    private static final String POST = "POST";
+    private static final String DELETE = "DELETE";
+    /** The shell asks the leader about each one. */
+    private static final String MOST_LEASES = "200";
+
+    private final NodeServices node;
+    private final MetricHistory metrics;
+    private final Supplier<List<PageSource>> pages;
+
+    /** @param user empty for the owner, and while authentication is off */
+    record Session(String member, String user, Route.Right right, boolean readOnly, List<Page> pages) {
+    }
+
+    record Page(String name, String title) {
+    }
+
+    /** @param login how this port tells who calls: {@code token} or {@code password} */
+    record Entrance(String login) {
+    }
+
+    ConsoleApi(NodeServices node, MetricHistory metrics, Supplier<List<PageSource>> pages) {
+        this.node = node;
+        this.metrics = metrics;
+        this.pages = pages;
+    }
+
+    List<Route> routes() {
+        return Stream.of(accountRoutes(), keyRoutes(), nodeRoutes()).flatMap(List::stream).toList();
+    }
+
+    private List<Route> accountRoutes() {
+        var accounts = new Accounts(node.auth, node.gate, node.proposals);
+        return List.of(
+                json(GET, "login", ANYONE, exchange -> new Entrance(exchange.caller() instanceof Caller.Owner ? "token" : "password")),
+                json(POST, "login", ANYONE, accounts::logIn),
+                json(GET, "session", USER, this::session),
+                json(GET, "accounts", ROOT, accounts::names),
+                json(GET, "user", USER, accounts::user),
+                json(GET, "role", USER, accounts::role),
+                json(GET, "allowed", ROOT, accounts::allowed));
+    }
+
+    private List<Route> keyRoutes() {
+        var folders = new KeyFolders(node.keys);
+        var reads = new KeyReads(node.keys, node.recovery);
+        var writes = new KeyWrites(node.keys, node.recovery, node.config.limits().maxRequestBytes());
+        ShellCommands shell = node.shell;
+        return List.of(
+                json(GET, "folder", USER, folders::children),
+                json(GET, "search", USER, folders::search),
+                json(GET, "key", USER, reads::key),
+                new Route(GET, "value", USER, reads::value),
+                json(GET, "history", USER, reads::versions),
+                new Route(GET, "watch", USER, new LiveWatches(node.watches)::watch),
+                json("PUT", "key", USER, writes::put),
+                json(DELETE, "key", USER, writes::delete),
+                json(DELETE, "folder", USER, writes::deletePrefix),
+                json(GET, "deleted", ROOT, _ -> shell.run("deleted", "--all")),
+                new Route(GET, "undelete", ROOT, exchange -> writes.undelete(exchange, Mode.DRY_RUN)),
+                new Route(POST, "undelete", ROOT, exchange -> writes.undelete(exchange, Mode.WRITE)),
+                json(GET, "leases", ROOT, _ -> shell.run("leases", "--limit", MOST_LEASES)),
+                json(GET, "lease", ROOT, exchange -> shell.run("leases", leaseId(exchange), "--limit", "500")));
+    }
+
+    private static String leaseId(Exchange exchange) {
+        String id = exchange.text("id");
+        if (!id.matches("[0-9a-fA-F]{1,16}")) {
+            throw new IllegalArgumentException("the id of a lease is a hexadecimal number, not \"" + id + "\"");
+        }
+        return id;
+    }
+
+    private List<Route> nodeRoutes() {
+        var overview = new ClusterOverview(node.overview, node.config);
+        ShellCommands shell = node.shell;
+        var bundles = new BundleChanges(node.deployments, shell, node.config.dataDirectory());
+        var swaps = new StorageSwaps(node.swaps);
+        return List.of(
+                json(GET, "cluster", USER, _ -> overview.read()),
+                json(GET, "charts", USER, exchange -> metrics.after(exchange.number("after", 0))),
+                json(GET, "slow", ROOT, _ -> shell.run("slow")),
+                json(GET, "compare", ROOT, _ -> shell.run("compare")),
+                json(POST, "compare", ROOT, _ -> shell.run("compare", "--now")),
+                json(GET, "storage", ROOT, _ -> shell.run("storage")),
+                json(GET, "swap", ROOT, _ -> swaps.progress()),
+                json(GET, "swap/check", ROOT, swaps::check),
+                json(POST, "swap", ROOT, swaps::begin),
+                json(DELETE, "swap", ROOT, _ -> swaps.cancel()),
+                json(GET, "bundles", ROOT, _ -> shell.run("bundles")),
+                json(POST, "bundles/upload", OWNER, bundles::upload),
+                json(POST, "bundles/update", OWNER, bundles::update),
+                json(POST, "bundles/start", OWNER, exchange -> bundles.setState(exchange, "start")),
+                json(POST, "bundles/stop", OWNER, exchange -> bundles.setState(exchange, "stop")),
+                json(GET, "pages/", ROOT, this::contributed));
+    }
+
+    private Session session(Exchange exchange) throws InterruptedException {
+        Caller caller = exchange.caller();
+        String user = caller.admit(new Demand.User()).call().caller().getUsername();
+        Route.Right right = caller instanceof Caller.Owner ? OWNER : isRoot(caller) ? ROOT : USER;
+        List<Page> more = right == USER ? List.of() : pages.get().stream().map(page -> new Page(page.name(), page.title())).toList();
+        return new Session(node.config.name(), user, right, exchange.isReadOnly(), more);
+    }
+
+    private static boolean isRoot(Caller caller) throws InterruptedException {
+        try {
+            caller.require(ROOT);
+            return true;
+        } catch (RefusedException refused) {
+            if (refused.refusal().equals(Refusals.PERMISSION_DENIED)) {
+                return false;
+            }
+            throw refused;
+        }
+    }
+
+    private Object contributed(Exchange exchange) {
+        return pages.get().stream().filter(page -> page.name().equals(exchange.name())).findFirst()
+                .orElseThrow(() -> new ApiException(HttpStatus.NOT_FOUND_404, "the bundle of this page does not run")).data(exchange.query());
+    }
+}

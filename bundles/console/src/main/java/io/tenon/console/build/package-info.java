@@ -1,0 +1,2 @@
+/** Run by the build, and not part of the bundle. */
+package io.tenon.console.build;

@@ -1,0 +1,34 @@
+package io.tenon.console.http;
+
+import io.tenon.api.Refusal;
+import org.eclipse.jetty.http.HttpStatus;
+
+/** A request is refused. The page shows the message. */
+public final class ApiException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    private final int status;
+
+    /** @param status of HTTP */
+    public ApiException(int status, String message) {
+        super(message);
+        this.status = status;
+    }
+
+    /** A refusal of the node, with etcd's text. */
+    static ApiException of(Refusal refusal) {
+        return new ApiException(switch (refusal.code()) {
+            case UNAUTHENTICATED -> HttpStatus.UNAUTHORIZED_401;
+            case PERMISSION_DENIED -> HttpStatus.FORBIDDEN_403;
+            case NOT_FOUND -> HttpStatus.NOT_FOUND_404;
+            case INVALID_ARGUMENT, OUT_OF_RANGE -> HttpStatus.BAD_REQUEST_400;
+            case FAILED_PRECONDITION, ALREADY_EXISTS, ABORTED -> HttpStatus.UNPROCESSABLE_ENTITY_422;
+            case UNIMPLEMENTED -> HttpStatus.NOT_IMPLEMENTED_501;
+            case OK, CANCELLED, UNKNOWN, DEADLINE_EXCEEDED, RESOURCE_EXHAUSTED, INTERNAL, UNAVAILABLE, DATA_LOSS -> HttpStatus.SERVICE_UNAVAILABLE_503;
+        }, refusal.text());
+    }
+
+    public int status() {
+        return status;
+    }
+}

@@ -1,0 +1,164 @@
+package io.tenon.console.http;
+
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
+import com.google.gson.JsonNull;
+import com.google.gson.JsonPrimitive;
+import com.google.gson.JsonSerializer;
+import com.google.protobuf.ByteString;
+import io.tenon.api.request.RequestMemory;
+import io.tenon.http.HttpResponses;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.http.HttpStatus;
+import org.eclipse.jetty.io.Content;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+
+/** One request to the API, and its answer. Owned by the thread of the request; reading and sending block. */
+public final class Exchange implements AutoCloseable {
+    /** Bytes in an answer are keys, and times are milliseconds since 1970. */
+    private static final Gson GSON = new GsonBuilder().serializeNulls()
+            .registerTypeHierarchyAdapter(ByteString.class, (JsonSerializer<ByteString>) (key, _, _) -> new JsonPrimitive(KeyText.of(key)))
+            .registerTypeAdapter(Instant.class, (JsonSerializer<Instant>) (time, _, _) -> new JsonPrimitive(time.toEpochMilli()))
+            .registerTypeHierarchyAdapter(Enum.class, (JsonSerializer<Enum<?>>) (constant, _, _) ->
+                    new JsonPrimitive(constant.name().toLowerCase(Locale.ROOT).replace('_', ' ')))
+            .registerTypeAdapter(Optional.class, (JsonSerializer<Optional<?>>) (value, _, context) -> value.map(context::serialize).orElse(JsonNull.INSTANCE))
+            .create();
+
+    private final Request request;
+    private final Response response;
+    private final ConsolePort.Rules rules;
+    private final List<Runnable> heldMemory = new ArrayList<>();
+
+    Exchange(Request request, Response response, ConsolePort.Rules rules) {
+        this.request = request;
+        this.response = response;
+        this.rules = rules;
+    }
+
+    public Caller caller() {
+        String header = Optional.ofNullable(request.getHeaders().get(HttpHeader.AUTHORIZATION)).orElse("");
+        return rules.callers().apply(header.replaceFirst("^Bearer ?", ""));
+    }
+
+    public boolean isReadOnly() {
+        return rules.mode() == ConsolePort.Mode.READ_ONLY;
+    }
+
+    /** The last part of the path. */
+    public String name() {
+        String path = request.getHttpURI().getPath();
+        return path.substring(path.lastIndexOf('/') + 1);
+    }
+
+    /** All parameters of the query. */
+    public Map<String, String> query() {
+        Map<String, String> all = new HashMap<>();
+        Request.extractQueryParameters(request).forEach(field -> all.put(field.getName(), Optional.ofNullable(field.getValue()).orElse("")));
+        return all;
+    }
+
+    /** A parameter of the query; empty if it is missing. */
+    public String text(String name) {
+        return query().getOrDefault(name, "");
+    }
+
+    /** A parameter in the form of {@link KeyText}. */
+    public ByteString key(String name) {
+        return KeyText.parse(text(name));
+    }
+
+    /** A parameter that must be there. */
+    public long number(String name) {
+        String text = text(name);
+        if (!text.matches("[0-9]{1,18}")) {
+            throw new IllegalArgumentException("the parameter " + name + " must be a number, not \"" + text + "\"");
+        }
+        return Long.parseLong(text);
+    }
+
+    public long number(String name, long otherwise) {
+        return text(name).isEmpty() ? otherwise : number(name);
+    }
+
+    /**
+     * The body, whose length must be announced.
+     *
+     * @param limit names the limit, for the refusal of a longer body
+     */
+    public InputStream body(long mostBytes, String limit) {
+        if (request.getLength() < 0 && request.getHeaders().contains(HttpHeader.TRANSFER_ENCODING)) {
+            throw new ApiException(HttpStatus.LENGTH_REQUIRED_411, "the request needs the header Content-Length");
+        }
+        if (request.getLength() > mostBytes) {
+            throw new ApiException(HttpStatus.PAYLOAD_TOO_LARGE_413,
+                    String.format(Locale.ROOT, "%,d bytes are too many: %s is %,d", request.getLength(), limit, mostBytes));
+        }
+        return Content.Source.asInputStream(request);
+    }
+
+    /** The announced length of the body. */
+    public long bodyBytes() {
+        return Math.max(0, request.getLength());
+    }
+
+    /** Takes a share of the memory that all requests to the node have, until this one ends. */
+    public void hold(long bytes) {
+        if (bytes > RequestMemory.FREE_BYTES) {
+            heldMemory.add(rules.memory().hold(bytes, () -> Thread.startVirtualThread(this::disconnect)).orElseThrow(
+                    () -> new ApiException(HttpStatus.SERVICE_UNAVAILABLE_503, "the node has no memory for another large request now; try again")));
+        }
+    }
+
+    private void disconnect() {
+        request.getConnectionMetaData().getConnection().getEndPoint().close();
+    }
+
+    public void sendJson(Object answer) throws IOException {
+        response.getHeaders().put(HttpHeader.CONTENT_TYPE, HttpResponses.JSON);
+        Content.Sink.write(response, true, ByteBuffer.wrap(GSON.toJson(answer).getBytes(StandardCharsets.UTF_8)));
+    }
+
+    /** Sends one more line of an answer that has a JSON value in each line. */
+    public void sendLine(Object line) throws IOException {
+        if (!response.isCommitted()) {
+            response.getHeaders().put(HttpHeader.CONTENT_TYPE, "application/x-ndjson");
+        }
+        Content.Sink.write(response, false, ByteBuffer.wrap((GSON.toJson(line) + "\n").getBytes(StandardCharsets.UTF_8)));
+    }
+
+    public void sendBytes(ByteString bytes) throws IOException {
+        response.getHeaders().put(HttpHeader.CONTENT_TYPE, "application/octet-stream").put(HttpHeader.CONTENT_LENGTH, bytes.size());
+        // In pieces: the JDK copies all that is written at once to memory outside of the heap.
+        for (int at = 0; at < bytes.size(); at += RequestMemory.FREE_BYTES) {
+            Content.Sink.write(response, false, bytes.substring(at, Math.min(bytes.size(), at + RequestMemory.FREE_BYTES)).asReadOnlyByteBuffer());
+        }
+    }
+
+    /** As the whole answer, or as the last line of one that has begun. */
+    void sendError(ApiException refusal) throws IOException {
+        Map<String, Object> error = Map.of("error", String.valueOf(refusal.getMessage()), "status", refusal.status());
+        if (response.isCommitted()) {
+            sendLine(error);
+        } else {
+            response.setStatus(refusal.status());
+            sendJson(error);
+        }
+    }
+
+    @Override
+    public void close() {
+        heldMemory.forEach(Runnable::run);
+    }
+}

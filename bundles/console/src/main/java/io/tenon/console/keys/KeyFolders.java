@@ -1,0 +1,114 @@
+package io.tenon.console.keys;
+
+import com.google.protobuf.ByteString;
+import io.tenon.api.kv.KeyPrefix;
+import io.tenon.api.kv.KeyValues;
+import io.tenon.api.kv.RangeResult;
+import io.tenon.console.http.Exchange;
+import io.tenon.wire.mvccpb.KeyValue;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Lists keys, a page at a time. It seeks past each folder, so its time depends on the rows of the page and not on the keys below them. Thread-safe. */
+public final class KeyFolders {
+    static final int MOST_ROWS = 500;
+    /** A key is part of an address, in which a byte may take six characters. */
+    static final int MOST_KEY_BYTES = 4096;
+    /** So many keys are read on the calling thread. */
+    private static final int KEYS_A_SEEK = 16;
+    private static final int MOST_PAGE_BYTES = 256 << 10;
+
+    private final StoredKeys keys;
+
+    /** What a row stands for. */
+    enum Kind {
+        KEY,
+        FOLDER,
+        /** Keys that are longer than {@link #MOST_KEY_BYTES} and equal up to there. */
+        LONG_KEYS
+    }
+
+    /** Whether the keys of a folder are one row. */
+    enum Depth { CHILDREN, ALL }
+
+    /**
+     * @param key      or the prefix that the keys of the row have in common
+     * @param revision of the last change of a key; 0 for other rows
+     */
+    record Row(Kind kind, ByteString key, long keys, long revision) {
+    }
+
+    /**
+     * @param prefix   as it was understood
+     * @param keys     all with the prefix
+     * @param revision at which they were counted
+     * @param next     where the next page begins
+     */
+    record Listing(ByteString prefix, long keys, long revision, List<Row> rows, Optional<ByteString> next) {
+    }
+
+    public KeyFolders(KeyValues keys) {
+        this.keys = new StoredKeys(keys);
+    }
+
+    /** The keys and folders directly below a prefix. */
+    public Object children(Exchange exchange) throws Exception {
+        return list(exchange, Depth.CHILDREN);
+    }
+
+    /** All keys with a prefix. */
+    public Object search(Exchange exchange) throws Exception {
+        return list(exchange, Depth.ALL);
+    }
+
+    private Listing list(Exchange exchange, Depth depth) throws Exception {
+        ByteString prefix = exchange.key("prefix");
+        ByteString from = exchange.key("from");
+        if (prefix.size() > MOST_KEY_BYTES || !from.isEmpty() && !from.startsWith(prefix)) {
+            throw new IllegalArgumentException("a prefix has at most " + MOST_KEY_BYTES + " bytes, and the parameter from begins with it");
+        }
+        return exchange.caller().read(StoredKeys.toReadPrefix(prefix), () -> list(prefix, from.isEmpty() ? prefix : from, depth));
+    }
+
+    Listing list(ByteString prefix, ByteString first, Depth depth) throws InterruptedException {
+        ByteString end = KeyPrefix.end(prefix);
+        RangeResult all = keys.seek(prefix, end, 1);
+        List<Row> rows = new ArrayList<>();
+        long bytes = 0;
+        for (Optional<ByteString> from = Optional.of(first); from.isPresent();) {
+            // Each key that is found costs a row of the storage engine, and those inside of a folder are not needed.
+            RangeResult found = keys.seek(from.get(), end, !rows.isEmpty() && rows.getLast().kind == Kind.KEY ? KEYS_A_SEEK : 1);
+            from = Optional.empty();
+            for (ByteString encoded : found.kvs()) {
+                Row row = row(StoredKeys.parse(encoded), prefix, depth);
+                if (rows.size() == MOST_ROWS || bytes >= MOST_PAGE_BYTES) {
+                    return new Listing(prefix, all.count(), all.header().getRevision(), rows, Optional.of(row.key));
+                }
+                rows.add(row);
+                bytes += row.key.size();
+                if (row.kind != Kind.KEY) {
+                    from = Optional.of(KeyPrefix.end(row.key)).filter(behind -> !behind.equals(KeyPrefix.UNBOUNDED));
+                    break;
+                }
+                from = Optional.of(row.key.concat(KeyPrefix.UNBOUNDED));
+            }
+        }
+        return new Listing(prefix, all.count(), all.header().getRevision(), rows, Optional.empty());
+    }
+
+    private Row row(KeyValue kv, ByteString prefix, Depth depth) throws InterruptedException {
+        ByteString key = kv.getKey();
+        for (int at = prefix.size(); depth == Depth.CHILDREN && at < Math.min(key.size(), MOST_KEY_BYTES); at++) {
+            if (key.byteAt(at) == '/') {
+                return group(Kind.FOLDER, key.substring(0, at + 1));
+            }
+        }
+        return key.size() > MOST_KEY_BYTES ? group(Kind.LONG_KEYS, key.substring(0, MOST_KEY_BYTES + 1)) : new Row(Kind.KEY, key, 1, kv.getModRevision());
+    }
+
+    private Row group(Kind kind, ByteString prefix) throws InterruptedException {
+        // A copy, because a part of a key would keep all of it in memory.
+        return new Row(kind, ByteString.copyFrom(prefix.toByteArray()), keys.seek(prefix, KeyPrefix.end(prefix), 1).count(), 0);
+    }
+}

@@ -1,0 +1,86 @@
+package io.tenon.console.keys;
+
+import com.google.protobuf.ByteString;
+import io.tenon.api.Refusals;
+import io.tenon.api.RefusedException;
+import io.tenon.api.history.KeyRecovery;
+import io.tenon.api.history.KeyVersion;
+import io.tenon.api.kv.KeyValues;
+import io.tenon.console.http.ApiException;
+import io.tenon.console.http.Exchange;
+import io.tenon.wire.mvccpb.KeyValue;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import org.eclipse.jetty.http.HttpStatus;
+
+/** One key: its value and its earlier versions. The node sends bytes; only the browser interprets them. Thread-safe. */
+public final class KeyReads {
+    /** A larger value is loaded on request. */
+    private static final int MOST_INLINE_BYTES = 64 << 10;
+    private static final int MOST_VERSIONS = 50;
+
+    private final StoredKeys keys;
+    private final KeyRecovery recovery;
+
+    /** @param base64 the value, unless it is large */
+    record Key(ByteString key, int sizeBytes, long createRevision, long modRevision, long version, Optional<String> lease, Optional<String> base64) {
+    }
+
+    /** @param sizeBytes empty for a deletion */
+    record Version(long revision, Optional<Instant> time, Optional<Integer> sizeBytes, Optional<String> lease) {
+    }
+
+    public KeyReads(KeyValues keys, KeyRecovery recovery) {
+        this.keys = new StoredKeys(keys);
+        this.recovery = recovery;
+    }
+
+    /** A key as it is now. */
+    public Object key(Exchange exchange) throws Exception {
+        ByteString key = exchange.key("key");
+        KeyValue kv = exchange.caller().read(StoredKeys.toReadKey(key), () -> keys.get(key, 0)).orElseThrow(KeyReads::missing);
+        Optional<String> inline = Optional.of(kv.getValue()).filter(value -> value.size() <= MOST_INLINE_BYTES)
+                .map(value -> Base64.getEncoder().encodeToString(value.toByteArray()));
+        return new Key(key, kv.getValue().size(), kv.getCreateRevision(), kv.getModRevision(), kv.getVersion(), StoredKeys.lease(kv.getLease()), inline);
+    }
+
+    /** Sends the bytes of one version. */
+    public void value(Exchange exchange) throws Exception {
+        ByteString key = exchange.key("key");
+        long revision = exchange.number("revision", 0);
+        ByteString value = exchange.caller().read(StoredKeys.toReadKey(key), () -> value(key, revision)).orElseThrow(KeyReads::missing);
+        exchange.hold(value.size());
+        exchange.sendBytes(value);
+    }
+
+    private Optional<ByteString> value(ByteString key, long revision) throws InterruptedException {
+        try {
+            return keys.get(key, revision).map(KeyValue::getValue);
+        } catch (RefusedException refused) {
+            if (!refused.refusal().equals(Refusals.COMPACTED)) {
+                throw refused;
+            }
+            // A compaction leaves the version that was current then, and the recycle bin has the last one of a deleted key.
+            return keys.get(key, 0).filter(now -> now.getModRevision() == revision).map(KeyValue::getValue).or(() ->
+                    stored(key).stream().filter(version -> version.revision() == revision).findFirst().orElseThrow(() -> refused).value());
+        }
+    }
+
+    /** The newest versions that this member still has. */
+    public Object versions(Exchange exchange) throws Exception {
+        ByteString key = exchange.key("key");
+        return exchange.caller().read(StoredKeys.toReadKey(key), () -> stored(key)).stream()
+                .map(one -> new Version(one.revision(), one.time(), one.value().map(ByteString::size), StoredKeys.lease(one.lease()))).toList();
+    }
+
+    /** One at a time, because all values of the versions are in memory meanwhile. */
+    private synchronized List<KeyVersion> stored(ByteString key) {
+        return recovery.versions(key, MOST_VERSIONS);
+    }
+
+    private static ApiException missing() {
+        return new ApiException(HttpStatus.NOT_FOUND_404, "there is no such key");
+    }
+}

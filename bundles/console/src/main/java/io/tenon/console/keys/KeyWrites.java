@@ -1,0 +1,103 @@
+package io.tenon.console.keys;
+
+import com.google.protobuf.ByteString;
+import io.tenon.api.CallContext;
+import io.tenon.api.ReplyFuture;
+import io.tenon.api.history.KeyRecovery;
+import io.tenon.api.history.RestoreRequest;
+import io.tenon.api.history.RestoreRequest.Leaseless;
+import io.tenon.api.history.RestoreRequest.Mode;
+import io.tenon.api.history.RestoreResult;
+import io.tenon.api.kv.KeyPrefix;
+import io.tenon.api.kv.KeyValues;
+import io.tenon.console.http.ApiException;
+import io.tenon.console.http.Exchange;
+import io.tenon.wire.etcdserverpb.Compare;
+import io.tenon.wire.etcdserverpb.DeleteRangeRequest;
+import io.tenon.wire.etcdserverpb.PutRequest;
+import io.tenon.wire.etcdserverpb.RequestOp;
+import io.tenon.wire.etcdserverpb.TxnRequest;
+import io.tenon.wire.etcdserverpb.TxnResponse;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import org.eclipse.jetty.http.HttpStatus;
+
+/** Changes keys. Each change is a transaction that compares revisions, so it never replaces what the page has not shown. Thread-safe. */
+public final class KeyWrites {
+    /** The body, and the entry of the log that is made of it. */
+    private static final int COPIES_OF_A_VALUE = 2;
+
+    private final KeyValues keys;
+    private final KeyRecovery recovery;
+    private final int mostRequestBytes;
+
+    record Written(long revision, long deleted) {
+    }
+
+    /** A line of the answer to a restore; the last one is {@code done}. */
+    record RestoreProgress(boolean done, RestoreResult result) {
+    }
+
+    public KeyWrites(KeyValues keys, KeyRecovery recovery, int mostRequestBytes) {
+        this.keys = keys;
+        this.recovery = recovery;
+        this.mostRequestBytes = mostRequestBytes;
+    }
+
+    /** Writes the body as the value of a key that still has the expected revision, or 0 for none. The key keeps its lease. */
+    public Object put(Exchange exchange) throws IOException, InterruptedException {
+        ByteString key = exchange.key("key");
+        long expected = exchange.number("expected");
+        InputStream body = exchange.body(mostRequestBytes, "--max-request-bytes");
+        exchange.hold(COPIES_OF_A_VALUE * exchange.bodyBytes());
+        PutRequest put = PutRequest.newBuilder().setKey(key).setValue(ByteString.readFrom(body)).setIgnoreLease(expected != 0).build();
+        return write(exchange, unchanged(key, expected), RequestOp.newBuilder().setRequestPut(put),
+                expected == 0 ? "this key exists already" : "the key was changed or deleted meanwhile");
+    }
+
+    /** Deletes a key that still has the expected revision. */
+    public Object delete(Exchange exchange) throws InterruptedException {
+        ByteString key = exchange.key("key");
+        return write(exchange, unchanged(key, exchange.number("expected")),
+                RequestOp.newBuilder().setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(key)), "the key was changed or deleted meanwhile");
+    }
+
+    /** Deletes all keys with a prefix, unless one was written after the revision at which they were counted. */
+    public Object deletePrefix(Exchange exchange) throws InterruptedException {
+        ByteString prefix = exchange.key("prefix");
+        if (prefix.isEmpty()) {
+            throw new IllegalArgumentException("the console does not delete all keys at once; name a prefix");
+        }
+        Compare.Builder notNewer = Compare.newBuilder().setKey(prefix).setRangeEnd(KeyPrefix.end(prefix)).setTarget(Compare.CompareTarget.MOD)
+                .setResult(Compare.CompareResult.LESS).setModRevision(exchange.number("revision") + 1);
+        DeleteRangeRequest delete = DeleteRangeRequest.newBuilder().setKey(prefix).setRangeEnd(KeyPrefix.end(prefix)).build();
+        return write(exchange, notNewer, RequestOp.newBuilder().setRequestDeleteRange(delete), "keys with this prefix were written since they were counted");
+    }
+
+    private static Compare.Builder unchanged(ByteString key, long revision) {
+        return Compare.newBuilder().setKey(key).setTarget(Compare.CompareTarget.MOD).setResult(Compare.CompareResult.EQUAL).setModRevision(revision);
+    }
+
+    private Written write(Exchange exchange, Compare.Builder condition, RequestOp.Builder change, String conflict) throws InterruptedException {
+        CallContext writer = exchange.caller().writer();
+        TxnResponse response = ReplyFuture.of(reply -> keys.txn(TxnRequest.newBuilder().addCompare(condition).addSuccess(change).build(), writer, reply));
+        if (!response.getSucceeded()) {
+            throw new ApiException(HttpStatus.CONFLICT_409, "nothing was written: " + conflict);
+        }
+        return new Written(response.getHeader().getRevision(), response.getResponses(0).getResponseDeleteRange().getDeleted());
+    }
+
+    /** Restores the keys of a recorded deletion, or finds out what that would do, and sends the progress. Ends when the browser disconnects. */
+    public void undelete(Exchange exchange, Mode mode) throws IOException, InterruptedException {
+        Leaseless leaseless = exchange.text("withoutLease").equals("true") ? Leaseless.RESTORE_WITHOUT_LEASE : Leaseless.LEAVE_OUT;
+        RestoreResult result = recovery.restore(new RestoreRequest(new RestoreRequest.Deleted(exchange.number("number")), mode, leaseless), now -> {
+            try {
+                exchange.sendLine(new RestoreProgress(false, now));
+            } catch (IOException gone) {
+                throw new UncheckedIOException(gone);
+            }
+        });
+        exchange.sendLine(new RestoreProgress(true, result));
+    }
+}

@@ -1,0 +1,133 @@
+package io.tenon.console.keys;
+
+import com.google.protobuf.ByteString;
+import io.tenon.api.Refusal;
+import io.tenon.api.Refusals;
+import io.tenon.api.auth.Admission;
+import io.tenon.api.auth.Demand;
+import io.tenon.api.kv.KeyPrefix;
+import io.tenon.api.watch.WatchReply;
+import io.tenon.api.watch.WatchSink;
+import io.tenon.api.watch.WatchStream;
+import io.tenon.api.watch.Watches;
+import io.tenon.console.http.ApiException;
+import io.tenon.console.http.Exchange;
+import io.tenon.wire.etcdserverpb.WatchCreateRequest;
+import io.tenon.wire.mvccpb.Event;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.eclipse.jetty.http.HttpStatus;
+
+/** Sends the changes of a prefix to a page, ten times a second. A watch keeps its thread until the page disconnects. Thread-safe. */
+public final class LiveWatches {
+    /** Half of the threads of a port. */
+    private static final int MOST_WATCHES = 16;
+    private static final long BATCH_MILLIS = 100;
+    /** A line without events, each second, shows that the page is gone. */
+    private static final int BATCHES_A_LINE = 10;
+    private static final int MOST_EVENTS_A_LINE = 500;
+    private static final int PREVIEW_BYTES = 100;
+
+    private final Watches watches;
+    private final Semaphore open = new Semaphore(MOST_WATCHES);
+
+    /** @param preview the beginning of the value */
+    record Change(Event.EventType type, ByteString key, long revision, int sizeBytes, ByteString preview) {
+    }
+
+    record Line(List<Change> events) {
+    }
+
+    public LiveWatches(Watches watches) {
+        this.watches = watches;
+    }
+
+    /** Watches from the parameter {@code revision} on, or from now. */
+    public void watch(Exchange exchange) throws IOException, InterruptedException {
+        ByteString prefix = exchange.key("prefix");
+        WatchCreateRequest request = WatchCreateRequest.newBuilder().setKey(KeyPrefix.first(prefix)).setRangeEnd(KeyPrefix.end(prefix))
+                .setStartRevision(exchange.number("revision", 0)).build();
+        Admission admission = exchange.caller().admit(Demand.of(request));
+        if (!open.tryAcquire()) {
+            throw new ApiException(HttpStatus.SERVICE_UNAVAILABLE_503, MOST_WATCHES + " pages watch keys already; close one of them");
+        }
+        var buffer = new EventBuffer();
+        try (WatchStream stream = watches.open(admission.call(), buffer)) {
+            stream.create(request);
+            for (long batch = 0;; batch++) {
+                TimeUnit.MILLISECONDS.sleep(BATCH_MILLIS);
+                List<ByteString> events = buffer.take();
+                if (!admission.holds()) {
+                    admission = exchange.caller().admit(Demand.of(request));
+                }
+                if (!events.isEmpty() || batch % BATCHES_A_LINE == 0) {
+                    send(exchange, events);
+                    stream.writable();
+                }
+            }
+        } finally {
+            open.release();
+        }
+    }
+
+    private static void send(Exchange exchange, List<ByteString> events) throws IOException {
+        List<Change> changes = new ArrayList<>();
+        for (ByteString encoded : events) {
+            if (changes.size() == MOST_EVENTS_A_LINE) {
+                exchange.sendLine(new Line(changes));
+                changes.clear();
+            }
+            Event event = Event.parseFrom(encoded);
+            ByteString value = event.getKv().getValue();
+            changes.add(new Change(event.getType(), cut(event.getKv().getKey(), KeyFolders.MOST_KEY_BYTES), event.getKv().getModRevision(), value.size(),
+                    cut(value, PREVIEW_BYTES)));
+        }
+        exchange.sendLine(new Line(changes));
+    }
+
+    private static ByteString cut(ByteString bytes, int most) {
+        return bytes.substring(0, Math.min(most, bytes.size()));
+    }
+
+    /** Events between the watch engine and the request's thread. While it is full the engine keeps only its place in the history. */
+    private static final class EventBuffer implements WatchSink {
+        private static final int MOST_BYTES = 1 << 20;
+
+        private List<ByteString> events = new ArrayList<>();
+        private long bytes;
+        private Optional<Refusal> end = Optional.empty();
+
+        @Override
+        public synchronized boolean send(WatchReply reply) {
+            switch (reply.kind()) {
+                case EVENTS -> reply.events().forEach(event -> {
+                    events.add(event);
+                    bytes += event.size();
+                });
+                case CANCELED, REFUSED -> end(reply.compactRevision() == 0 ? Refusal.unknown(reply.cancelReason()) : Refusals.COMPACTED);
+                case CREATED, PROGRESS -> { }
+            }
+            return bytes < MOST_BYTES;
+        }
+
+        @Override
+        public synchronized void end(Refusal refusal) {
+            end = Optional.of(refusal);
+        }
+
+        /** @throws io.tenon.api.RefusedException the watch has ended, and all its events were taken */
+        synchronized List<ByteString> take() {
+            if (events.isEmpty() && end.isPresent()) {
+                throw end.get().asException();
+            }
+            List<ByteString> taken = events;
+            events = new ArrayList<>();
+            bytes = 0;
+            return taken;
+        }
+    }
+}

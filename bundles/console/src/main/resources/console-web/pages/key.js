@@ -1,0 +1,105 @@
+// One key: its value, and its versions with their differences.
+import {api, badge, dialog, dialogButtons, facts, format, html, link, nothing, Page, session, table} from 'tenon';
+import {fromBase64} from '../values/bytes.js';
+import {currentValue} from '../values/editor.js';
+import {valueDifference} from '../values/view.js';
+import {path} from './keys.js';
+
+export default class KeyPage extends Page {
+  heading = 'Key';
+  /** A large value that was asked for: {revision, bytes}. */
+  large;
+  /** The version whose changes are shown: {revision, difference}. */
+  opened;
+  /** The task of the editor while it is open. */
+  editing;
+  isDeleting = false;
+
+  get key() {
+    return this.query.get('key') ?? '';
+  }
+
+  async load() {
+    const [now, versions] = await Promise.all([
+      api.get('key', {key: this.key}).catch(failure => failure.status === 404 ? undefined : Promise.reject(failure)),
+      // The node may run without the bundle history.
+      api.get('history', {key: this.key}).catch(failure => failure)]);
+    return {now, versions, bytes: typeof now?.base64 === 'string' ? fromBase64(now.base64) : undefined};
+  }
+
+  controls() {
+    return path(this.key);
+  }
+
+  view({now, versions, bytes}) {
+    const value = bytes ?? (this.large?.revision === now?.modRevision ? this.large?.bytes : undefined);
+    return html`
+      ${now ? this.current(now, value) : html`<p class="empty">This key does not exist.</p>`}
+      <h2>History</h2>
+      ${versions instanceof Error ? html`<p class="notice warning">${versions.message}</p>` : this.history(versions, now)}
+      ${this.opened ? html`<h2 id="changes" tabindex="-1">Changes in revision ${this.opened.revision}</h2>${this.opened.difference}` : nothing}
+      ${this.editing ? html`<tenon-editor .task=${this.editing} @closed=${() => this.set({editing: undefined})}
+        @saved=${() => this.act(async () => this.set({editing: undefined}) ?? 'Saved.')}></tenon-editor>` : nothing}
+      ${this.isDeleting && now ? this.deleteDialog(now) : nothing}`;
+  }
+
+  bytesOf(revision) {
+    return api.bytes('value', {key: this.key, revision});
+  }
+
+  current(now, value) {
+    const revision = now.modRevision;
+    const bytes = async () => value ?? await this.bytesOf(revision);
+    const edit = async () => this.set({editing: {key: this.key, base: {revision, bytes: await bytes()}}});
+    return html`
+      ${facts({'Size': format.bytes(now.sizeBytes), 'Changed in revision': revision, 'Created in revision': now.createRevision, 'Version': now.version,
+        'Lease': now.lease && session.right !== 'user' ? html`<a class="key" href=${link('leases', {id: now.lease})}>${now.lease}</a>` : now.lease ?? 'none'})}
+      <div class="bar"><h2 class="grow">Value</h2>
+        <button @click=${() => this.refresh()}>Refresh</button>
+        <button @click=${() => this.act(async () => download(this.key, await bytes()))}>Download</button>
+        ${session.readOnly ? nothing : html`<button @click=${() => this.act(edit)}>Edit</button>
+          <button class="danger" @click=${() => this.set({isDeleting: true})}>Delete</button>`}
+      </div>
+      ${value ? html`<tenon-value .bytes=${value}></tenon-value>` : html`<p class="empty">The value is large.
+        <button ?disabled=${this.busy} @click=${() => this.act(async () => this.set({large: {revision, bytes: await bytes()}}))}>Load ${format.bytes(now.sizeBytes)}</button></p>`}`;
+  }
+
+  history(versions, now) {
+    const restore = revision => this.act(async () =>
+      this.set({editing: {key: this.key, base: await currentValue(this.key), draft: await this.bytesOf(revision)}}));
+    const buttons = version => version.sizeBytes === null ? nothing : html`
+      <button @click=${() => this.showChanges(version, versions[versions.indexOf(version) + 1])}>Show changes</button>
+      ${session.readOnly || version.revision === now?.modRevision ? nothing : html`<button @click=${() => restore(version.revision)}>Restore this version</button>`}`;
+    return table(versions, [
+      {title: 'Revision', cell: version => html`${version.revision} ${version.revision === now?.modRevision ? badge('current') : nothing}`},
+      {title: 'Time', cell: version => format.time(version.time)},
+      {title: 'Size', kind: 'number', cell: version => version.sizeBytes === null ? badge('deleted', 'error') : format.bytes(version.sizeBytes)},
+      {title: 'Actions', kind: 'buttons', cell: buttons},
+    ], 'This member has no version of this key.');
+  }
+
+  async showChanges({revision}, older) {
+    await this.act(async () => {
+      const before = older && older.sizeBytes !== null ? await this.bytesOf(older.revision) : new Uint8Array();
+      this.set({opened: {revision, difference: await valueDifference(before, await this.bytesOf(revision), ['YAML', 'JSON', 'Text'])}});
+    });
+    this.querySelector('#changes')?.focus();
+  }
+
+  deleteDialog(now) {
+    const confirm = () => this.act(async () => {
+      this.isDeleting = false;
+      return `${format.keys((await api.delete('key', {key: this.key, expected: now.modRevision})).deleted)} deleted.`;
+    });
+    return dialog('Delete 1 key?', html`<p class="key">${this.key}</p>
+      ${dialogButtons(html`<button class="danger" @click=${confirm}>Delete 1 key</button>`)}`, () => this.set({isDeleting: false}));
+  }
+}
+
+function download(key, bytes) {
+  const anchor = document.createElement('a');
+  anchor.href = URL.createObjectURL(new Blob([bytes], {type: 'application/octet-stream'}));
+  anchor.download = key.split('/').pop() || 'value';
+  anchor.click();
+  URL.revokeObjectURL(anchor.href);
+}

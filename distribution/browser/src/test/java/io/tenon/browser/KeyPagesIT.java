@@ -1,0 +1,268 @@
+package io.tenon.browser;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.gson.Gson;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import com.google.protobuf.ByteString;
+import io.tenon.harness.Await;
+import io.tenon.wire.etcdserverpb.LeaseGrantRequest;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.openqa.selenium.Keys;
+import org.snakeyaml.engine.v2.api.Load;
+import org.snakeyaml.engine.v2.api.LoadSettings;
+
+/** The pages about keys. Tests share a node and a browser, and each has a prefix of its own. */
+class KeyPagesIT {
+    private static final List<AutoCloseable> STARTED = new ArrayList<>();
+
+    @TempDir
+    private static Path folder;
+    private static ConsoleNode node;
+    private static Browser browser;
+
+    @BeforeAll
+    static void start() throws IOException {
+        browser = new Browser(folder, Browser.Scheme.LIGHT);
+        STARTED.add(browser);
+        node = ConsoleNode.start(folder, "--max-request-bytes=11000000");
+        STARTED.add(node);
+        browser.open(ConsoleNode.address(node.console()), "All members answer");
+        browser.go("keys");
+        browser.awaitText("The store is empty.");
+    }
+
+    @AfterEach
+    void pageHasThrownNothing() {
+        assertEquals(List.of(), browser.errors());
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        for (AutoCloseable started : STARTED) {
+            started.close();
+        }
+    }
+
+    private static String shownValue() {
+        return browser.find("pre.value").getDomProperty("textContent");
+    }
+
+    @Test
+    void foldersAreCountedAndPagedByTheNode() {
+        node.fill(1_204, number -> ConsoleNode.putOf("/many/%s/%04d".formatted(number < 1_200 ? "large" : "small", number), ""));
+        browser.go("keys?prefix=/many/");
+        browser.awaitText("large/ 1,200 keys small/ 4 keys");
+        browser.type("input[name=search]", "/many/l", Keys.ENTER);
+        browser.awaitText("First 500 of 1,200 keys");
+        assertEquals(500, browser.count(".rows > *"));
+        browser.click("Next page");
+        browser.awaitText("/many/large/0500");
+        browser.click("Next page");
+        browser.awaitText("Another 200 of 1,200 keys");
+        assertEquals(200, browser.count(".rows > *"));
+    }
+
+    @Test
+    void storedMarkupAndBinaryKeysStayText() {
+        String markup = "<img src=x onerror=alert(1)>";
+        node.put("/odd/" + markup, "<script>alert(2)</script>");
+        node.call("KV/Put", ConsoleNode.putOf("", "binary").setKey(ByteString.copyFromUtf8("/odd/ü\\#&").concat(ByteString.fromHex("00ff"))));
+        node.put("/odd/" + "long".repeat(2_000), "");
+        browser.go("keys?prefix=/odd/");
+        browser.awaitText("1 key of more than 4 KiB");
+        browser.click(markup);
+        assertEquals("<script>alert(2)</script>", shownValue());
+        assertEquals(0, browser.count("main img, main script"));
+        browser.go("keys?prefix=/odd/");
+        browser.click("ü\\\\#&\\x00\\xff");
+        assertEquals("binary", shownValue());
+    }
+
+    @Test
+    void savingChangesNoOtherBytesAndKeepsTheLease() throws Exception {
+        String before = "\ufeff{ \"b\":12345678901234567890,\r\n\t\"a\" : \"ü\" }\r\n";
+        node.call("Lease/LeaseGrant", LeaseGrantRequest.newBuilder().setID(0x77).setTTL(3_000));
+        node.call("KV/Put", ConsoleNode.putOf("/edit/bytes", before).setLease(0x77));
+        browser.go("key?key=/edit/bytes");
+        browser.click("Edit");
+        browser.find("textarea").sendKeys("# more");
+        browser.click("Review");
+        assertEquals("# more", browser.find(".diff .added").getText());
+        browser.click("Save");
+        browser.awaitText("Saved.");
+        assertEquals(before + "# more", node.value("/edit/bytes"));
+        browser.click("0000000000000077");
+        browser.awaitText("Key /edit/bytes");
+    }
+
+    @Test
+    void concurrentChangeIsShownAndNotOverwritten() throws Exception {
+        node.put("/edit/conflict", "first");
+        browser.go("key?key=/edit/conflict");
+        browser.click("Edit");
+        browser.type("textarea", "mine");
+        browser.click("Review");
+        node.put("/edit/conflict", "theirs");
+        browser.click("Save");
+        browser.awaitText("written by somebody else");
+        assertEquals("theirs", node.value("/edit/conflict"));
+        assertEquals("theirs", browser.find(".diff .removed").getText());
+        browser.click("Save");
+        browser.awaitText("Saved.");
+        assertEquals("mine", node.value("/edit/conflict"));
+    }
+
+    @Test
+    void keyIsCreatedByKeyboardAlone() throws Exception {
+        browser.go("keys?prefix=/typed/");
+        while (!"New key".equals(browser.run("return document.activeElement.textContent"))) {
+            browser.press(Keys.TAB);
+        }
+        browser.press(Keys.ENTER);
+        browser.find("dialog[open]");
+        browser.press(Keys.END, "key", Keys.TAB, "value", Keys.TAB, Keys.TAB, Keys.TAB, Keys.ENTER);
+        Await.until("the focus in the review", () -> "diff".equals(browser.run("return document.activeElement.className")));
+        browser.press(Keys.TAB, Keys.TAB, Keys.TAB, Keys.ENTER);
+        browser.awaitText("Changed in revision");
+        assertEquals("value", node.value("/typed/key"));
+    }
+
+    @Test
+    void olderVersionIsComparedAndRestored() throws Exception {
+        node.put("/versions/web", "{\"name\":\"web\",\"replicas\":3}");
+        node.put("/versions/web", "{\"name\":\"web\",\"replicas\":0}");
+        browser.go("key?key=/versions/web");
+        browser.click("Show changes");
+        assertEquals("\"replicas\": 0", browser.find(".diff .added").getText().strip());
+        browser.click("Restore this version");
+        browser.click("Save");
+        browser.awaitText("Saved.");
+        assertEquals("{\"name\":\"web\",\"replicas\":3}", node.value("/versions/web"));
+    }
+
+    @Test
+    void deletedPrefixIsCountedFirstAndComesBack() throws Exception {
+        node.fill(300, number -> ConsoleNode.putOf("/gone/" + number, "value " + number));
+        browser.go("keys?prefix=/gone/");
+        browser.click("Delete all");
+        browser.awaitText("Delete 300 keys?");
+        node.put("/gone/late", "not counted");
+        browser.click("Delete 300 keys");
+        browser.awaitText("were written since they were counted");
+        browser.click("Delete all");
+        browser.click("Delete 301 keys");
+        browser.awaitText("301 keys deleted.");
+        node.put("/gone/1", "written since");
+        browser.go("deleted");
+        browser.click("Preview");
+        browser.awaitText("1 not changed, because they exist with another value");
+        assertTrue(node.get("/gone/2").isEmpty());
+        browser.click("Restore 300 keys");
+        browser.awaitText("300 keys restored.");
+        assertEquals(List.of("written since", "value 2"), List.of(node.value("/gone/1"), node.value("/gone/2")));
+    }
+
+    @Test
+    void largeValueLoadsOnRequestAndInParts() {
+        byte[] value = new byte[10_000_000];
+        new Random(1).nextBytes(value);
+        node.put("/large/blob", ByteString.copyFrom(value));
+        browser.go("key?key=/large/blob");
+        assertEquals(0, browser.count("pre.value"));
+        browser.click("Load 9.5 MiB");
+        assertTrue(shownValue().startsWith("00000000  %02x %02x ".formatted(value[0], value[1])));
+        assertEquals(100_000, shownValue().length());
+        browser.click("Show more");
+        Await.until("more of the value", () -> shownValue().length() == 200_000);
+    }
+
+    @Test
+    void watchCountsAllEventsAndKeepsFew() {
+        browser.go("watch?prefix=/watched/");
+        browser.awaitText("0 events");
+        node.fill(3_000, number -> ConsoleNode.putOf("/watched/" + number, "value"));
+        node.put("/not-watched", "");
+        browser.awaitText("3,000 events");
+        browser.click("Pause");
+        node.put("/watched/late", "");
+        browser.awaitText("1 were left out since the pause");
+        assertEquals(500, browser.count(".rows > *"));
+        browser.type("input[type=search]", "/2999");
+        Await.until("one row", () -> browser.count(".rows > *") == 1);
+    }
+
+    static List<KubernetesObject> kubernetesObjects() throws IOException {
+        return KubernetesObject.all();
+    }
+
+    @ParameterizedTest
+    @MethodSource("kubernetesObjects")
+    void kubernetesObjectsReadAsTheApiServerShowsThem(KubernetesObject object) {
+        node.put(object.key(), object.value());
+        browser.go("key?key=" + object.key());
+        JsonElement shown = yaml(shownValue());
+        assertFalse(browser.text().contains("by number"), browser::text);
+        // It is the key's revision, and not stored.
+        object.json().getAsJsonObject("metadata").remove("resourceVersion");
+        assertContains(object.json(), shown, object.key());
+    }
+
+    private static JsonElement yaml(String text) {
+        return new Gson().newBuilder().serializeNulls().create().toJsonTree(new Load(LoadSettings.builder().build()).loadFromString(text));
+    }
+
+    /** Stored objects also have zeros and empty messages that kube-apiserver leaves out, and it shows some empty texts. */
+    private static void assertContains(JsonElement expected, JsonElement shown, String path) {
+        if (expected instanceof JsonObject fields) {
+            fields.entrySet().stream().filter(field -> !field.getValue().isJsonNull() && !field.getValue().toString().equals("\"\"")).forEach(field -> {
+                assertTrue(shown.getAsJsonObject().has(field.getKey()), () -> path + " lacks " + field.getKey() + ": " + shown);
+                assertContains(field.getValue(), shown.getAsJsonObject().get(field.getKey()), path + "." + field.getKey());
+            });
+        } else if (expected.isJsonArray()) {
+            assertEquals(expected.getAsJsonArray().size(), shown.getAsJsonArray().size(), path);
+            for (int at = 0; at < expected.getAsJsonArray().size(); at++) {
+                assertContains(expected.getAsJsonArray().get(at), shown.getAsJsonArray().get(at), path + "." + at);
+            }
+        } else {
+            assertEquals(expected, shown, path);
+        }
+    }
+
+    @Test
+    void undecodableObjectsHaveANote() throws IOException {
+        ByteString object = KubernetesObject.all().getFirst().value();
+        node.put("/notes/cut", object.substring(0, object.size() / 2));
+        node.put("/notes/encrypted", ByteString.copyFromUtf8("k8s:enc:aescbc:v1:key1:").concat(ByteString.fromHex("00ff")));
+        browser.go("key?key=/notes/cut");
+        browser.awaitText("cannot be decoded: the message ends early");
+        browser.go("key?key=/notes/encrypted");
+        browser.awaitText("has encrypted this object (aescbc)");
+    }
+
+    @Test
+    void jsonKeepsItsMeaningAsJsonAndYaml() {
+        String json = """
+                {"9":[[],{},[1,[true,null]]],"1":12345678901234567890,"no":"yes","n":"1e3","a: b":"x #y","lines":"a\\n  b\\n","odd":" a\\nb","e":"","-":"- x"}""";
+        node.put("/json/odd", json);
+        browser.go("key?key=/json/odd");
+        assertEquals(JsonParser.parseString(json).toString(), JsonParser.parseString(shownValue()).toString());
+        browser.click("YAML");
+        assertEquals(JsonParser.parseString(json).toString(), yaml(shownValue()).toString());
+    }
+}
