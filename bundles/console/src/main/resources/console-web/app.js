@@ -52,6 +52,10 @@ class App extends LightElement {
   }
 
   onStatus(status) {
+    if (status === 401 && this.state === 'ready' && token.get()) {
+      // A signed token is refused for keys after a change of roles, and still names its user.
+      this.logOut();
+    }
     if (this.connected !== (status !== 0)) {
       this.set({connected: status !== 0});
     }
@@ -71,6 +75,8 @@ class App extends LightElement {
       this.set({state: 'ready', failure: ''});
       if (!wasReady) {
         await this.navigate();
+        // Most visits go there next. If this fails, the visit says so.
+        import('./pages/keys.js').catch(() => undefined);
       }
     } catch (failure) {
       if (failure.status === 401) {

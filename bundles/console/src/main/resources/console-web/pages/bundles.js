@@ -2,6 +2,10 @@
 import {api, badge, dialog, dialogButtons, format, html, nothing, Page, session, submitted, table} from 'tenon';
 
 const FILE_STATES = {deployed: 'good', waiting: 'warning', refused: 'error', failed: 'error'};
+/** Without these no page could start a bundle again. */
+const NEEDED = ['shell', 'console'];
+
+const isFixed = bundle => /^[12]-/.test(bundle.from) || bundle.name.startsWith('lib-');
 
 export default class BundlesPage extends Page {
   heading = 'Bundles';
@@ -23,11 +27,11 @@ export default class BundlesPage extends Page {
     return html`
       ${this.mayChange ? this.uploadForm() : html`<p class="hint">Only the owner of the node changes bundles, by <code>bin/tenon console</code>.</p>`}
       ${this.change ? html`<p role="status">${this.change.text} <progress value=${this.change.share ?? nothing}></progress></p>` : nothing}
-      ${table(bundles, [
-        {title: 'Bundle', cell: bundle => html`<b>${bundle.name}</b>`},
+      ${table(bundles.toSorted((one, other) => isFixed(one) - isFixed(other)), [
+        {title: 'Bundle', kind: 'word', cell: bundle => html`<b>${bundle.name}</b>`},
         {title: 'Version', cell: bundle => bundle.version},
         {title: 'State', cell: bundle => badge(bundle.state, bundle.state === 'active' ? 'good' : 'warning')},
-        {title: 'From', cell: bundle => bundle.from},
+        {title: 'From', kind: 'word', cell: bundle => bundle.from},
         {title: 'Contracts', cell: bundle => html`<small>${bundle.contracts.join(', ')}</small>`},
         ...this.mayChange ? [{title: 'Actions', kind: 'buttons', cell: bundle => this.buttons(bundle)}] : [],
       ], 'No bundle runs.')}
@@ -63,12 +67,13 @@ export default class BundlesPage extends Page {
   }
 
   buttons(bundle) {
-    if (/^[12]-/.test(bundle.from) || bundle.name.startsWith('lib-')) {
+    if (isFixed(bundle)) {
       return html`<small>replaced by a restart</small>`;
     }
     const button = (verb, onClick) => html`<button ?disabled=${this.busy} aria-label="${verb} ${bundle.name}" @click=${onClick}>${verb}</button>`;
     return html`${button('Update', () => this.deploy(`Updating ${bundle.name}`, () => api.post('bundles/update', {bundle: bundle.bundle})))}
-      ${bundle.state === 'active' ? button('Stop', () => this.set({stopping: bundle})) : button('Start', () => this.setState(bundle, 'start'))}`;
+      ${NEEDED.includes(bundle.name) ? nothing
+        : bundle.state === 'active' ? button('Stop', () => this.set({stopping: bundle})) : button('Start', () => this.setState(bundle, 'start'))}`;
   }
 
   setState({id, name}, verb) {

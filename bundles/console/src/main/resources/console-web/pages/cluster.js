@@ -44,7 +44,7 @@ function members(cluster) {
     {title: 'Member', cell: member => html`<b>${member.name || 'not started'}</b> ${member.self ? badge('this node') : nothing}<br><small class="key">${member.id}</small>`},
     {title: 'State', cell: member => member.failure ? html`${badge('down', 'error')}<br><small>${member.failure}</small>` : badge('up', 'good')},
     {title: 'Role', cell: member => member.role === 'leader' ? badge('leader', 'accent') : member.role},
-    {title: 'Program', cell: member => html`${format.text(member.program || member.version)}
+    {title: 'Program', kind: 'word', cell: member => html`${format.text(member.program || member.version)}
       ${member.program.startsWith('tenon') && member.version ? html`<br><small>as etcd ${member.version}</small>` : nothing}`},
     {title: 'Entries behind', kind: 'number', cell: member => format.count(member.behind)},
     {title: 'Storage in use', kind: 'number', cell: storage},

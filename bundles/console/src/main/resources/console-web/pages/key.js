@@ -7,6 +7,8 @@ import {path} from './keys.js';
 
 export default class KeyPage extends Page {
   heading = 'Key';
+  /** Newest first, or the error of their request. */
+  versions;
   /** A large value that was asked for: {revision, bytes}. */
   large;
   /** The version whose changes are shown: {revision, difference}. */
@@ -20,23 +22,24 @@ export default class KeyPage extends Page {
   }
 
   async load() {
-    const [now, versions] = await Promise.all([
-      api.get('key', {key: this.key}).catch(failure => failure.status === 404 ? undefined : Promise.reject(failure)),
-      // The node may run without the bundle history.
-      api.get('history', {key: this.key}).catch(failure => failure)]);
-    return {now, versions, bytes: typeof now?.base64 === 'string' ? fromBase64(now.base64) : undefined};
+    const now = await api.get('key', {key: this.key}).catch(failure => failure.status === 404 ? undefined : Promise.reject(failure));
+    // The value does not wait for it: the node may have to search its recycle bin, or run without the bundle history.
+    api.get('history', {key: this.key}).catch(failure => failure).then(versions => this.set({versions}));
+    return {now, bytes: typeof now?.base64 === 'string' ? fromBase64(now.base64) : undefined};
   }
 
   controls() {
     return path(this.key);
   }
 
-  view({now, versions, bytes}) {
+  view({now, bytes}) {
+    const versions = this.versions;
     const value = bytes ?? (this.large?.revision === now?.modRevision ? this.large?.bytes : undefined);
     return html`
       ${now ? this.current(now, value) : html`<p class="empty">This key does not exist.</p>`}
       <h2>History</h2>
-      ${versions instanceof Error ? html`<p class="notice warning">${versions.message}</p>` : this.history(versions, now)}
+      ${versions === undefined ? html`<p class="loading">Loading…</p>`
+        : versions instanceof Error ? html`<p class="notice warning">${versions.message}</p>` : this.history(versions, now)}
       ${this.opened ? html`<h2 id="changes" tabindex="-1">Changes in revision ${this.opened.revision}</h2>${this.opened.difference}` : nothing}
       ${this.editing ? html`<tenon-editor .task=${this.editing} @closed=${() => this.set({editing: undefined})}
         @saved=${() => this.act(async () => this.set({editing: undefined}) ?? 'Saved.')}></tenon-editor>` : nothing}

@@ -2,6 +2,8 @@
 import {api, dialog, dialogButtons, format, go, html, link, nothing, Page, session, submitted} from 'tenon';
 import '../values/editor.js';
 
+const FIRST_ROWS = 50;
+
 /** Links to the folders above a key. */
 export function path(key) {
   const names = key.match(/[^/]*\/|[^/]+/g) ?? [];
@@ -15,6 +17,8 @@ export default class KeysPage extends Page {
   editing;
   /** The listing whose keys are about to be deleted. */
   deleting;
+  /** The listing of which all rows are drawn. */
+  drawn;
 
   get isSearch() {
     return this.query.has('search');
@@ -48,7 +52,7 @@ export default class KeysPage extends Page {
     }
     return html`
       <div class="bar"><p class="grow summary">${this.summary(listing)}</p>${this.buttons(listing)}</div>
-      ${listing.rows.length > 0 ? html`<div class="rows" @keydown=${moveByArrows}>${listing.rows.map(row => this.row(row, listing))}</div>`
+      ${listing.rows.length > 0 ? html`<div class="rows" @keydown=${moveByArrows}>${this.rows(listing)}</div>`
         : html`<p class="empty">${listing.prefix ? 'No key begins with this prefix.' : 'The store is empty.'}</p>`}
       <div class="bar">
         ${this.query.has('from') ? html`<a class="button" href=${this.pageFrom()}>First page</a>` : nothing}
@@ -57,6 +61,14 @@ export default class KeysPage extends Page {
       ${this.editing ? html`<tenon-editor .task=${this.editing} @saved=${event => go('key', {key: event.detail})}
         @closed=${() => this.set({editing: undefined})}></tenon-editor>` : nothing}
       ${this.deleting ? this.deleteDialog(this.deleting) : nothing}`;
+  }
+
+  /** A window's worth of rows is drawn first, and the others after that frame. */
+  rows(listing) {
+    if (this.drawn !== listing && listing.rows.length > FIRST_ROWS) {
+      requestAnimationFrame(() => setTimeout(() => this.set({drawn: listing}), 20));
+    }
+    return listing.rows.slice(0, this.drawn === listing ? undefined : FIRST_ROWS).map(row => this.row(row, listing));
   }
 
   pageFrom(from) {

@@ -18,6 +18,7 @@ export default class WatchPage extends Page {
   /** Why the watch does not run. */
   interruption;
   isWatching = false;
+  hasEnded = false;
   #stop = new AbortController();
   #drawing;
 
@@ -37,16 +38,18 @@ export default class WatchPage extends Page {
 
   /** Continues behind the last event whenever the connection is lost. */
   async watch() {
+    this.set({hasEnded: false});
     let revision;
     while (!this.#stop.signal.aborted) {
       try {
-        for await (const {events} of api.lines('GET', 'watch', {prefix: this.prefix, revision}, this.#stop.signal)) {
-          revision = events.length > 0 ? events.at(-1).revision + 1 : revision;
+        for await (const {events, next} of api.lines('GET', 'watch', {prefix: this.prefix, revision}, this.#stop.signal)) {
+          revision = next || revision;
           this.add(events);
         }
       } catch (failure) {
         this.set({isWatching: false, interruption: failure.status === 0 ? undefined : failure.message});
         if (failure.status !== 0 && failure.status !== 503) {
+          this.set({hasEnded: true});
           return;
         }
       }
@@ -89,7 +92,8 @@ export default class WatchPage extends Page {
     const more = isPaused ? `; ${format.count(this.seen - this.pausedAt)} were left out since the pause`
       : rows.length === LIVE_ROWS ? `; pause to see the last ${MOST_EVENTS}` : '';
     return html`
-      ${this.interruption ? html`<p class="notice error" role="alert">${this.interruption}</p>` : nothing}
+      ${this.interruption ? html`<p class="notice error" role="alert">${this.interruption}
+        ${this.hasEnded ? html`<button @click=${() => this.watch()}>Watch from now</button>` : nothing}</p>` : nothing}
       <p class="summary">${this.isWatching ? `${format.count(this.seen)} events${more}` : 'Not watching.'}</p>
       ${rows.length === 0 ? html`<p class="empty">Changes appear here as they happen.</p>` : html`<div class="rows events">${rows.map(event => html`
         <a href=${link('key', {key: event.key})}><small>${event.revision}</small><b class=${event.type}>${event.type}</b>

@@ -58,7 +58,10 @@ class Editor extends LightElement {
   }
 
   async take(fields, form) {
-    this.key = fields.key ?? this.key;
+    if (this.task.isNew) {
+      // A conflict may have loaded the value of the key that was named before.
+      Object.assign(this, {key: fields.key, base: ABSENT});
+    }
     this.draft = fields.file.name ? new Uint8Array(await fields.file.arrayBuffer()) : form?.toBytes(fields.text.replaceAll('\r\n', '\n')) ?? this.draft;
     await this.compare();
   }

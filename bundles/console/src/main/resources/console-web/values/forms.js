@@ -17,9 +17,8 @@ export async function formsOf(bytes) {
   const kubernetes = isSmall ? await decodeKubernetes(bytes) : undefined;
   const tree = kubernetes?.tree ?? (isSmall && text !== undefined ? parseJson(text) : undefined);
   if (tree instanceof Map && tree.has('apiVersion') && tree.has('kind')) {
-    forms.set('YAML', () => toYaml(tree));
-  }
-  if (tree) {
+    addKubernetesForms(forms, tree);
+  } else if (tree) {
     forms.set('JSON', () => toJson(tree)).set('YAML', () => toYaml(tree));
   }
   if (text !== undefined) {
@@ -28,4 +27,15 @@ export async function formsOf(bytes) {
   // A byte takes more than four characters.
   forms.set('Hex', characters => hexDump(bytes.subarray(0, characters / 4 + BYTES_A_LINE)));
   return {forms, note: kubernetes?.note};
+}
+
+/** As kubectl does, YAML leaves the managed fields out: they are often longer than the object. */
+function addKubernetesForms(forms, object) {
+  const metadata = new Map(object.get('metadata') instanceof Map ? object.get('metadata') : []);
+  const managed = metadata.get('managedFields');
+  metadata.delete('managedFields');
+  forms.set('YAML', () => toYaml(managed ? new Map(object).set('metadata', metadata) : object)).set('JSON', () => toJson(object));
+  if (managed) {
+    forms.set('Managed fields', () => toYaml(managed));
+  }
 }

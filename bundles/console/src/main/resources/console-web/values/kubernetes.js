@@ -8,6 +8,8 @@ const MOST_DEPTH = 50;
 /** Messages whose fields are those of their parent in JSON and YAML. */
 const INLINE = new Set(['core.v1.VolumeSource', 'core.v1.PersistentVolumeSource', 'core.v1.ProbeHandler', 'core.v1.EphemeralContainerCommon',
   'admissionregistration.v1.Rule']);
+/** Texts that are stored only if they are set, and of which an empty one does not mean the default. */
+const MEANT_WHEN_EMPTY = new Set(['storageClassName', 'volumeAttributesClassName', 'ingressClassName', 'runtimeClassName']);
 /** Of an object whose kind is not known. */
 const ANY_OBJECT = {1: ['metadata', 'meta.v1.ObjectMeta', 'one']};
 
@@ -95,7 +97,7 @@ class ObjectDecoder {
         (map.get(name) ?? map.set(name, new Map()).get(name)).set(value.get('key') ?? '', value.get('value') ?? '');
       } else if (INLINE.has(of) || name === 'localObjectReference' || name === 'ruleWithOperations') {
         value.forEach((inner, innerName) => map.set(innerName, inner));
-      } else if (value !== '') {
+      } else if (value !== '' || MEANT_WHEN_EMPTY.has(name)) {
         // Kubernetes stores every text field, and leaves the empty ones out of JSON.
         map.set(name, value);
       }

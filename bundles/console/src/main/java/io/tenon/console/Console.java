@@ -13,6 +13,7 @@ import io.tenon.tls.Tls;
 import io.tenon.tls.TlsFlags;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.time.InstantSource;
@@ -121,7 +122,7 @@ public final class Console {
         byte[] random = new byte[TOKEN_BYTES];
         new SecureRandom().nextBytes(random);
         String secret = Base64.getUrlEncoder().encodeToString(random);
-        ConsolePort opened = listen(new InetSocketAddress("127.0.0.1", port), Optional.empty(),
+        ConsolePort opened = listen(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), port), Optional.empty(),
                 token -> new Caller.Owner(node.gate, node.proposals, secret, token), Mode.valueOf(mode));
         int number = opened.number();
         try {

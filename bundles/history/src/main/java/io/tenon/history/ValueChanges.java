@@ -16,6 +16,8 @@ final class ValueChanges {
     private static final int MOST_LINES = 1000;
     private static final int MOST_SHOWN = 40;
     private static final int MOST_COLUMNS = 100;
+    /** A text takes several times its bytes while it is compared. */
+    private static final int MOST_BYTES = 1 << 20;
 
     private ValueChanges() {
     }
@@ -44,15 +46,18 @@ final class ValueChanges {
         return at;
     }
 
-    /** Empty for what is no text. JSON on one line is split behind its commas and brackets. */
+    /** Empty for what is no text, or too long. JSON on one line is split behind its commas and brackets. */
     private static Optional<List<String>> lines(ByteString value) {
+        if (value.size() > MOST_BYTES) {
+            return Optional.empty();
+        }
         try {
             String text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(value.toByteArray())).toString();
             if (text.chars().anyMatch(one -> Character.isISOControl(one) && one != '\n' && one != '\t' && one != '\r')) {
                 return Optional.empty();
             }
             boolean json = text.startsWith("{") && text.indexOf('\n') < 0;
-            return Optional.of((json ? text.replaceAll("([,{\\[])(?=\")", "$1\n") : text).lines().toList());
+            return Optional.of((json ? text.replaceAll("([,{\\[])(?=\")", "$1\n") : text).lines().limit(MOST_LINES + 1L).toList());
         } catch (CharacterCodingException binary) {
             return Optional.empty();
         }

@@ -33,4 +33,10 @@ class ValueChangesTest {
             assertTrue(between("a", control).getFirst().startsWith("  1 B became "), () -> "U+%04X".formatted((int) control.charAt(0)));
         }
     }
+
+    @Test
+    void longTextsAreOnlyDescribed() {
+        assertEquals(List.of("  2000000 B became 2000002 B, different from byte 2000000 on"),
+                ValueChanges.between(ByteString.copyFromUtf8("1\n".repeat(1_000_000)), ByteString.copyFromUtf8("1\n".repeat(1_000_001))));
+    }
 }

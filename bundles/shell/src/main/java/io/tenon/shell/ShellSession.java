@@ -12,6 +12,7 @@ import java.io.PrintStream;
 import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Optional;
@@ -47,6 +48,8 @@ final class ShellSession implements AutoCloseable {
     /** Requests in the queue; while it is full, the session does not read from the client. */
     private static final int MOST_WAITING = 64;
     private static final long ROOM_MILLIS = 100;
+    /** So long a command goes on after the server has closed. Some never end by themselves. */
+    private static final Duration LAST_COMMAND = Duration.ofSeconds(5);
     /** Gogo's variable with the names of all others. */
     private static final String VARIABLES = ".variables";
     private static final String INTERRUPTED = "interrupted";
@@ -116,7 +119,10 @@ final class ShellSession implements AutoCloseable {
                 interrupt();
             }
             pass(Optional.empty(), answers);
-            answers.join();
+            if (!answers.join(LAST_COMMAND)) {
+                interrupt();
+                answers.join();
+            }
             raw.close();
             sends.join();
         }
@@ -129,7 +135,7 @@ final class ShellSession implements AutoCloseable {
         }
     }
 
-    /** The server closes. The running command may be the one that closes it, so the end of the connection does not interrupt it. */
+    /** The server closes. The running command may be the one that closes it, so the end of the connection does not interrupt it at once. */
     void leave() {
         leaving = true;
     }

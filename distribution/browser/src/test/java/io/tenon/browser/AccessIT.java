@@ -20,10 +20,13 @@ import io.tenon.wire.etcdserverpb.AuthRoleAddRequest;
 import io.tenon.wire.etcdserverpb.AuthRoleGrantPermissionRequest;
 import io.tenon.wire.etcdserverpb.AuthUserAddRequest;
 import io.tenon.wire.etcdserverpb.AuthUserGrantRoleRequest;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.net.Socket;
 import java.net.URI;
+import java.net.URLConnection;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -135,8 +138,27 @@ class AccessIT {
             Client second = Await.value("a new address", () -> Client.of(ConsoleNode.address(console)), client -> !client.equals(first));
             assertEquals(List.of(port, 401, 200), List.of(second.port, first.status("GET /api/session"), second.status("GET /api/session")));
 
+            node.shell().run("update shell");
+            Client third = Await.value("another address", () -> Client.of(ConsoleNode.address(console)), client -> !client.equals(second));
+            assertEquals(List.of(401, 200), List.of(second.status("GET /api/session"), third.status("GET /api/session")));
+
             console.kill();
             Await.until("a closed port", () -> !new ServerAddresses("127.0.0.1", port, 0, 0).isOpen());
+        }
+    }
+
+    @Test
+    void watchSaysWhereToContinue() throws Exception {
+        try (ConsoleNode node = ConsoleNode.start(folder)) {
+            node.put("a", "");
+            Client owner = Client.of(ConsoleNode.address(node.console()));
+            URLConnection watch = URI.create("http://127.0.0.1:" + owner.port + "/api/watch").toURL().openConnection();
+            watch.setRequestProperty("Authorization", "Bearer " + owner.token);
+            try (BufferedReader lines = new BufferedReader(new InputStreamReader(watch.getInputStream(), StandardCharsets.UTF_8))) {
+                Await.value("a line with the first revision", lines::readLine, "{\"events\":[],\"next\":3}"::equals);
+                node.put("b", "");
+                assertTrue(Await.value("an event", lines::readLine, line -> line.contains("put")).endsWith("\"next\":4}"));
+            }
         }
     }
 

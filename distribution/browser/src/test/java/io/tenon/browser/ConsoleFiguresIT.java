@@ -1,5 +1,6 @@
 package io.tenon.browser;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -53,6 +54,7 @@ class ConsoleFiguresIT {
                 fill(node);
                 String address = ConsoleNode.address(node.console());
                 try (ServerProcess _ = load(100, node, twin)) {
+                    browser.resize(1280, 1120);
                     browser.open(address, "Members");
                     measureOpenPage(node, twin);
                     measureListings(browser, address);
@@ -82,6 +84,8 @@ class ConsoleFiguresIT {
         for (KubernetesObject object : KubernetesObject.all()) {
             node.put(object.key(), object.value());
         }
+        // A new version of the image, in a text of the same length.
+        node.put(DEPLOYMENT, ByteString.copyFrom(node.get(DEPLOYMENT).orElseThrow().getValue().toString(ISO_8859_1).replace("1.4.2", "1.5.0"), ISO_8859_1));
         node.call("Lease/LeaseGrant", LeaseGrantRequest.newBuilder().setID(0x694d).setTTL(7_200));
         node.call("KV/Put", ConsoleNode.putOf("/registry/masterleases/10.0.0.1", "").setLease(0x694d));
         node.call("KV/Put", ConsoleNode.putOf("", "").setKey(ByteString.fromHex("2f72656769737472792f00ff1b")));
@@ -124,6 +128,8 @@ class ConsoleFiguresIT {
                 browser.run("performance.clearResourceTimings()");
                 millis.add((Long) browser.run(TIME_TO_ROWS, "#/keys?" + page));
                 ofNode.add((Long) browser.run("return Math.round(performance.getEntriesByType('resource').find(r => r.name.includes('prefix=')).duration)"));
+                Await.until("all rows", () -> (Boolean) browser.run("return document.querySelector('main > *').data.rows.length"
+                        + " === document.querySelectorAll('.rows > *').length"));
                 assertTrue(browser.count(".rows > *") <= 500);
             }
             print(page + ", " + browser.count(".rows > *") + " rows, ms", "first %d, median %d, of which the request %d".formatted(millis.getFirst(),
@@ -184,7 +190,10 @@ class ConsoleFiguresIT {
                 "storage", "bundles")) {
             browser.go(page);
             switch (page.split("\\?")[0]) {
-                case "key" -> browser.awaitText("kind: Deployment");
+                case "key" -> {
+                    browser.awaitText("kind: Deployment");
+                    browser.awaitText("Restore this version");
+                }
                 case "watch" -> browser.awaitText(" events");
                 case "deleted" -> {
                     browser.click("Preview");

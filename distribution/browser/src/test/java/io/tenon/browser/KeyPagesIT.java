@@ -70,12 +70,12 @@ class KeyPagesIT {
         browser.awaitText("large/ 1,200 keys small/ 4 keys");
         browser.type("input[name=search]", "/many/l", Keys.ENTER);
         browser.awaitText("First 500 of 1,200 keys");
-        assertEquals(500, browser.count(".rows > *"));
+        Await.until("a full page", () -> browser.count(".rows > *") == 500);
         browser.click("Next page");
         browser.awaitText("/many/large/0500");
         browser.click("Next page");
         browser.awaitText("Another 200 of 1,200 keys");
-        assertEquals(200, browser.count(".rows > *"));
+        Await.until("the last page", () -> browser.count(".rows > *") == 200);
     }
 
     @Test
@@ -126,6 +126,21 @@ class KeyPagesIT {
         browser.click("Save");
         browser.awaitText("Saved.");
         assertEquals("mine", node.value("/edit/conflict"));
+    }
+
+    @Test
+    void newKeyReplacesNoKeyThatWasNotShown() throws Exception {
+        node.fill(2, number -> ConsoleNode.putOf("/twins/" + number, "of one revision"));
+        browser.go("keys?prefix=/twins/");
+        browser.click("New key");
+        for (String key : List.of("/twins/0", "/twins/1")) {
+            browser.type("input[name=key]", key);
+            browser.click("Review");
+            browser.click("Save");
+            browser.awaitText("written by somebody else");
+            browser.click("Back");
+            assertEquals("of one revision", node.value(key));
+        }
     }
 
     @Test
@@ -217,7 +232,9 @@ class KeyPagesIT {
         node.put(object.key(), object.value());
         browser.go("key?key=" + object.key());
         JsonElement shown = yaml(shownValue());
-        assertFalse(browser.text().contains("by number"), browser::text);
+        assertFalse(browser.text().matches(".*(by number|managedFields).*"), browser::text);
+        browser.click("Managed fields");
+        shown.getAsJsonObject().getAsJsonObject("metadata").add("managedFields", yaml(shownValue()));
         // It is the key's revision, and not stored.
         object.json().getAsJsonObject("metadata").remove("resourceVersion");
         assertContains(object.json(), shown, object.key());

@@ -12,6 +12,9 @@ import io.tenon.chaos.member.ProcessCluster;
 import io.tenon.harness.CommandResult;
 import io.tenon.harness.OperatorShell;
 import io.tenon.harness.RawCalls;
+import io.tenon.harness.ServerAddresses;
+import io.tenon.harness.ServerProcess;
+import io.tenon.testkit.process.TestPrograms;
 import io.tenon.wire.etcdserverpb.CompactionRequest;
 import io.tenon.wire.etcdserverpb.DeleteRangeRequest;
 import io.tenon.wire.etcdserverpb.PutRequest;
@@ -23,6 +26,7 @@ import io.tenon.wire.etcdserverpb.TxnResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -95,6 +99,22 @@ class SecondOpinionIT {
                 RangeResponse value = RangeResponse.parseFrom(sure(kept, "KV/Range", RangeRequest.newBuilder().setKey(KEY).setSerializable(true).build()));
                 assertEquals("second", value.getKvs(0).getValue().toStringUtf8());
             }
+            assertEquals("second", valueInRestoredEtcd(learner.endpoint()));
+        }
+    }
+
+    /** Does what {@code compare} says, and starts a new etcd on the snapshot. */
+    private String valueInRestoredEtcd(String endpoint) {
+        String etcdctl = TestPrograms.find("etcdctl").orElseThrow().toString();
+        String snapshot = folder.resolve("keys.db").toString();
+        String data = folder.resolve("restored").toString();
+        CommandResult.of(etcdctl, "--endpoints", endpoint, "snapshot", "save", snapshot).ok();
+        CommandResult.of(TestPrograms.find("etcdutl").orElseThrow().toString(), "snapshot", "restore", snapshot, "--data-dir", data).ok();
+        ServerAddresses addresses = ServerAddresses.loopback();
+        try (ServerProcess restored = new ServerProcess(List.of(ETCD.requireProgram().toString(), "--data-dir", data), Map.of(), folder.resolve("restored.log"))) {
+            restored.launch(addresses.flags());
+            restored.awaitReady();
+            return CommandResult.of(etcdctl, "--endpoints", addresses.endpoint(), "get", KEY.toStringUtf8(), "--print-value-only").ok();
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.tenon.console.http;
 
 import io.tenon.api.CallContext;
+import io.tenon.api.Refusal;
 import io.tenon.api.Refusals;
 import io.tenon.api.RefusedException;
 import io.tenon.api.ReplyFuture;
@@ -12,6 +13,7 @@ import io.tenon.api.proposal.Proposals;
 import io.tenon.console.http.Route.Right;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import org.eclipse.jetty.http.HttpStatus;
 
@@ -80,6 +82,8 @@ public sealed interface Caller {
      * @param token as etcd's clients send it
      */
     record User(Gate gate, Reach reach, String token) implements Caller {
+        /** Beside an invalid token: none at all, that of a deleted user, and a signed one from before a change of users or roles. */
+        private static final Set<Refusal> NEED_LOGIN = Set.of(Refusals.USER_NAME_IS_EMPTY, Refusals.USER_NAME_NOT_FOUND, Refusals.REVISION_OF_AUTH_STORE_IS_OLD);
 
         /** Who can connect to the port. */
         public enum Reach { THIS_MACHINE, NETWORK }
@@ -90,7 +94,10 @@ public sealed interface Caller {
                 case ANYONE -> { }
                 case USER -> admit(new Demand.User());
                 case ROOT -> admit(new Demand.Admin());
-                case OWNER -> throw new ApiException(HttpStatus.FORBIDDEN_403, "only the owner of the node changes its bundles: run bin/tenon console there");
+                case OWNER -> {
+                    admit(new Demand.User());
+                    throw new ApiException(HttpStatus.FORBIDDEN_403, "only the owner of the node changes its bundles: run bin/tenon console there");
+                }
             }
         }
 
@@ -100,8 +107,7 @@ public sealed interface Caller {
             try {
                 admission = ReplyFuture.of(reply -> gate.admit(demand, new CallContext(Runnable::run, token), reply));
             } catch (RefusedException refused) {
-                boolean needsLogin = refused.refusal().equals(Refusals.USER_NAME_IS_EMPTY) || refused.refusal().equals(Refusals.REVISION_OF_AUTH_STORE_IS_OLD);
-                throw needsLogin ? new ApiException(HttpStatus.UNAUTHORIZED_401, refused.getMessage()) : refused;
+                throw NEED_LOGIN.contains(refused.refusal()) ? new ApiException(HttpStatus.UNAUTHORIZED_401, refused.getMessage()) : refused;
             }
             // Authentication is replicated state: it can be disabled at any time, and from another member.
             if (reach == Reach.NETWORK && !admission.call().hasUser()) {

@@ -79,15 +79,15 @@ public final class Accounts {
     /** The names of all users and roles. */
     public Object names(Exchange exchange) throws InterruptedException {
         CallContext caller = exchange.caller().writer();
-        AuthUserListResponse users = ask(caller.entry().setAuthUserList(AuthUserListRequest.getDefaultInstance()));
-        AuthRoleListResponse roles = ask(caller.entry().setAuthRoleList(AuthRoleListRequest.getDefaultInstance()));
+        AuthUserListResponse users = ask(AuthUserListResponse.class, caller.entry().setAuthUserList(AuthUserListRequest.getDefaultInstance()));
+        AuthRoleListResponse roles = ask(AuthRoleListResponse.class, caller.entry().setAuthRoleList(AuthRoleListRequest.getDefaultInstance()));
         return new Names(caller.hasUser(), users.getUsersList(), roles.getRolesList());
     }
 
     /** The roles of a user, with their permissions. Users may ask about themselves. */
     public Object user(Exchange exchange) throws InterruptedException {
         CallContext caller = exchange.caller().writer();
-        AuthUserGetResponse user = ask(caller.entry().setAuthUserGet(AuthUserGetRequest.newBuilder().setName(exchange.text("name"))));
+        AuthUserGetResponse user = ask(AuthUserGetResponse.class, caller.entry().setAuthUserGet(AuthUserGetRequest.newBuilder().setName(exchange.text("name"))));
         List<Role> roles = new ArrayList<>();
         for (String name : user.getRolesList()) {
             roles.add(role(caller, name));
@@ -104,7 +104,7 @@ public final class Accounts {
             // It has all permissions, whatever was granted, and a user can have it before it is added.
             return new Role(name, List.of(new Grant(Permission.Type.READWRITE, Scope.PREFIX, ByteString.EMPTY, KeyPrefix.UNBOUNDED)));
         }
-        AuthRoleGetResponse role = ask(caller.entry().setAuthRoleGet(AuthRoleGetRequest.newBuilder().setRole(name)));
+        AuthRoleGetResponse role = ask(AuthRoleGetResponse.class, caller.entry().setAuthRoleGet(AuthRoleGetRequest.newBuilder().setRole(name)));
         return new Role(name, role.getPermList().stream().map(Accounts::grant).toList());
     }
 
@@ -135,7 +135,7 @@ public final class Accounts {
         }
     }
 
-    private <T> T ask(InternalRaftRequest.Builder request) throws InterruptedException {
-        return ReplyFuture.<T>of(reply -> proposals.propose(request.build(), reply));
+    private <T> T ask(Class<T> answer, InternalRaftRequest.Builder request) throws InterruptedException {
+        return answer.cast(ReplyFuture.of(reply -> proposals.propose(request.build(), reply)));
     }
 }

@@ -39,7 +39,8 @@ public final class LiveWatches {
     record Change(Event.EventType type, ByteString key, long revision, int sizeBytes, ByteString preview) {
     }
 
-    record Line(List<Change> events) {
+    /** @param next the revision from which a new watch misses no later line; 0 until this one is created */
+    record Line(List<Change> events, long next) {
     }
 
     public LiveWatches(Watches watches) {
@@ -58,14 +59,16 @@ public final class LiveWatches {
         var buffer = new EventBuffer();
         try (WatchStream stream = watches.open(admission.call(), buffer)) {
             stream.create(request);
+            long next = request.getStartRevision();
             for (long batch = 0;; batch++) {
                 TimeUnit.MILLISECONDS.sleep(BATCH_MILLIS);
                 List<ByteString> events = buffer.take();
+                next = next == 0 ? buffer.firstRevision() : next;
                 if (!admission.holds()) {
                     admission = exchange.caller().admit(Demand.of(request));
                 }
                 if (!events.isEmpty() || batch % BATCHES_A_LINE == 0) {
-                    send(exchange, events);
+                    next = send(exchange, events, next);
                     stream.writable();
                 }
             }
@@ -74,11 +77,13 @@ public final class LiveWatches {
         }
     }
 
-    private static void send(Exchange exchange, List<ByteString> events) throws IOException {
+    /** Sends whole revisions from one on, and returns the revision after them. */
+    private static long send(Exchange exchange, List<ByteString> events, long from) throws IOException {
         List<Change> changes = new ArrayList<>();
         for (ByteString encoded : events) {
             if (changes.size() == MOST_EVENTS_A_LINE) {
-                exchange.sendLine(new Line(changes));
+                // The last revision may continue in the next line.
+                exchange.sendLine(new Line(changes, changes.getLast().revision));
                 changes.clear();
             }
             Event event = Event.parseFrom(encoded);
@@ -86,7 +91,9 @@ public final class LiveWatches {
             changes.add(new Change(event.getType(), cut(event.getKv().getKey(), KeyFolders.MOST_KEY_BYTES), event.getKv().getModRevision(), value.size(),
                     cut(value, PREVIEW_BYTES)));
         }
-        exchange.sendLine(new Line(changes));
+        long next = changes.isEmpty() ? from : changes.getLast().revision + 1;
+        exchange.sendLine(new Line(changes, next));
+        return next;
     }
 
     private static ByteString cut(ByteString bytes, int most) {
@@ -99,6 +106,7 @@ public final class LiveWatches {
 
         private List<ByteString> events = new ArrayList<>();
         private long bytes;
+        private long firstRevision;
         private Optional<Refusal> end = Optional.empty();
 
         @Override
@@ -109,7 +117,8 @@ public final class LiveWatches {
                     bytes += event.size();
                 });
                 case CANCELED, REFUSED -> end(reply.compactRevision() == 0 ? Refusal.unknown(reply.cancelReason()) : Refusals.COMPACTED);
-                case CREATED, PROGRESS -> { }
+                case CREATED -> firstRevision = reply.header().getRevision() + 1;
+                case PROGRESS -> { }
             }
             return bytes < MOST_BYTES;
         }
@@ -117,6 +126,11 @@ public final class LiveWatches {
         @Override
         public synchronized void end(Refusal refusal) {
             end = Optional.of(refusal);
+        }
+
+        /** Of a watch that begins now; 0 until it is created. */
+        synchronized long firstRevision() {
+            return firstRevision;
         }
 
         /** @throws io.tenon.api.RefusedException the watch has ended, and all its events were taken */

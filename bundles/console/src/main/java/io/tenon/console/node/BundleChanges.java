@@ -9,16 +9,19 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.jar.JarFile;
+import org.osgi.framework.Bundle;
 import org.osgi.framework.Constants;
 
 /** Updates, starts and stops bundles. Thread-safe. */
 public final class BundleChanges {
     private static final long MOST_JAR_BYTES = 256L << 20;
+    private static final Set<String> NEEDED = Set.of("io.tenon.shell", "io.tenon.console");
 
     private final Deployments deployments;
     private final ShellCommands shell;
@@ -70,13 +73,18 @@ public final class BundleChanges {
     /** Reads the jar of a bundle again. */
     public Object update(Exchange exchange) throws Exception {
         String bundle = exchange.text("bundle");
-        return detached(() -> outcome(deployments.update(bundle)));
+        Outcome outcome = detached(() -> outcome(deployments.update(bundle)));
+        return outcome.outcome == Result.REFUSED && outcome.text.contains(upload.getFileName().toString())
+                ? new Outcome(Result.REFUSED, "this bundle was uploaded, and its file is not kept; upload it again") : outcome;
     }
 
     /** @param command {@code start} or {@code stop} */
     public Object setState(Exchange exchange, String command) throws Exception {
-        String id = Long.toString(exchange.number("id"));
-        return detached(() -> shell.run(command, id));
+        long id = exchange.number("id");
+        if (Optional.ofNullable(shell.bundles().getBundle(id)).map(Bundle::getSymbolicName).filter(NEEDED::contains).isPresent()) {
+            throw new IllegalArgumentException("the console needs this bundle, and could not start it again");
+        }
+        return detached(() -> shell.run(command, Long.toString(id)));
     }
 
     private static Outcome outcome(DeployOutcome outcome) {

@@ -8,6 +8,7 @@ import com.google.protobuf.ByteString;
 import io.tenon.api.Refusal;
 import io.tenon.api.RefusedException;
 import io.tenon.api.ReplyFuture;
+import io.tenon.api.cluster.MemberIds;
 import io.tenon.http.HttpResponses;
 import io.tenon.spi.transport.PeerAnswer;
 import io.tenon.spi.transport.PeerCalls;
@@ -21,12 +22,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.eclipse.jetty.http.HttpStatus;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Asks other members how they are, in ways that members of Go etcd answer, too. The peer port tells that a member is up, and its version. Its indexes and
  * size are on its client port alone, which may refuse a peer. Used by one thread at a time.
  */
 final class MemberProbes {
+    private static final Logger LOG = LoggerFactory.getLogger(MemberProbes.class);
     private static final Duration LIMIT = Duration.ofSeconds(1);
     /** A client port logs each connection that it refuses. */
     private static final Duration PAUSE_AFTER_REFUSAL = Duration.ofSeconds(30);
@@ -107,8 +111,7 @@ final class MemberProbes {
                     return Optional.of(new Figures(number(status, "raftAppliedIndex"), number(status, "dbSize"), number(status, "dbSizeInUse")));
                 }
             } catch (RefusedException | NumberFormatException unusable) {
-                // The page says that the figures are not known.
-                continue;
+                LOG.debug("a member does not tell its status member={} reason=\"{}\"", MemberIds.hex(id), unusable.getMessage());
             }
         }
         return Optional.empty();

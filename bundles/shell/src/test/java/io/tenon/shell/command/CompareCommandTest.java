@@ -75,7 +75,8 @@ class CompareCommandTest {
         ComparisonResult result = new ComparisonResult(104_221, TIME, 1, Finding.LOST_KEYS, List.of(compared(1, "m1", 1, Verdict.LOST_KEYS)));
         assertEquals("{\"revision\":104221,\"time\":\"2026-12-22T02:55:10Z\",\"finding\":\"lost keys\",\"members\":[{\"member\":\"m1\",\"id\":\"1\","
                 + "\"program\":\"etcd 3.5.16\",\"revision\":104221,\"hash\":\"00000001\",\"verdict\":\"lost keys\",\"sinceRevision\":104200,"
-                + "\"sinceTime\":\"2026-12-22T02:41:10Z\",\"agreedRevision\":104100}],\"next\":null}",
+                + "\"sinceTime\":\"2026-12-22T02:41:10Z\",\"agreedRevision\":104100}],"
+                + "\"text\":\"a member had no keys at a revision at which others had some: it has lost them\",\"next\":null}",
                 CompareCommand.report(result, ZoneOffset.UTC, TIME).json());
     }
 
