@@ -8,6 +8,11 @@ prepare_url() {
     echo "https://127.$(($$ % 250 + 1)).$(($$ / 250 % 250 + 1)).$1:$2"
 }
 
+# $1: which member. Probes and Prometheus ask there without TLS, as with kubeadm.
+prepare_metrics_url() {
+    prepare_url "$1" 2381 | sed s/^https/http/
+}
+
 # $1: folder, $2: which member, $3: the cluster's state. Says the process.
 prepare_member() {
     client=$(prepare_url "$2" 2379)
@@ -16,7 +21,8 @@ prepare_member() {
     "$self" --data-dir "$1/$2" --name "$2" --listen-client-urls "$client" --advertise-client-urls "$client" --listen-peer-urls "$peer" \
         --initial-advertise-peer-urls "$peer" --initial-cluster-state "$3" \
         --initial-cluster "1=$(prepare_url 1 2380),2=$(prepare_url 2 2380),3=$(prepare_url 3 2380)" \
-        --auto-tls --peer-auto-tls --snapshot-count 3 --experimental-snapshot-catchup-entries 1 >"$1/$2.log" 2>&1 &
+        --listen-metrics-urls "$(prepare_metrics_url "$2")" --auto-tls --peer-auto-tls \
+        --snapshot-count 3 --experimental-snapshot-catchup-entries 1 >"$1/$2.log" 2>&1 &
     members="$members $!"
     member=$!
 }
@@ -85,6 +91,9 @@ prepare() {
     prepare_member "$work" 1 new
     prepare_await "$work" 1 "$member" "$PREPARE_SERVES"
     prepare_load "$work" 3 put
+    pages=$(prepare_metrics_url 3)
+    "$home/bin/tenon-bench" scrape "$pages/readyz" "$pages/health" "$pages/metrics" >"$work/load.log" 2>&1 ||
+        prepare_fail "the cluster that was to be learned from shows no metrics" "$work/load.log"
     for other in "$third" "$member"; do
         kill "$other"
         # It dies of the signal, which a shell would tell.

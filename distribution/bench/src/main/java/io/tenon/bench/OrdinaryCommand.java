@@ -95,6 +95,7 @@ final class OrdinaryCommand implements Callable<Integer> {
     private record Usage(double cpuSeconds, double collections, double collectionSeconds) {
 
         static Usage of(ClusterUnderTest cluster) throws IOException {
+            double cpuSeconds = cluster.cpuSeconds();
             double collections = 0;
             double collectionSeconds = 0;
             for (MemberUnderTest member : cluster.members()) {
@@ -102,7 +103,7 @@ final class OrdinaryCommand implements Callable<Integer> {
                 collections += ofCollector(metrics, "count");
                 collectionSeconds += ofCollector(metrics, "sum");
             }
-            return new Usage(cluster.cpuSeconds(), collections, collectionSeconds);
+            return new Usage(cpuSeconds, collections, collectionSeconds);
         }
 
         /** Of the JVM or of Go; no number if the server does not tell. */
@@ -150,7 +151,8 @@ final class OrdinaryCommand implements Callable<Integer> {
             List<Window> all = IntStream.range(0, lengths.size()).mapToObj(_ -> new Window()).toList();
             // Looking at the members must not delay a request.
             try (ExecutorService looking = Executors.newSingleThreadExecutor()) {
-                List<Future<Usage>> looks = new ArrayList<>(List.of(looking.submit(() -> Usage.of(cluster))));
+                // No scrape competes with the first requests, so the first window also counts the collections of the start.
+                List<Future<Usage>> looks = new ArrayList<>(List.of(looking.submit(() -> new Usage(cluster.cpuSeconds(), 0, 0))));
                 long fromNanos = System.nanoTime();
                 for (int at = 0; at < all.size(); at++) {
                     send(cluster.members(), all.get(at), fromNanos, lengths.get(at));
