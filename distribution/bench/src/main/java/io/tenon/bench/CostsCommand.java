@@ -32,7 +32,7 @@ final class CostsCommand implements Callable<Integer> {
         if (idleSeconds < 1 || seconds < 1) {
             throw new IllegalArgumentException("--idle and --seconds must be positive");
         }
-        System.out.println("| server | idle, % of a core | idle MiB | put, CPU us | with TLS | ratio | range, CPU us | with TLS | ratio |");
+        System.out.println("| server | idle, percent of a core | idle MiB | put, CPU us | with TLS | ratio | range, CPU us | with TLS | ratio |");
         System.out.println("|---|" + "---:|".repeat(8));
         for (String server : servers) {
             StringBuilder row = new StringBuilder();
