@@ -117,7 +117,7 @@ final class KubernetesCommand implements Callable<Integer> {
                     "--etcd-certfile=" + tls.certificate(), "--etcd-keyfile=" + tls.key(), "--tls-cert-file=" + tls.certificate(),
                     "--tls-private-key-file=" + tls.key(), "--bind-address=127.0.0.1", "--advertise-address=127.0.0.1", "--endpoint-reconciler-type=none",
                     "--secure-port=" + port, "--token-auth-file=" + tokens, "--service-account-issuer=https://127.0.0.1:" + port,
-                    "--service-account-key-file=" + tls.key(), "--service-account-signing-key-file=" + tls.key()), Map.of(),
+                    "--service-account-key-file=" + tls.certificate(), "--service-account-signing-key-file=" + tls.key()), Map.of(),
                     tokens.resolveSibling("kube-apiserver.log"));
             client = HttpClient.newBuilder().sslContext(trusting(tls.authority())).build();
         }
@@ -138,12 +138,12 @@ final class KubernetesCommand implements Callable<Integer> {
         void start() {
             process.launch();
             Await.until("kube-apiserver to be ready", () -> {
-                if (!process.isAlive()) {
-                    throw new IllegalStateException("kube-apiserver has ended:\n" + process.log());
-                }
                 TimeUnit.MILLISECONDS.sleep(200);
-                return send("GET", "/readyz", "").join() && send("GET", "/api/v1/namespaces/default", "").join();
+                return !process.isAlive() || send("GET", "/readyz", "").join() && send("GET", "/api/v1/namespaces/default", "").join();
             });
+            if (!process.isAlive()) {
+                throw new IllegalStateException("kube-apiserver has ended:\n" + process.log());
+            }
         }
 
         /** Sends the requests for one ConfigMap from a step on, each when the one before is answered. */
