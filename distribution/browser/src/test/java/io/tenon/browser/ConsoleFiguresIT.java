@@ -59,8 +59,8 @@ class ConsoleFiguresIT {
                     measureOpenPage(node, twin);
                     measureListings(browser, address);
                     takeScreenshots(browser, "");
-                    measureDownMember(browser, go);
                     followSwapAndUpdate(browser);
+                    measureDownMember(browser, go);
                 }
                 measureWatch(browser, node);
                 try (Browser narrow = new Browser(folder, Browser.Scheme.DARK)) {

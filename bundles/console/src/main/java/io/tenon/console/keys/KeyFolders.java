@@ -76,28 +76,35 @@ public final class KeyFolders {
         RangeResult all = keys.seek(prefix, end, 1);
         List<Row> rows = new ArrayList<>();
         long bytes = 0;
-        for (Optional<ByteString> from = Optional.of(first); from.isPresent();) {
-            // Each key that is found costs a row of the storage engine, and those inside of a folder are not needed.
-            RangeResult found = keys.seek(from.get(), end, !rows.isEmpty() && rows.getLast().kind == Kind.KEY ? KEYS_A_SEEK : 1);
-            from = Optional.empty();
-            for (ByteString encoded : found.kvs()) {
-                Row row = row(StoredKeys.parse(encoded), prefix, depth);
-                if (rows.size() == MOST_ROWS || bytes >= MOST_PAGE_BYTES) {
-                    return new Listing(prefix, all.count(), all.header().getRevision(), rows, Optional.of(row.key));
-                }
-                rows.add(row);
-                bytes += row.key.size();
-                if (row.kind != Kind.KEY) {
-                    from = Optional.of(KeyPrefix.end(row.key)).filter(behind -> !behind.equals(KeyPrefix.UNBOUNDED));
-                    break;
-                }
-                from = Optional.of(row.key.concat(KeyPrefix.UNBOUNDED));
+        RangeResult found = first.equals(prefix) ? all : keys.seek(first, end, 1);
+        for (int at = 0; at < found.kvs().size();) {
+            Row row = row(StoredKeys.parse(found.kvs().get(at)), prefix, depth);
+            if (rows.size() == MOST_ROWS || bytes >= MOST_PAGE_BYTES) {
+                return new Listing(prefix, all.count(), all.header().getRevision(), rows, Optional.of(row.key));
             }
+            bytes += row.key.size();
+            if (row.kind == Kind.KEY) {
+                rows.add(row);
+                if (++at == found.kvs().size() && found.more()) {
+                    found = keys.seek(row.key.concat(KeyPrefix.UNBOUNDED), end, KEYS_A_SEEK);
+                    at = 0;
+                }
+                continue;
+            }
+            // One key only: each costs a row of the storage engine, and the next one is likely in a folder, too.
+            ByteString behind = KeyPrefix.end(row.key);
+            RangeResult rest = behind.equals(KeyPrefix.UNBOUNDED) ? new RangeResult(found.header(), List.of(), false, 0) : keys.seek(behind, end, 1);
+            // A seek also counts all keys from there on, so two of one revision tell the keys between them.
+            boolean unchanged = rest.header().getRevision() == found.header().getRevision();
+            rows.add(new Row(row.kind, row.key, unchanged ? found.count() - at - rest.count() : keys.seek(row.key, behind, 1).count(), 0));
+            found = rest;
+            at = 0;
         }
         return new Listing(prefix, all.count(), all.header().getRevision(), rows, Optional.empty());
     }
 
-    private Row row(KeyValue kv, ByteString prefix, Depth depth) throws InterruptedException {
+    /** The row that begins with this key, before its keys are counted. */
+    private static Row row(KeyValue kv, ByteString prefix, Depth depth) {
         ByteString key = kv.getKey();
         for (int at = prefix.size(); depth == Depth.CHILDREN && at < Math.min(key.size(), MOST_KEY_BYTES); at++) {
             if (key.byteAt(at) == '/') {
@@ -107,8 +114,8 @@ public final class KeyFolders {
         return key.size() > MOST_KEY_BYTES ? group(Kind.LONG_KEYS, key.substring(0, MOST_KEY_BYTES + 1)) : new Row(Kind.KEY, key, 1, kv.getModRevision());
     }
 
-    private Row group(Kind kind, ByteString prefix) throws InterruptedException {
+    private static Row group(Kind kind, ByteString prefix) {
         // A copy, because a part of a key would keep all of it in memory.
-        return new Row(kind, ByteString.copyFrom(prefix.toByteArray()), keys.seek(prefix, KeyPrefix.end(prefix), 1).count(), 0);
+        return new Row(kind, ByteString.copyFrom(prefix.toByteArray()), 0, 0);
     }
 }

@@ -43,6 +43,7 @@ class KeyFoldersTest {
     private static final class SortedKeys implements KeyValues {
         final TreeSet<ByteString> keys = new TreeSet<>(ByteString.unsignedLexicographicalComparator());
         long returned;
+        Runnable afterRange = () -> { };
 
         @Override
         public void range(RangeRequest request, CallContext context, Reply<RangeResult> reply) {
@@ -50,7 +51,8 @@ class KeyFoldersTest {
                     : keys.subSet(request.getKey(), request.getRangeEnd());
             List<ByteString> kvs = found.stream().limit(request.getLimit()).map(key -> KeyValue.newBuilder().setKey(key).build().toByteString()).toList();
             returned += kvs.size();
-            reply.accept(new RangeResult(ResponseHeader.getDefaultInstance(), kvs, false, found.size()));
+            reply.accept(new RangeResult(ResponseHeader.newBuilder().setRevision(keys.size()).build(), kvs, found.size() > kvs.size(), found.size()));
+            afterRange.run();
         }
 
         @Override
@@ -118,7 +120,14 @@ class KeyFoldersTest {
             store.keys.add(ByteString.copyFromUtf8(number % 10 + "/" + number));
         }
         assertEquals(10, allPages(ByteString.EMPTY).size());
-        assertEquals(21, store.returned);
+        assertEquals(10, store.returned);
+    }
+
+    @Test
+    void writesToOtherFoldersChangeNoCount() throws InterruptedException {
+        List.of("a/1", "a/2", "b/1", "z/").forEach(key -> store.keys.add(ByteString.copyFromUtf8(key)));
+        store.afterRange = () -> store.keys.add(ByteString.copyFromUtf8("z/" + store.keys.size()));
+        assertEquals(List.of(2L, 1L), allPages(ByteString.EMPTY).stream().limit(2).map(KeyFolders.Row::keys).toList());
     }
 
     @Test
