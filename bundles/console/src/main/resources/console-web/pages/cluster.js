@@ -41,8 +41,10 @@ function members(cluster) {
     ${cluster.quotaBytes ? html`<meter value=${member.inUseBytes / cluster.quotaBytes} high="0.8" optimum="0" aria-label="Share of the quota"></meter>` : nothing}
     ${format.bytes(member.inUseBytes)}`;
   return table(cluster.members, [
-    {title: 'Member', cell: member => html`<b>${member.name || 'not started'}</b> ${member.self ? badge('this node') : nothing}<br><small class="key">${member.id}</small>`},
-    {title: 'State', cell: member => member.failure ? html`${badge('down', 'error')}<br><small>${member.failure}</small>` : badge('up', 'good')},
+    {title: 'Member', cell: member => html`<b>${member.name || 'not started'}</b> ${member.self ? badge('this node') : nothing}
+      <br><small class="key">${member.id}</small>`},
+    {title: 'State', cell: member => member.failure ? html`${badge('down', 'error')}<br><small>${member.failure}</small>`
+      : badge('up', 'good')},
     {title: 'Role', cell: member => member.role === 'leader' ? badge('leader', 'accent') : member.role},
     {title: 'Program', kind: 'word', cell: member => html`${format.text(member.program || member.version)}
       ${member.program.startsWith('tenon') && member.version ? html`<br><small>as etcd ${member.version}</small>` : nothing}`},

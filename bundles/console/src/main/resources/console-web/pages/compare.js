@@ -23,7 +23,8 @@ export default class ComparePage extends Page {
           ${member.sinceRevision === null ? nothing : `since revision ${member.sinceRevision}, ${format.time(member.sinceTime)}`}`},
       ], 'This member knows no members yet.')}
       ${session.readOnly ? nothing : html`<div class="bar">
-        <button ?disabled=${this.busy} @click=${() => this.act(() => api.post('compare').then(() => undefined))}>${this.busy ? 'Comparing…' : 'Compare now'}</button>
+        <button ?disabled=${this.busy} @click=${() => this.act(() => api.post('compare').then(() => undefined))}>
+          ${this.busy ? 'Comparing…' : 'Compare now'}</button>
         <span class="hint">Every member hashes all its keys for this. A member of Go etcd applies no writes meanwhile.</span></div>`}`;
   }
 }

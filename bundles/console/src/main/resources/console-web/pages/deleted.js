@@ -63,7 +63,8 @@ export default class DeletedPage extends Page {
         <p><b>${format.keys(result.restored)}</b> with ${format.bytes(result.bytes)} will be restored. No key that exists is changed.</p>
         <ul>${others(result, withoutLease).map(text => html`<li>${text}</li>`)}</ul>
         ${result.leaseEnded > 0 ? html`<label class="check"><input type="checkbox" .checked=${withoutLease}
-          @change=${() => this.run('GET', {deletion, withoutLease: !withoutLease})}> Also restore keys whose lease has ended, without a lease</label>` : nothing}`
+          @change=${() => this.run('GET', {deletion, withoutLease: !withoutLease})}>
+          Also restore keys whose lease has ended, without a lease</label>` : nothing}`
       : html`<p>${isWriting ? 'Restoring' : 'Reading'}…</p><progress max=${deletion.keys} value=${result?.total ?? 0}></progress>`;
     const canRestore = done && !isWriting && result.restored > 0 && !session.readOnly;
     return dialog(`Restore the deletion of ${format.time(deletion.time)}`, html`

@@ -64,7 +64,8 @@ export default class KeyPage extends Page {
           <button class="danger" @click=${() => this.set({isDeleting: true})}>Delete</button>`}
       </div>
       ${value ? html`<tenon-value .bytes=${value}></tenon-value>` : html`<p class="empty">The value is large.
-        <button ?disabled=${this.busy} @click=${() => this.act(async () => this.set({large: {revision, bytes: await bytes()}}))}>Load ${format.bytes(now.sizeBytes)}</button></p>`}`;
+        <button ?disabled=${this.busy} @click=${() => this.act(async () => this.set({large: {revision, bytes: await bytes()}}))}>
+          Load ${format.bytes(now.sizeBytes)}</button></p>`}`;
   }
 
   history(versions, now) {
@@ -72,7 +73,8 @@ export default class KeyPage extends Page {
       this.set({editing: {key: this.key, base: await currentValue(this.key), draft: await this.bytesOf(revision)}}));
     const buttons = version => version.sizeBytes === null ? nothing : html`
       <button @click=${() => this.showChanges(version, versions[versions.indexOf(version) + 1])}>Show changes</button>
-      ${session.readOnly || version.revision === now?.modRevision ? nothing : html`<button @click=${() => restore(version.revision)}>Restore this version</button>`}`;
+      ${session.readOnly || version.revision === now?.modRevision ? nothing
+        : html`<button @click=${() => restore(version.revision)}>Restore this version</button>`}`;
     return table(versions, [
       {title: 'Revision', cell: version => html`${version.revision} ${version.revision === now?.modRevision ? badge('current') : nothing}`},
       {title: 'Time', cell: version => format.time(version.time)},

@@ -97,7 +97,8 @@ export default class KeysPage extends Page {
     if (kind === 'long keys') {
       return html`<p><span class="key">${name.slice(0, 200)}…</span><small>${format.keys(keys)} of more than 4 KiB; use etcdctl</small></p>`;
     }
-    return kind === 'folder' ? html`<a class="folder" href=${link('keys', {prefix: key})}><span class="key">${name}</span><small>${format.keys(keys)}</small></a>`
+    return kind === 'folder'
+      ? html`<a class="folder" href=${link('keys', {prefix: key})}><span class="key">${name}</span><small>${format.keys(keys)}</small></a>`
       : html`<a href=${link('key', {key})}><span class="key">${name}</span><small>revision ${revision}</small></a>`;
   }
 

@@ -52,7 +52,8 @@ export default class StoragePage extends Page {
     return html`
       <p><b>${swap.from} → ${swap.to}</b>: ${swap.phase}</p>
       <progress max="100" value=${swap.percent} aria-label="Progress of the swap"></progress>
-      <p class="hint">${swap.percent} % of ${format.count(swap.rows)} rows${swap.leftSeconds === null ? '' : `, about ${format.seconds(swap.leftSeconds)} left`}</p>
+      <p class="hint">${swap.percent} % of ${format.count(swap.rows)} rows${swap.leftSeconds === null ? ''
+        : `, about ${format.seconds(swap.leftSeconds)} left`}</p>
       ${session.readOnly ? nothing : html`<button @click=${() => this.act(() => api.delete('swap').then(() => undefined))}>Cancel the swap</button>`}`;
   }
 
@@ -65,6 +66,7 @@ export default class StoragePage extends Page {
       ${facts({'Rows': format.count(check.rows), 'Disk needed': format.bytes(check.neededBytes), 'Disk free': format.bytes(check.freeBytes),
         'Shortest time': format.seconds(check.shortestSeconds)})}
       <p>Nothing was changed yet. The node serves during the swap, and keeps the old engine if it fails.</p>
-      ${dialogButtons(session.readOnly ? nothing : html`<button class="primary" @click=${begin}>Begin the swap</button>`)}`, () => this.set({dryRun: undefined}));
+      ${dialogButtons(session.readOnly ? nothing : html`<button class="primary" @click=${begin}>Begin the swap</button>`)}`,
+    () => this.set({dryRun: undefined}));
   }
 }

@@ -76,5 +76,6 @@ export function difference(beforeText, afterText) {
     return html`<p class="empty">The values are the same.</p>`;
   }
   const shown = rows.slice(0, MOST_ROWS).map((row, at) => html`<div class=${row.kind}>${line(rows, at)}</div>`);
-  return html`<div class="diff" tabindex="0">${shown}${rows.length > MOST_ROWS ? html`<div class="gap">and ${rows.length - MOST_ROWS} more lines</div>` : ''}</div>`;
+  return html`<div class="diff" tabindex="0">${shown}${rows.length > MOST_ROWS
+    ? html`<div class="gap">and ${rows.length - MOST_ROWS} more lines</div>` : ''}</div>`;
 }

@@ -83,14 +83,15 @@ class Editor extends LightElement {
 
   render() {
     const notice = this.notice ? html`<p class="notice error" role="alert">${this.notice}</p>` : nothing;
-    return dialog(this.review ? 'Review the change' : this.task.isNew ? 'New key' : 'Edit the value', html`${notice}${this.review ? this.reviewing() : this.editing()}`,
-      () => this.dispatchEvent(new Event('closed')));
+    const title = this.review ? 'Review the change' : this.task.isNew ? 'New key' : 'Edit the value';
+    return dialog(title, html`${notice}${this.review ? this.reviewing() : this.editing()}`, () => this.dispatchEvent(new Event('closed')));
   }
 
   editing() {
     const form = this.draft.length <= MOST_EDITED_BYTES ? editable(this.draft) : undefined;
     return html`<form class="stack" @submit=${submitted(fields => this.attempt(() => this.take(fields, form)))}>
-      ${this.task.isNew ? html`<label>Key <input name="key" class="key" .value=${this.key} required spellcheck="false"></label>` : html`<p class="key">${this.key}</p>`}
+      ${this.task.isNew ? html`<label>Key <input name="key" class="key" .value=${this.key} required spellcheck="false"></label>`
+        : html`<p class="key">${this.key}</p>`}
       ${form ? html`<label>Value, as ${form.name} <textarea name="text" rows="14" spellcheck="false" .value=${form.text}></textarea></label>`
         : html`<p class="hint">The value is too large to be edited here.</p>`}
       <label>${form ? 'Or take' : 'Take'} the value from a file <input name="file" type="file"></label>

@@ -51,7 +51,8 @@ public final class Console {
     private final List<MetricSource> metricSources = new CopyOnWriteArrayList<>();
     private final List<PageSource> pages = new CopyOnWriteArrayList<>();
     private final MetricHistory metrics = new MetricHistory(() -> metricSources, InstantSource.system());
-    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().name("tenon-console-charts").factory());
+    private final ScheduledExecutorService timer =
+            Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().name("tenon-console-charts").factory());
     private final List<ConsolePort> ports = new ArrayList<>();
     /** Made for the first port. */
     private Optional<ConsolePort.Site> site = Optional.empty();

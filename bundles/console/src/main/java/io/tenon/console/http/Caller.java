@@ -83,7 +83,8 @@ public sealed interface Caller {
      */
     record User(Gate gate, Reach reach, String token) implements Caller {
         /** Beside an invalid token: none at all, that of a deleted user, and a signed one from before a change of users or roles. */
-        private static final Set<Refusal> NEED_LOGIN = Set.of(Refusals.USER_NAME_IS_EMPTY, Refusals.USER_NAME_NOT_FOUND, Refusals.REVISION_OF_AUTH_STORE_IS_OLD);
+        private static final Set<Refusal> NEED_LOGIN =
+                Set.of(Refusals.USER_NAME_IS_EMPTY, Refusals.USER_NAME_NOT_FOUND, Refusals.REVISION_OF_AUTH_STORE_IS_OLD);
 
         /** Who can connect to the port. */
         public enum Reach { THIS_MACHINE, NETWORK }

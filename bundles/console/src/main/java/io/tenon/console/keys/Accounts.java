@@ -87,7 +87,8 @@ public final class Accounts {
     /** The roles of a user, with their permissions. Users may ask about themselves. */
     public Object user(Exchange exchange) throws InterruptedException {
         CallContext caller = exchange.caller().writer();
-        AuthUserGetResponse user = ask(AuthUserGetResponse.class, caller.entry().setAuthUserGet(AuthUserGetRequest.newBuilder().setName(exchange.text("name"))));
+        AuthUserGetResponse user = ask(AuthUserGetResponse.class,
+                caller.entry().setAuthUserGet(AuthUserGetRequest.newBuilder().setName(exchange.text("name"))));
         List<Role> roles = new ArrayList<>();
         for (String name : user.getRolesList()) {
             roles.add(role(caller, name));
@@ -111,7 +112,8 @@ public final class Accounts {
     static Grant grant(Permission permission) {
         ByteString end = permission.getRangeEnd();
         ByteString key = end.equals(KeyPrefix.UNBOUNDED) && permission.getKey().equals(KeyPrefix.UNBOUNDED) ? ByteString.EMPTY : permission.getKey();
-        Scope scope = end.isEmpty() ? Scope.KEY : end.equals(KeyPrefix.end(key)) ? Scope.PREFIX : end.equals(KeyPrefix.UNBOUNDED) ? Scope.FROM_KEY : Scope.RANGE;
+        Scope scope = end.isEmpty() ? Scope.KEY : end.equals(KeyPrefix.end(key)) ? Scope.PREFIX
+                : end.equals(KeyPrefix.UNBOUNDED) ? Scope.FROM_KEY : Scope.RANGE;
         return new Grant(permission.getPermType(), scope, key, end);
     }
 

@@ -71,7 +71,8 @@ record Problem(Severity severity, String text, String command, String page) {
             return warning(member.label() + what + ", or remove it if it is lost.", "etcdctl member remove " + member.id(), "");
         }
         if (member.behind().orElse(0L) > FAR_BEHIND) {
-            return warning(String.format(Locale.ROOT, "%s is %,d entries behind. Check its disk and its network.", member.label(), member.behind().get()), "", "");
+            return warning(String.format(Locale.ROOT, "%s is %,d entries behind. Check its disk and its network.",
+                    member.label(), member.behind().get()), "", "");
         }
         double used = member.inUseBytes().orElse(0L) / (double) cluster.quotaBytes().orElse(Long.MAX_VALUE);
         return used < NEARLY_FULL || !cluster.alarms().isEmpty() ? Optional.empty()

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class KeyTextTest {
@@ -28,7 +29,7 @@ class KeyTextTest {
     @Test
     void everyKeyComesBackFromItsText() {
         Random random = new Random(1);
-        List<ByteString> parts = List.of(ByteString.copyFromUtf8("\\"), ByteString.copyFromUtf8("x"), ByteString.copyFromUtf8("4a"), ByteString.copyFromUtf8("中"));
+        List<ByteString> parts = Stream.of("\\", "x", "4a", "中").map(ByteString::copyFromUtf8).toList();
         for (int round = 0; round < 20_000; round++) {
             ByteString key = ByteString.EMPTY;
             for (int part = random.nextInt(8); part > 0; part--) {

@@ -16,7 +16,8 @@ class ProblemTest {
     }
 
     private static MemberState down(String name, Role role) {
-        return new MemberState("ab", name, false, role, "", "", Optional.of("refused"), Optional.empty(), Optional.empty(), Optional.empty(), List.of(), List.of());
+        return new MemberState("ab", name, false, role, "", "", Optional.of("refused"), Optional.empty(), Optional.empty(), Optional.empty(),
+                List.of(), List.of());
     }
 
     private static List<String> problems(MemberState... members) {

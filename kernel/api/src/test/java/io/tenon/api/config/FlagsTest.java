@@ -135,6 +135,7 @@ class FlagsTest {
         places.put("pre-vote", new Place("F", config -> ElectionChoice.of(config.flags()), new ElectionChoice(false, true)));
         places.put("unsafe-no-fsync", new Place("true", config -> config.storage().sync(), false));
         places.put("tenon-compat", new Place("3.5", config -> config.compat(), Compat.V3_5));
+        places.put("tenon-console-url", new Place("http://[::1]:7", config -> ConsoleChoice.of(config.flags()).orElseThrow().url().getPort(), 7));
         places.put("tenon-storage-engine", new Place("memory", config -> config.storage().engine(), "memory"));
         places.put("tenon-cache-bytes", new Place("13", config -> config.storage().cacheBytes(), 13L));
         places.put("auth-token", new Place("jwt,sign-method=ES256,ttl=10m", config -> TokenOptions.parse(AuthChoice.of(config.flags()).token()),
