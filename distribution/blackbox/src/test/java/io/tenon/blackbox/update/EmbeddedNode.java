@@ -95,12 +95,10 @@ public final class EmbeddedNode implements AutoCloseable {
         jars.put(bundle.getSymbolicName(), jar);
     }
 
-    /** Starts the shell as well. */
+    /** Starts shell and console as well, after their libraries. */
     public void addTools() throws IOException, BundleException {
-        for (Path jar : jarsOf(NODE_LEVEL + 1)) {
-            if (Stream.of("gogo.runtime", "tenon-lib-json", "tenon-shell", "tenon-history").anyMatch(jar.toString()::contains)) {
-                install(jar, NODE_LEVEL);
-            }
+        for (String name : List.of("gogo.runtime", "tenon-lib-json", "tenon-history", "tenon-shell", "tenon-console")) {
+            install(jarsOf(NODE_LEVEL + 1).stream().filter(jar -> jar.getFileName().toString().contains(name)).findFirst().orElseThrow(), NODE_LEVEL);
         }
     }
 

@@ -130,15 +130,22 @@ final class UpdateRounds {
 
         private void collect(String bundle, ClassLoader inUse) throws InterruptedException {
             long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(COLLECT_SECONDS);
-            System.gc();
+            long pauseNanos = collectionNanos();
             long left = old(bundle, inUse);
             for (int same = 0; left > 0 && (left > SPARE || same < LOOKS) && System.nanoTime() - until < 0; same++) {
-                TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
-                System.gc();
+                // The node is in this process. It runs at least two thirds of the time, or its clients would time out on a slow machine.
+                TimeUnit.NANOSECONDS.sleep(Math.max(2 * pauseNanos, TimeUnit.MILLISECONDS.toNanos(LOOK_MILLIS)));
+                pauseNanos = collectionNanos();
                 long now = old(bundle, inUse);
                 same = now == left ? same : 0;
                 left = now;
             }
+        }
+
+        private static long collectionNanos() {
+            long fromNanos = System.nanoTime();
+            System.gc();
+            return System.nanoTime() - fromNanos;
         }
 
         private long old(String bundle, ClassLoader inUse) {
