@@ -30,6 +30,8 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Fixed, so that two builds of one commit give the same bytes. -->
     <project.build.outputTimestamp>2025-11-01T00:00:00Z</project.build.outputTimestamp>
+    <!-- Maven Central asks for the address of the project, which has none yet: a release sets this. -->
+    <tenon.url>https://tenon.invalid/tenon</tenon.url>
     <maven.compiler.release>25</maven.compiler.release>
 
     <!-- Bundle-SymbolicName and root package of a bundle module. -->
@@ -91,6 +93,7 @@
     <pax.exam.version>4.14.0</pax.exam.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <jline.version>3.30.6</jline.version>
+    <opentelemetry.version>1.68.0</opentelemetry.version>
     <errorprone.version>2.53.0</errorprone.version>
   </properties>
 
@@ -171,6 +174,9 @@
       <dependency><groupId>org.eclipse.jetty.websocket</groupId><artifactId>jetty-websocket-core-common</artifactId><version>${jetty.version}</version></dependency>
       <dependency><groupId>org.eclipse.jetty.websocket</groupId><artifactId>jetty-websocket-core-server</artifactId><version>${jetty.version}</version></dependency>
       <dependency><groupId>io.grpc</groupId><artifactId>grpc-bom</artifactId><version>${grpc.version}</version><type>pom</type><scope>import</scope></dependency>
+      <dependency>
+        <groupId>io.opentelemetry</groupId><artifactId>opentelemetry-bom</artifactId><version>${opentelemetry.version}</version><type>pom</type><scope>import</scope>
+      </dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>${netty.version}</version><type>pom</type><scope>import</scope></dependency>
 
       <!-- Tests -->
@@ -260,6 +266,32 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
           <version>3.5.0</version>
+        </plugin>
+        <!-- These three make an artifact ready for Maven Central. -->
+        <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>flatten-maven-plugin</artifactId>
+          <version>1.8.0</version>
+          <configuration>
+            <flattenMode>ossrh</flattenMode>
+            <outputDirectory>${project.build.directory}</outputDirectory>
+            <flattenedPomFilename>published.pom</flattenedPomFilename>
+            <pomElements><dependencies>remove</dependencies><profiles>remove</profiles></pomElements>
+          </configuration>
+          <executions><execution><phase>package</phase><goals><goal>flatten</goal></goals></execution></executions>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-source-plugin</artifactId>
+          <version>3.4.0</version>
+          <executions><execution><goals><goal>jar-no-fork</goal></goals></execution></executions>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-javadoc-plugin</artifactId>
+          <version>3.12.0</version>
+          <configuration><detectOfflineLinks>false</detectOfflineLinks><quiet>true</quiet><failOnWarnings>true</failOnWarnings></configuration>
+          <executions><execution><goals><goal>jar</goal></goals></execution></executions>
         </plugin>
         <plugin>
           <groupId>io.github.ascopes</groupId>
@@ -356,6 +388,25 @@
         <maven.test.skip>true</maven.test.skip>
       </properties>
     </profile>
+    <!-- Each of these three builds a package in distribution/packages/target, without tests. -->
+    <profile>
+      <id>runtime</id>
+      <activation><property><name>runtime</name></property></activation>
+      <properties><maven.test.skip>true</maven.test.skip><java.checks.off>-XepDisableAllChecks</java.checks.off></properties>
+      <modules><module>distribution/packages</module></modules>
+    </profile>
+    <profile>
+      <id>container</id>
+      <activation><property><name>container</name></property></activation>
+      <properties><maven.test.skip>true</maven.test.skip><java.checks.off>-XepDisableAllChecks</java.checks.off></properties>
+      <modules><module>distribution/packages</module></modules>
+    </profile>
+    <profile>
+      <id>deb</id>
+      <activation><property><name>deb</name></property></activation>
+      <properties><maven.test.skip>true</maven.test.skip><java.checks.off>-XepDisableAllChecks</java.checks.off></properties>
+      <modules><module>distribution/packages</module></modules>
+    </profile>
     <profile>
       <id>house</id>
       <activation><property><name>!server</name></property></activation>
@@ -387,6 +438,10 @@
         <module>distribution/blackbox</module>
         <module>distribution/chaos</module>
         <module>distribution/browser</module>
+        <module>distribution/packages</module>
+        <module>distribution/embedded-host</module>
+        <module>distribution/embedded</module>
+        <module>distribution/embedded-runtime</module>
         <module>distribution/test-programs</module>
         <!-- Last: it reads what the others have built. -->
         <module>distribution/tidy</module>

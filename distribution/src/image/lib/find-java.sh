@@ -34,7 +34,11 @@ java_on_path() {
 
 # Says the program.
 find_java() {
-    for candidate in "$JAVA_HOME" "$JAVA25_HOME" path /usr/lib/jvm/* /opt/java/* /opt/jdk* \
+    if [ -n "$TENON_JAVA_HOME" ] && ! usable "$TENON_JAVA_HOME"; then
+        echo "tenon: TENON_JAVA_HOME=$TENON_JAVA_HOME is no Java $JAVA_MIN or newer" >&2
+        return 1
+    fi
+    for candidate in "$TENON_JAVA_HOME" "$home/runtime" "$JAVA_HOME" "$JAVA25_HOME" path /usr/lib/jvm/* /opt/java/* /opt/jdk* \
         "${SDKMAN_DIR:-$HOME/.sdkman}"/candidates/java/* /Library/Java/JavaVirtualMachines/*/Contents/Home; do
         [ "$candidate" = path ] && java_on_path
         if usable "$candidate"; then

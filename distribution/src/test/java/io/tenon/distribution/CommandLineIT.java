@@ -52,7 +52,7 @@ class CommandLineIT {
                 Arguments.of("extra", 1, "\"msg\":\"failed to verify flags\",\"error\":\"'extra' is not a valid flag\"}"),
                 Arguments.of("--election-timeout=100", 1, "--election-timeout[100ms] should be at least as 5 times as --heartbeat-interval[100ms]"),
                 Arguments.of("--config-file=/none", 1, "\"msg\":\"failed to verify flags\",\"error\":\"open /none: no such file or directory\"}"),
-                Arguments.of("gateway", 1, "gateway is not available in this version of Tenon"),
+                Arguments.of("grpc-proxy start --namespace=a/", 1, "Error: grpc-proxy --namespace is not served: clients can add the prefix"),
                 Arguments.of("--name=zz --initial-cluster=a=http://127.0.0.1:2380", 1,
                         "\"msg\":\"discovery failed\",\"error\":\"couldn't find local name \\\"zz\\\" in the initial cluster configuration\"}"));
     }

@@ -19,11 +19,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
-import java.util.stream.Collectors;
-import org.apache.felix.framework.FrameworkFactory;
-import org.apache.felix.framework.Logger;
-import org.apache.felix.framework.cache.BundleCache;
-import org.apache.felix.framework.util.FelixConstants;
 import org.osgi.framework.AllServiceListener;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
@@ -33,12 +28,10 @@ import org.osgi.framework.Constants;
 import org.osgi.framework.FrameworkEvent;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceEvent;
-import org.osgi.framework.ServiceReference;
 import org.osgi.framework.SynchronousBundleListener;
 import org.osgi.framework.launch.Framework;
 import org.osgi.framework.startlevel.BundleStartLevel;
 import org.osgi.framework.startlevel.FrameworkStartLevel;
-import org.slf4j.LoggerFactory;
 
 /**
  * The framework with the image's bundles. Levels 1 to 4 are the node and must all start; level 5 are tools, which start after the
@@ -46,17 +39,12 @@ import org.slf4j.LoggerFactory;
  */
 final class FrameworkLauncher {
 
-    /** Levels up to this one are the node; those above are tools. */
-    private static final int NODE_LEVEL = 4;
-    private static final int TOOLS_LEVEL = 5;
     /** The service that exists while clients are served; by name, since bundles have their own class of that name. */
     private static final String SERVING = "io.tenon.api.ClientAddresses";
     /** The first requests and the compilation of their code need the processor more. {@code tenon shell} waits for its node. */
     private static final Duration TOOLS_PAUSE = Duration.ofSeconds(2);
     /** A node without a quorum serves late, and its operator needs the tools. */
     private static final Duration TOOLS_WAIT_MAX = Duration.ofSeconds(10);
-    private static final List<String> EXPORTED = List.of("org.slf4j", "org.slf4j.event", "org.slf4j.helpers", "org.slf4j.spi");
-
     /** A bundle with this header is installed, and started if the flag that it names is on. */
     private static final String STARTS_WITH = "Tenon-Starts-With";
     private static final String DEPLOY_FOLDER = "tenon.deploy.folder";
@@ -76,14 +64,10 @@ final class FrameworkLauncher {
      * @param notifier learns of progress of a long start, and of the stop
      */
     static FrameworkLauncher create(NodeConfig config, Image image, Path cache, SystemdNotifier notifier) throws BundleException {
-        var properties = new HashMap<String, String>();
-        config.flags().forEach((name, value) -> properties.put(Flags.PROPERTY_PREFIX + name, value));
-        properties.putAll(frameworkProperties(cache));
-        properties.putAll(toolProperties(image, cache));
+        var properties = new HashMap<>(toolProperties(image, cache));
         properties.putAll(deployProperties(image));
         ClassPathConnector connector = ClassPathConnector.ofThisProcess();
-        Framework framework = new FrameworkFactory().newFramework(withObjects(properties), connector);
-        framework.init();
+        Framework framework = NodeFramework.create(config, properties, cache, connector);
         BundleContext context = framework.getBundleContext();
         // Functions of JDK types, because bundles do not share the launcher's classes.
         context.registerService(BiFunction.class, new RuntimeLogLevels(), new Hashtable<>(Map.of("tenon.log.levels", true)));
@@ -95,22 +79,6 @@ final class FrameworkLauncher {
             }
         });
         return new FrameworkLauncher(framework, connector);
-    }
-
-    private static Map<String, String> frameworkProperties(Path cache) {
-        String version = LoggerFactory.class.getPackage().getImplementationVersion();
-        return Map.of(Constants.FRAMEWORK_STORAGE, cache.toString(),
-                Constants.FRAMEWORK_BEGINNING_STARTLEVEL, String.valueOf(NODE_LEVEL),
-                Constants.FRAMEWORK_SYSTEMPACKAGES_EXTRA,
-                EXPORTED.stream().map(name -> name + ";version=" + version).collect(Collectors.joining(",")),
-                FelixConstants.SERVICE_URLHANDLERS_PROP, "false",
-                // The launcher holds a lock beside the folder.
-                BundleCache.CACHE_LOCKING_PROP, "false",
-                // A bundle with a class loader of its own never sees the class path.
-                FelixConstants.IMPLICIT_BOOT_DELEGATION_PROP, "false",
-                // Using more threads takes longer than the work itself.
-                "felix.resolver.parallelism", "1",
-                "ds.loglevel", "warn");
     }
 
     private static Map<String, String> toolProperties(Image image, Path cache) {
@@ -130,20 +98,6 @@ final class FrameworkLauncher {
     private static Map<String, String> deployProperties(Image image) {
         return Map.of(DEPLOY_FOLDER, System.getProperty(DEPLOY_FOLDER, image.deployFolder().toString()),
                 "tenon.deploy.conf", image.configuration("deploy.conf").toString());
-    }
-
-    /** Felix takes its logger and its storage as objects in this map of strings. */
-    @SuppressWarnings({"unchecked", "rawtypes"})
-    private static Map<String, String> withObjects(Map<String, String> properties) throws BundleException {
-        var all = new HashMap<String, Object>(properties);
-        var logger = new FelixLogger();
-        all.put(FelixConstants.LOG_LOGGER_PROP, logger);
-        try {
-            all.put(FelixConstants.FRAMEWORK_BUNDLECACHE_IMPL, new TemporaryBundleCache(logger, properties));
-        } catch (Exception unusable) {
-            throw new BundleException("the framework's folder cannot be used", unusable);
-        }
-        return (Map) all;
     }
 
     /**
@@ -189,7 +143,7 @@ final class FrameworkLauncher {
     }
 
     private static boolean isOfNode(Bundle bundle) {
-        return bundle.getBundleId() > 0 && bundle.adapt(BundleStartLevel.class).getStartLevel() <= NODE_LEVEL;
+        return bundle.getBundleId() > 0 && bundle.adapt(BundleStartLevel.class).getStartLevel() <= NodeFramework.NODE_LEVEL;
     }
 
     /** Completes when the node has begun to serve clients. */
@@ -222,7 +176,7 @@ final class FrameworkLauncher {
     /** Not while the framework stops: it would take up the new level after that, and start all bundles again. */
     private void startTools() {
         if (framework.getState() == Bundle.ACTIVE) {
-            framework.adapt(FrameworkStartLevel.class).setStartLevel(TOOLS_LEVEL);
+            framework.adapt(FrameworkStartLevel.class).setStartLevel(NodeFramework.TOOLS_LEVEL);
         }
     }
 
@@ -252,33 +206,5 @@ final class FrameworkLauncher {
         framework.stop();
         framework.waitForStop(limit.toMillis());
         return framework.getState() != Bundle.STARTING;
-    }
-
-    /** Writes the framework's messages to the log. */
-    private static final class FelixLogger extends Logger {
-        private static final String NOT_STARTED = "Error starting";
-        private static final org.slf4j.Logger LOG = LoggerFactory.getLogger("felix");
-
-        // Felix's own signature is raw.
-        @SuppressWarnings("rawtypes")
-        @Override
-        protected void doLog(Bundle bundle, ServiceReference service, int level, String text, Throwable failure) {
-            doLog(level, bundle == null ? text : text + " bundle=" + bundle.getSymbolicName(), failure);
-        }
-
-        @Override
-        protected void doLog(int level, String text, Throwable failure) {
-            if (text.startsWith(NOT_STARTED) && Signals.isEnding()) {
-                // Bundles that are still starting while the others stop miss their dependencies.
-                LOG.debug(text, failure);
-                return;
-            }
-            switch (level) {
-                case LOG_ERROR -> LOG.error(text, failure);
-                case LOG_WARNING -> LOG.warn(text, failure);
-                case LOG_INFO -> LOG.info(text, failure);
-                default -> LOG.debug(text, failure);
-            }
-        }
     }
 }

@@ -8,6 +8,7 @@ import io.tenon.launcher.command.BuildInfo;
 import io.tenon.launcher.command.StartupAction;
 import io.tenon.launcher.compat.CompatChoice;
 import io.tenon.launcher.compat.StoredVersions;
+import io.tenon.launcher.gateway.GatewayCommand;
 import io.tenon.launcher.log.LogLine;
 import io.tenon.launcher.log.LogLine.Severity;
 import io.tenon.launcher.log.LoggingSetup;
@@ -16,6 +17,7 @@ import io.tenon.launcher.process.MemoryLock;
 import io.tenon.launcher.process.ProcessRestart;
 import io.tenon.launcher.process.Signals;
 import io.tenon.launcher.process.SystemdNotifier;
+import io.tenon.launcher.profile.BundleSelection;
 import io.tenon.launcher.profile.BundleSelection.ProfileException;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -23,11 +25,9 @@ import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -62,13 +62,18 @@ public final class Main {
         Optional<String> noHandlers = Signals.install();
         LoggingSetup.install();
         noHandlers.ifPresent(reason -> log(new LogLine(Severity.INFO, "signals will end the process with an exit code, as in any JVM").with("reason", reason)));
-        int exitCode = answer(invocation(List.of(arguments), System.getenv()), Main::run);
+        int exitCode = GatewayCommand.isAskedFor(List.of(arguments)) ? GatewayCommand.run(List.of(arguments), notifier()::ready)
+                : answer(invocation(List.of(arguments), System.getenv()), Main::run);
         Optional<String> clusterVersion = Optional.ofNullable(System.getProperty(CLUSTER_VERSION));
         if (exitCode != 0 && clusterVersion.isPresent() && !Signals.isEnding()) {
             exitCode = follow(List.of(arguments), clusterVersion.get());
         }
         DONE.countDown();
         Signals.exit(exitCode);
+    }
+
+    private static SystemdNotifier notifier() {
+        return SystemdNotifier.at(Optional.ofNullable(System.getenv("NOTIFY_SOCKET")));
     }
 
     private static StartupAction invocation(List<String> arguments, Map<String, String> environment) {
@@ -121,7 +126,7 @@ public final class Main {
                 BootstrapCheck.check(config, Main::address);
             }
             // Before anything is installed, so that an incomplete profile is reported at once.
-            List<Image.StartLevel> levels = Image.current().startLevels(config.text("profile"), bundlesOfFlags(config));
+            List<Image.StartLevel> levels = Image.current().startLevels(config.text("profile"), BundleSelection.neededBy(config));
             directory.create();
             LoggingSetup.replaceStandardStreams();
             int exitCode;
@@ -152,21 +157,6 @@ public final class Main {
         return 1;
     }
 
-    /** Bundles that the flags need, whatever the profile has. */
-    private static Set<String> bundlesOfFlags(NodeConfig config) {
-        Set<String> bundles = new HashSet<>();
-        if (config.isOn("enable-v2")) {
-            bundles.add("api-v2");
-        }
-        if (config.number("tenon-delete-limit") > 0 || !config.text("tenon-protect").isEmpty()) {
-            bundles.add("delete-limit");
-        }
-        if (!config.text("tenon-console-url").isBlank()) {
-            bundles.add("console");
-        }
-        return bundles;
-    }
-
     private static NodeConfig withMembers(NodeConfig config) {
         if (!SrvDiscovery.isAskedFor(config)) {
             return config;
@@ -182,7 +172,7 @@ public final class Main {
         if (config.isOn("memory-mlock")) {
             MemoryLock.take();
         }
-        SystemdNotifier notifier = SystemdNotifier.at(Optional.ofNullable(System.getenv("NOTIFY_SOCKET")));
+        SystemdNotifier notifier = notifier();
         FrameworkLauncher framework = FrameworkLauncher.create(config, Image.current(), cache, notifier);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stopOnSignal(framework), "tenon-stop"));
         try {

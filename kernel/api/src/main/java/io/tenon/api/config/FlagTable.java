@@ -250,11 +250,11 @@ public final class FlagTable {
     }
 
     private static void tracing() {
-        tracing("enable-distributed-tracing", BOOL, "false", "send traces of requests to a collector (OpenTelemetry)", Standing.DEFAULT_ONLY);
-        tracing("distributed-tracing-address", TEXT, "localhost:4317", "address of the trace collector", Standing.NO_EFFECT);
-        tracing("distributed-tracing-service-name", TEXT, "etcd", "name of the service in traces", Standing.NO_EFFECT);
-        tracing("distributed-tracing-instance-id", TEXT, "", "name of this member in traces", Standing.NO_EFFECT);
-        tracing("distributed-tracing-sampling-rate", INT, "0", "traced requests per million", Standing.NO_EFFECT);
+        renamed(Group.MONITORING, "enable-distributed-tracing", BOOL, "false", "send traces of requests to a collector (OpenTelemetry)");
+        renamed(Group.MONITORING, "distributed-tracing-address", TEXT, "localhost:4317", "host and port of the trace collector (OTLP over gRPC, without TLS)");
+        renamed(Group.MONITORING, "distributed-tracing-service-name", TEXT, "etcd", "name of the service in traces");
+        renamed(Group.MONITORING, "distributed-tracing-instance-id", TEXT, "", "name of this member in traces");
+        renamed(Group.MONITORING, "distributed-tracing-sampling-rate", INT, "0", "traced requests per million, of those without a trace context");
     }
 
     private static void tenon() {
@@ -268,6 +268,9 @@ public final class FlagTable {
         served(Group.TENON, "tenon-compare-alarm", BOOL, "false", "raise the alarm CORRUPT, which stops writes, if that comparison finds a difference");
         served(Group.TENON, "tenon-recycle-bin-bytes", INT, "0", "size of the values that are kept of deleted keys after compactions (0: 5 % of the quota)");
         served(Group.TENON, "tenon-recycle-bin-age", DURATION, "24h", "how long values of deleted keys are kept after compactions (0s: not at all)");
+        served(Group.TENON, "tenon-snapshot-every", DURATION, "0s", "how often this member saves a snapshot that etcd can restore (0s: never)");
+        served(Group.TENON, "tenon-snapshot-keep", UINT, "24", "how many of these snapshots are kept (0: all)");
+        served(Group.TENON, "tenon-snapshot-dir", TEXT, "", "directory of these snapshots (default: snapshots in the data directory)");
         served(Group.TENON, "tenon-console-url", TEXT, "", "URL at which the web console is open for etcd's users; https unless the address is loopback");
         served(Group.TENON, "tenon-console-cert-file", TEXT, "", "TLS certificate of the web console (default: that of --cert-file)");
         served(Group.TENON, "tenon-console-key-file", TEXT, "", "TLS key of the web console (default: that of --key-file)");
@@ -295,11 +298,6 @@ public final class FlagTable {
     private static void renamed(Group group, String name, FlagKind kind, String value, String help) {
         row(Group.EXPERIMENTAL, EXPERIMENTAL + name, kind, value, help, Standing.SERVED, Versions.UNTIL_3_6);
         row(group, name, kind, value, help, Standing.SERVED, Versions.FROM_3_6);
-    }
-
-    private static void tracing(String name, FlagKind kind, String value, String help, Standing standing) {
-        row(Group.EXPERIMENTAL, EXPERIMENTAL + name, kind, value, help, standing, Versions.UNTIL_3_6);
-        row(Group.MONITORING, name, kind, value, help, standing, Versions.FROM_3_6);
     }
 
     private static void row(Group group, String name, FlagKind kind, String value, String help, Standing standing, Versions versions) {

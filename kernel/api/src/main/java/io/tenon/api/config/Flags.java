@@ -65,10 +65,19 @@ public final class Flags {
         // After the others: etcd compares these URLs only when it opens the ports.
         ClientPortChoice.of(all);
         ConsoleChoice.of(all);
+        TracingChoice.of(all);
+        requireSnapshotInterval(values.duration("tenon-snapshot-every"));
         String walDirectory = values.text("wal-dir");
         return new NodeConfig(name, path("data-dir", dataDirectory), walDirectory.isEmpty() ? Optional.empty() : Optional.of(path("wal-dir", walDirectory)),
                 urls, bootstrap(values, cluster), timing, limits(values), storage(values), compaction, leases,
                 new WatchOptions(values.duration("watch-progress-notify-interval")), compat, Collections.unmodifiableMap(all));
+    }
+
+    /** A number without a unit in a configuration file means nanoseconds, and such snapshots would displace all older ones at once. */
+    private static void requireSnapshotInterval(Duration interval) {
+        if (!interval.isZero() && interval.compareTo(Duration.ofSeconds(1)) < 0) {
+            throw BadFlagException.refused("--tenon-snapshot-every must be 0s or at least 1s, with a unit, such as 1h (set to " + interval.toNanos() + "ns)");
+        }
     }
 
     /** Another locale may accept a path that this one refuses. */
@@ -88,6 +97,19 @@ public final class Flags {
     /** Whether a boolean is on in {@link NodeConfig#flags()}. */
     public static boolean isOn(Map<String, String> flags, String name) {
         return FlagKind.isOn(flags, name);
+    }
+
+    /**
+     * Reads a duration in the notation of flags, such as {@code 1h30m}.
+     *
+     * @throws BadFlagException the text is no duration
+     */
+    public static Duration duration(String text) {
+        try {
+            return GoDuration.parse(text);
+        } catch (FlagKind.Malformed malformed) {
+            throw BadFlagException.refused("\"" + text + "\" is no duration");
+        }
     }
 
     /** The value of {@code --tenon-compat}, which decides the defaults of other flags. */

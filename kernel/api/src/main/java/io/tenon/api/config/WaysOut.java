@@ -10,9 +10,7 @@ final class WaysOut {
             "discovery", V2_DISCOVERY,
             "discovery-proxy", V2_DISCOVERY,
             "experimental-enable-v2v3", "the v2 API has data of its own (--enable-v2); \"tenon util migrate-v2\" copies it to v3",
-            "proxy", "the v2 proxy ended with etcd 3.5; give clients the members' URLs, or put a TCP proxy before them",
-            "enable-distributed-tracing", "there are no traces yet; \"tenon shell -c slow\" shows where the time of slow requests went",
-            "experimental-enable-distributed-tracing", "there are no traces yet; \"tenon shell -c slow\" shows where the time of slow requests went");
+            "proxy", "the v2 proxy ended with etcd 3.5; give clients the members' URLs, or put a TCP proxy before them");
 
     private WaysOut() {
     }

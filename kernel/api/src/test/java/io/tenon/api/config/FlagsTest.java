@@ -306,8 +306,32 @@ class FlagsTest {
 
     @Test
     void unsupportedFlagIsAcceptedAtItsDefault() {
-        var config = Flags.parse(Map.of("enable-distributed-tracing", "F", "bcrypt-cost", "0xa", "raft-read-timeout", "5000ms", "cert-file", ""));
-        assertEquals("false", config.flags().get("enable-distributed-tracing"));
+        assertEquals("off", Flags.parse(Map.of("proxy", "off", "discovery", "")).flags().get("proxy"));
+    }
+
+    private static TracingChoice tracing(String flag, String value) {
+        return TracingChoice.of(Flags.parse(Map.of("experimental-enable-distributed-tracing", "true", flag, value)).flags()).orElseThrow();
+    }
+
+    @Test
+    void traceCollectorIsAnAddressOrAUrl() {
+        assertEquals(new UrlAddress("otel_collector", 4317), tracing("distributed-tracing-address", "otel_collector:4317").collector());
+        assertEquals(new UrlAddress("::1", 1), tracing("experimental-distributed-tracing-address", "http://[::1]:1/").collector());
+        for (String wrong : List.of("collector", "https://collector:4317", "a b:1", "", "://")) {
+            assertThrows(BadFlagException.class, () -> tracing("distributed-tracing-address", wrong), wrong);
+        }
+    }
+
+    @Test
+    void snapshotsAreNotSavedSeveralTimesASecond() {
+        assertThrows(BadFlagException.class, () -> Flags.parse(Map.of("tenon-snapshot-every", "3600ns")));
+    }
+
+    @Test
+    void samplingRateIsAtMostAMillion() {
+        assertEquals(1_000_000, tracing("distributed-tracing-sampling-rate", "1000000").samplesPerMillion());
+        assertThrows(BadFlagException.class, () -> tracing("distributed-tracing-sampling-rate", "1000001"));
+        assertThrows(BadFlagException.class, () -> tracing("distributed-tracing-sampling-rate", "-1"));
     }
 
     @Test

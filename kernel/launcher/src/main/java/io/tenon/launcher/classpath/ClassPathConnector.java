@@ -35,7 +35,7 @@ public final class ClassPathConnector implements ModuleConnector {
     private final Map<String, ClassPathContent> contents = new HashMap<>();
 
     /** @param classPath jars that the class loader of this class has */
-    ClassPathConnector(Set<Path> classPath) {
+    public ClassPathConnector(Set<Path> classPath) {
         this.classPath = classPath;
     }
 

@@ -23,6 +23,10 @@ final class HelpText {
               tenon console [--data-dir DIR] [--read-only]
                 Open the web console of a server that runs on this machine; see "tenon console --help".
 
+              tenon util COMMAND
+                Work on snapshots and on the data of stopped members, as etcdutl does; see "tenon util --help".
+              tenon gateway start [flags]
+                Forward TCP connections to the members of a cluster; see "tenon gateway --help".
               tenon --version
                 Show the version.
 

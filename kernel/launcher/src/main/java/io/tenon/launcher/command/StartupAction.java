@@ -61,9 +61,6 @@ public sealed interface StartupAction {
     }
 
     private static StartupAction ofFlags(List<String> arguments, Map<String, String> environment, BuildInfo build, VersionSource data) {
-        if (!arguments.isEmpty() && (arguments.getFirst().equals("gateway") || arguments.getFirst().equals("grpc-proxy"))) {
-            return refuse(arguments.getFirst() + " is not available in this version of Tenon");
-        }
         try {
             CommandLine line = CommandLine.parse(arguments);
             if (line.askHelp()) {
@@ -93,7 +90,7 @@ public sealed interface StartupAction {
                 .or(() -> Optional.ofNullable(environment.get(EnvironmentFlags.variable(CONFIG_FILE))).filter(file -> !file.isEmpty()));
     }
 
-    /** With a file all else is ignored, except for the cluster's version that this process has found itself. */
+    /** With a file all else is ignored, except for the version of the image, and that of the cluster which this process has found itself. */
     private static StartupAction withFile(String path, Map<String, String> environment, VersionSource data) throws ConfigFileException, CompatException {
         ConfigFile file = ConfigFile.read(path);
         var notices = new ArrayList<LogLine>();
@@ -109,7 +106,7 @@ public sealed interface StartupAction {
             notices.add(new LogLine(Severity.WARN, "the configuration file has listen-client-urls without " + ADVERTISED).with("advertised", usual));
         }
         var own = new HashMap<>(environment);
-        own.keySet().retainAll(Set.of(CompatChoice.CLUSTER_VERSION));
+        own.keySet().retainAll(Set.of(CompatChoice.CLUSTER_VERSION, CompatChoice.IMAGE_VERSION));
         return switch (withEnvironment(flags, own, data)) {
             case Start start -> new Start(start.config(), joined(notices, start.notices()));
             case Refuse refuse -> new Refuse(joined(notices, refuse.notices()), placed(refuse.reason(), path, file));
@@ -190,9 +187,10 @@ public sealed interface StartupAction {
     record CompatFlag(Map<String, String> flags, Map<String, String> environment) {
         static final String FLAG = "tenon-compat";
 
-        /** The version that the flag or its variable names. */
+        /** The version that the flag or its variable names, or else the image. */
         Optional<Compat> flag() {
-            return value(FLAG).map(version -> Flags.compat(Map.of(FLAG, version)));
+            return value(FLAG).or(() -> Optional.ofNullable(environment.get(CompatChoice.IMAGE_VERSION)).filter(version -> !version.isEmpty()))
+                    .map(version -> Flags.compat(Map.of(FLAG, version)));
         }
 
         /**

@@ -11,6 +11,11 @@ import java.util.stream.Stream;
 public final class CompatChoice {
     /** Set in the environment of a process that restarts because its cluster has this version, which the data directory does not name. */
     public static final String CLUSTER_VERSION = "TENON_CLUSTER_VERSION";
+    /**
+     * Set by a container image whose tag is a version of etcd. Unlike {@code ETCD_TENON_COMPAT} it gives way to the flag, and holds beside a configuration
+     * file.
+     */
+    public static final String IMAGE_VERSION = "TENON_ETCD_VERSION";
 
     private CompatChoice() {
     }
@@ -61,7 +66,7 @@ public final class CompatChoice {
     private static void refuseOlder(Compat asked, Optional<Compat> lowest, DataVersions data) throws CompatException {
         if (lowest.isPresent() && !asked.atLeast(lowest.get())) {
             throw new CompatException("--tenon-compat=" + asked.minorVersion() + " is older than the cluster, which has version "
-                    + data.cluster().or(data::downgrade).orElseThrow() + ": leave the flag out, or downgrade the cluster first (etcdctl downgrade enable "
+                    + data.cluster().or(data::downgrade).orElseThrow() + ": leave the flag out or take a newer image, or downgrade the cluster first (etcdctl downgrade enable "
                     + Compat.values()[lowest.get().ordinal() - 1].minorVersion() + ")");
         }
     }

@@ -1,5 +1,6 @@
 package io.tenon.launcher.profile;
 
+import io.tenon.api.config.NodeConfig;
 import io.tenon.api.deploy.BundleName;
 import io.tenon.launcher.profile.BundleSelection.ProfileException;
 import java.io.IOException;
@@ -8,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -31,10 +33,10 @@ public final class BundleSelection {
     /** In the name of a bundle it matches any letters. */
     private static final String ANY = "*";
     /**
-     * Bundles that refuse what etcd accepts. They run if a flag or a profile names them, or if they are in the folder {@code deploy}; {@value #ANY} does not
-     * match them.
+     * Bundles that refuse what etcd accepts, or do nothing without their flags. They run if a flag or a profile names them, or if they are in the folder
+     * {@code deploy}; {@value #ANY} does not match them.
      */
-    private static final Set<String> ONLY_BY_NAME = Set.of("delete-limit");
+    private static final Set<String> ONLY_BY_NAME = Set.of("delete-limit", "tracing", "backup");
     /** Callers are told so while no bundle provides these. Profiles that were written for an older image do not name the bundles. */
     private static final Set<String> DISPENSABLE = Set.of("the service io.tenon.api.comparison.MemberComparison",
             "the service io.tenon.api.history.KeyRecovery");
@@ -74,6 +76,27 @@ public final class BundleSelection {
             throw new ProfileException("profile " + profile + " is incomplete (" + conf + "): " + String.join("; ", complaints));
         }
         return chosen;
+    }
+
+    /** Bundles that the flags need, whatever the profile has. */
+    public static Set<String> neededBy(NodeConfig config) {
+        Set<String> bundles = new HashSet<>();
+        if (config.isOn("enable-v2")) {
+            bundles.add("api-v2");
+        }
+        if (config.number("tenon-delete-limit") > 0 || !config.text("tenon-protect").isEmpty()) {
+            bundles.add("delete-limit");
+        }
+        if (!config.text("tenon-console-url").isBlank()) {
+            bundles.add("console");
+        }
+        if (config.isOn("enable-distributed-tracing")) {
+            bundles.add("tracing");
+        }
+        if (config.duration("tenon-snapshot-every").isPositive()) {
+            bundles.add("backup");
+        }
+        return bundles;
     }
 
     private static List<String> lacking(ImageBundles bundles, Set<Path> chosen, Set<String> also) throws IOException {

@@ -39,6 +39,15 @@ class StartupActionTest {
     }
 
     @Test
+    void versionOfTheImageHoldsUnlessAFlagNamesOne(@TempDir Path folder) throws IOException {
+        var image = Map.of("TENON_ETCD_VERSION", "3.6");
+        Path file = Files.writeString(folder.resolve("etcd.yml"), "name: a\n");
+        assertEquals("3.6", start(image).config().compat().minorVersion());
+        assertEquals("3.6", start(image, "--config-file", file.toString()).config().compat().minorVersion());
+        assertEquals("3.7", start(image, "--tenon-compat=3.7").config().compat().minorVersion());
+    }
+
+    @Test
     void passwordsAreNotLogged() {
         var start = start(Map.of("ETCD_DISCOVERY_PASSWORD", "secret", "ETCD_DISCOVERY_USER", "u:secret"), "--tenon-compat=3.6");
         assertEquals("secret", start.config().flags().get("discovery-password"));
@@ -152,7 +161,6 @@ class StartupActionTest {
     @Test
     void refusalsNameTheReason() {
         assertEquals("'extra' is not a valid flag", error(refuse(Map.of(), "extra")));
-        assertEquals("gateway is not available in this version of Tenon", error(refuse(Map.of(), "gateway", "start")));
         assertEquals("--heartbeat-interval must be >0 (set to 0ms)", error(refuse(Map.of(), "--heartbeat-interval=0")));
         assertEquals("--tenon-compat must be 3.5, 3.6 or 3.7 (set to 2)", error(refuse(Map.of(), "--tenon-compat=2")));
     }

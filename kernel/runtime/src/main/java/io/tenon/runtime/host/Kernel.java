@@ -42,6 +42,7 @@ import java.util.HashMap;
 import java.util.Hashtable;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleEvent;
 import org.osgi.framework.InvalidSyntaxException;
@@ -83,7 +84,7 @@ public final class Kernel {
         PeerAddresses peerAddresses = new PeerAddresses();
         EtcdDatabaseFiles databaseFiles = EtcdDatabaseFiles.in(DataDirectory.of(config).snap(), startProgress(bundles));
         lifecycle = new Lifecycle(bundles, config, new Lifecycle.Services(threads, shutdown, slots, proposals, maintenance, options, transports, peerAddresses,
-                databaseFiles), trialVersions);
+                databaseFiles, loopsOfMember(bundles, threads)), trialVersions);
         StatusService status = lifecycle.status();
         stopListener = event -> {
             if (event.getType() == BundleEvent.STOPPING && event.getBundle().getBundleId() == 0) {
@@ -128,6 +129,13 @@ public final class Kernel {
         Hashtable<String, Object> properties = new Hashtable<>();
         properties.put(Slot.PROPERTY, true);
         bundles.registerService(contract.getName(), service, properties);
+    }
+
+    /** The host of an embedded server wraps the loops of the member, to delay its log and to control the time of its elections. */
+    @SuppressWarnings({"unchecked", "rawtypes"}) // The property names the type of the function.
+    private static LoopHost loopsOfMember(BundleContext bundles, LoopHost threads) throws InvalidSyntaxException {
+        return bundles.getServiceReferences(UnaryOperator.class, "(tenon.embedded.loops=true)").stream().findFirst()
+                .map(reference -> ((UnaryOperator<LoopHost>) bundles.getService(reference)).apply(threads)).orElse(threads);
     }
 
     /** The launcher's function for a start that takes long. */

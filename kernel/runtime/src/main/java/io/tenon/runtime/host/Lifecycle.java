@@ -7,6 +7,7 @@ import io.tenon.api.config.DefragmentChoice;
 import io.tenon.api.config.ElectionChoice;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.consensus.Consensus;
+import io.tenon.api.loop.LoopHost;
 import io.tenon.api.maintenance.StoreChecks;
 import io.tenon.api.status.Lack;
 import io.tenon.api.swap.EngineSwaps;
@@ -94,7 +95,7 @@ final class Lifecycle implements ProviderTracker.Listener {
 
     /** The kernel's own services that the lifecycle fills. */
     record Services(LoopThreads threads, NodeShutdown shutdown, Slots slots, ProposalService proposals, NodeMaintenance maintenance, ElectionOptions options,
-                    Transports transports, PeerAddresses peerAddresses, EtcdDatabaseFiles databaseFiles) {
+                    Transports transports, PeerAddresses peerAddresses, EtcdDatabaseFiles databaseFiles, LoopHost loopsOfMember) {
     }
 
     /** @param trialVersions bundles on trial; a failure to use one of them does not end the node */
@@ -108,8 +109,8 @@ final class Lifecycle implements ProviderTracker.Listener {
         providerTracker = new ProviderTracker(bundles, this);
         discovery = new DiscoveryTask(config, work -> thread.execute(work::run), this::bootIfWaiting);
         firstStart = new FirstStart(discovery::config, () -> providerTracker.first(PeerCalls.class), services.peerAddresses());
-        node = new Node(config, new Node.Environment(services.threads(), new LocalEngineDirectory(DataDirectory.of(config)), System::currentTimeMillis,
-                new Random()::nextLong, firstStart, services.peerAddresses(), services.databaseFiles(), shutdown::fail));
+        node = new Node(config, new Node.Environment(services.loopsOfMember(), new LocalEngineDirectory(DataDirectory.of(config)),
+                System::currentTimeMillis, new Random()::nextLong, firstStart, services.peerAddresses(), services.databaseFiles(), shutdown::fail));
         gate = new StartGate(node, providerTracker, new StartGate.Inputs(discovery, services.databaseFiles(), services.options()), thread, this::bootIfWaiting);
         status = new StatusService(config, services, gate::lacks);
         readiness = new Readiness(thread, new Readiness.StartChecks(CorruptionChecks.of(config.flags()),

@@ -1,0 +1,108 @@
+package io.tenon.launcher;
+
+import io.tenon.api.config.Flags;
+import io.tenon.api.config.NodeConfig;
+import io.tenon.launcher.classpath.ClassPathConnector;
+import io.tenon.launcher.process.Signals;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.apache.felix.framework.FrameworkFactory;
+import org.apache.felix.framework.Logger;
+import org.apache.felix.framework.cache.BundleCache;
+import org.apache.felix.framework.util.FelixConstants;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleException;
+import org.osgi.framework.Constants;
+import org.osgi.framework.ServiceReference;
+import org.osgi.framework.launch.Framework;
+import org.slf4j.LoggerFactory;
+
+/** Makes the framework of a node, for a server and for the host of embedded members. */
+public final class NodeFramework {
+    /** Levels up to this one are the node; those above are tools. */
+    public static final int NODE_LEVEL = 4;
+    public static final int TOOLS_LEVEL = 5;
+    private static final List<String> EXPORTED = List.of("org.slf4j", "org.slf4j.event", "org.slf4j.helpers", "org.slf4j.spi");
+    /** Jetty imports these for classes that a node never loads. The runtime of the packages does without their module, a quarter of its size. */
+    private static final String UNUSED_BY_JETTY = "java.awt,javax.imageio";
+
+    private NodeFramework() {
+    }
+
+    /**
+     * An initialized framework without bundles.
+     *
+     * @param more  properties besides the flags and those that every node needs
+     * @param cache an empty folder that no other framework uses
+     */
+    public static Framework create(NodeConfig config, Map<String, String> more, Path cache, ClassPathConnector connector) throws BundleException {
+        var properties = new HashMap<>(more);
+        config.flags().forEach((name, value) -> properties.put(Flags.PROPERTY_PREFIX + name, value));
+        properties.putAll(frameworkProperties(cache));
+        Framework framework = new FrameworkFactory().newFramework(withObjects(properties), connector);
+        framework.init();
+        return framework;
+    }
+
+    private static Map<String, String> frameworkProperties(Path cache) {
+        String version = LoggerFactory.class.getPackage().getImplementationVersion();
+        return Map.of(Constants.FRAMEWORK_STORAGE, cache.toString(),
+                Constants.FRAMEWORK_BEGINNING_STARTLEVEL, String.valueOf(NODE_LEVEL),
+                Constants.FRAMEWORK_SYSTEMPACKAGES_EXTRA,
+                EXPORTED.stream().map(name -> name + ";version=" + version).collect(Collectors.joining(","))
+                        + (ModuleLayer.boot().findModule("java.desktop").isPresent() ? "" : "," + UNUSED_BY_JETTY),
+                FelixConstants.SERVICE_URLHANDLERS_PROP, "false",
+                // The launcher holds a lock beside the folder.
+                BundleCache.CACHE_LOCKING_PROP, "false",
+                // A bundle with a class loader of its own never sees the class path.
+                FelixConstants.IMPLICIT_BOOT_DELEGATION_PROP, "false",
+                // Using more threads takes longer than the work itself.
+                "felix.resolver.parallelism", "1",
+                "ds.loglevel", "warn");
+    }
+
+    /** Felix takes its logger and its storage as objects in this map of strings. */
+    @SuppressWarnings({"unchecked", "rawtypes"})
+    private static Map<String, String> withObjects(Map<String, String> properties) throws BundleException {
+        var all = new HashMap<String, Object>(properties);
+        var logger = new FelixLogger();
+        all.put(FelixConstants.LOG_LOGGER_PROP, logger);
+        try {
+            all.put(FelixConstants.FRAMEWORK_BUNDLECACHE_IMPL, new TemporaryBundleCache(logger, properties));
+        } catch (Exception unusable) {
+            throw new BundleException("the framework's folder cannot be used", unusable);
+        }
+        return (Map) all;
+    }
+
+    /** Writes the framework's messages to the log. */
+    private static final class FelixLogger extends Logger {
+        private static final String NOT_STARTED = "Error starting";
+        private static final org.slf4j.Logger LOG = LoggerFactory.getLogger("felix");
+
+        // Felix's own signature is raw.
+        @SuppressWarnings("rawtypes")
+        @Override
+        protected void doLog(Bundle bundle, ServiceReference service, int level, String text, Throwable failure) {
+            doLog(level, bundle == null ? text : text + " bundle=" + bundle.getSymbolicName(), failure);
+        }
+
+        @Override
+        protected void doLog(int level, String text, Throwable failure) {
+            if (text.startsWith(NOT_STARTED) && Signals.isEnding()) {
+                // Bundles that are still starting while the others stop miss their dependencies.
+                LOG.debug(text, failure);
+                return;
+            }
+            switch (level) {
+                case LOG_ERROR -> LOG.error(text, failure);
+                case LOG_WARNING -> LOG.warn(text, failure);
+                case LOG_INFO -> LOG.info(text, failure);
+                default -> LOG.debug(text, failure);
+            }
+        }
+    }
+}

@@ -1,0 +1,109 @@
+package io.tenon.launcher.gateway;
+
+import io.tenon.api.config.BadFlagException;
+import io.tenon.api.config.Flags;
+import io.tenon.api.config.UrlAddress;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The flags of {@code gateway start}, and those of {@code grpc-proxy start} that only ask for forwarding.
+ *
+ * @param endpoints those of the flag; discovery replaces them
+ * @param flags     the others that were given, by name
+ */
+record GatewayOptions(UrlAddress listen, List<UrlAddress> endpoints, Duration retryDelay, Map<String, String> flags) {
+    private static final Set<String> OF_BOTH = Set.of("listen-addr", "endpoints");
+    private static final Set<String> OF_GATEWAY = Set.of("retry-delay", "discovery-srv", "discovery-srv-name", "insecure-discovery", "trusted-ca-file");
+    private static final String OWN_PROXY = "etcd's own grpc-proxy works in front of Tenon";
+    private static final String TLS = "Tenon does not terminate TLS: \"tenon gateway start\" passes it through to the members, and " + OWN_PROXY;
+    /** Alternatives by a word in the name of a flag of grpc-proxy, in the order in which they are tried. */
+    private static final List<Map.Entry<String, String>> ALTERNATIVES = List.of(
+            Map.entry("namespace", "clients can add the prefix themselves (clientv3's package namespace, jetcd's namespace()), and " + OWN_PROXY),
+            Map.entry("metrics", "members serve metrics on a port of their own with --listen-metrics-urls, and " + OWN_PROXY),
+            Map.entry("discovery", "\"tenon gateway start\" has this flag, and " + OWN_PROXY),
+            Map.entry("cert", TLS), Map.entry("key", TLS), Map.entry("tls", TLS), Map.entry("-file", TLS), Map.entry("cipher", TLS));
+
+    /**
+     * @param command   {@code gateway} or {@code grpc-proxy}
+     * @param arguments those behind {@code start}
+     * @throws IllegalArgumentException with a message for the operator
+     */
+    static GatewayOptions parse(String command, List<String> arguments) {
+        boolean isProxy = command.equals(GatewayCommand.GRPC_PROXY);
+        Map<String, String> flags = new HashMap<>();
+        for (Iterator<String> rest = arguments.iterator(); rest.hasNext();) {
+            String argument = rest.next();
+            String[] parts = argument.replaceFirst("^--?", "").split("=", 2);
+            String name = parts[0];
+            if (!argument.startsWith("-") || !OF_BOTH.contains(name) && (isProxy || !OF_GATEWAY.contains(name))) {
+                throw new IllegalArgumentException(isProxy && argument.startsWith("-") ? notServed(name) : "unknown flag: " + argument);
+            }
+            if (parts.length == 1 && !name.equals("insecure-discovery") && !rest.hasNext()) {
+                throw new IllegalArgumentException("flag needs an argument: --" + name);
+            }
+            String value = parts.length == 2 ? parts[1] : name.equals("insecure-discovery") ? "true" : rest.next();
+            flags.merge(name, value, (before, next) -> name.equals("endpoints") ? before + "," + next : next);
+        }
+        String endpoints = flags.getOrDefault("endpoints", "127.0.0.1:2379");
+        if (isProxy && endpoints.contains("https://")) {
+            throw new IllegalArgumentException("grpc-proxy with https endpoints is not served: " + TLS);
+        }
+        String listen = flags.getOrDefault("listen-addr", "127.0.0.1:23790");
+        return new GatewayOptions(address("listen-addr", listen.startsWith(":") ? "0.0.0.0" + listen : listen), endpoints(endpoints),
+                duration(flags.getOrDefault("retry-delay", "1m")), Map.copyOf(flags));
+    }
+
+    private static String notServed(String flag) {
+        return "grpc-proxy --" + flag + " is not served: " + ALTERNATIVES.stream().filter(entry -> flag.contains(entry.getKey())).map(Map.Entry::getValue)
+                .findFirst().orElse("Tenon only forwards connections, and " + OWN_PROXY);
+    }
+
+    private static List<UrlAddress> endpoints(String list) {
+        List<UrlAddress> endpoints = new ArrayList<>();
+        for (String endpoint : list.split(",")) {
+            if (!endpoint.isBlank()) {
+                endpoints.add(address("endpoints", endpoint.strip()));
+            }
+        }
+        if (endpoints.isEmpty()) {
+            throw new IllegalArgumentException("--endpoints names no member");
+        }
+        return List.copyOf(endpoints);
+    }
+
+    private static UrlAddress address(String flag, String text) {
+        Optional<UrlAddress> address;
+        try {
+            address = UrlAddress.of(new URI(text.contains("://") ? text : "tcp://" + text));
+        } catch (URISyntaxException malformed) {
+            address = Optional.empty();
+        }
+        return address.orElseThrow(() -> new IllegalArgumentException("--" + flag + " takes HOST:PORT, not \"" + text + "\""));
+    }
+
+    private static Duration duration(String text) {
+        try {
+            return Flags.duration(text);
+        } catch (BadFlagException malformed) {
+            throw new IllegalArgumentException("--retry-delay takes a duration such as 30s, not \"" + text + "\"", malformed);
+        }
+    }
+
+    /** The value of a flag; empty text if it was not given. */
+    String text(String flag) {
+        return flags.getOrDefault(flag, "");
+    }
+
+    boolean isDiscoveryInsecure() {
+        return text("insecure-discovery").matches("(?i)1|t|true");
+    }
+}
