@@ -51,6 +51,8 @@
     <module>api-json</module>
     <module>api-v2</module>
     <module>metrics</module>
+    <module>tracing</module>
+    <module>backup</module>
     <module>history</module>
     <module>shell</module>
     <module>console</module>

@@ -14,6 +14,12 @@
   <name>Tenon distribution</name>
   <description>The server image: target/tenon, and the same as an archive. Tests that need a whole server run here.</description>
 
+  <properties>
+    <!-- There is no jar. -->
+    <maven.install.skip>true</maven.install.skip>
+    <maven.deploy.skip>true</maven.deploy.skip>
+  </properties>
+
   <!-- What the image is made of; which of it goes where is in src/assembly/image.xml. Every bundle is named here, since Maven orders a parallel build, and
        chooses what -am builds, by dependencies alone. -->
   <dependencies>
@@ -45,6 +51,8 @@
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-api-json</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-api-v2</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-metrics</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.tenon</groupId><artifactId>tenon-tracing</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.tenon</groupId><artifactId>tenon-backup</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-history</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-shell</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-console</artifactId><version>${project.version}</version></dependency>
@@ -124,7 +132,8 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- Which jars below bundles/ bin/tenon puts on the class path, where the JVM can keep their classes ready. RocksDB's library is loaded by the framework. -->
+        <!-- Which jars below bundles/ bin/tenon puts on the class path, where the JVM can keep their classes ready. RocksDB's library is loaded by the framework,
+             and most nodes never load tracing and backup. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
@@ -134,7 +143,7 @@
             <goals><goal>build-classpath</goal></goals>
             <configuration>
               <includeScope>runtime</includeScope>
-              <excludeArtifactIds>tenon-lib-rocksdb,tenon-storage-rocksdb</excludeArtifactIds>
+              <excludeArtifactIds>tenon-lib-rocksdb,tenon-storage-rocksdb,tenon-tracing,tenon-backup</excludeArtifactIds>
               <prefix>.</prefix>
               <fileSeparator>/</fileSeparator>
               <pathSeparator>:</pathSeparator>

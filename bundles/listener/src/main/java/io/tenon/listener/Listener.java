@@ -1,6 +1,7 @@
 package io.tenon.listener;
 
 import io.grpc.BindableService;
+import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 import io.tenon.api.ClientAddresses;
 import io.tenon.api.NodeControl;
@@ -181,6 +182,15 @@ public final class Listener {
 
     void unbindDefinition(ServerServiceDefinition definition) {
         removeSource(definition);
+    }
+
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    void bindInterceptor(ServerInterceptor interceptor) {
+        services.addInterceptor(interceptor);
+    }
+
+    void unbindInterceptor(ServerInterceptor interceptor) {
+        services.removeInterceptor(interceptor);
     }
 
     private void removeSource(Object source) {

@@ -7,12 +7,17 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.tenon.harness.CommandResult;
 import io.tenon.harness.ServerKind;
+import io.tenon.testkit.FreePorts;
+import io.tenon.testkit.TestAuthority;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -32,6 +37,31 @@ class TenonBenchIT {
         JsonObject report = JsonParser.parseString(said).getAsJsonObject();
         assertTrue(report.get("requests").getAsInt() > 0, said);
         assertEquals(0, report.getAsJsonObject("errors").size(), said);
+    }
+
+    private static CommandResult puts(String url, String... more) {
+        List<String> command = new ArrayList<>(List.of(ServerKind.image().resolve("bin/tenon-bench").toString(), "put", "--endpoints", url, "--warmup", "0",
+                "--json"));
+        command.addAll(List.of(more));
+        return CommandResult.of(command);
+    }
+
+    @Test
+    void userLogsInOverTlsWithAClientCertificate(@TempDir Path folder) throws IOException {
+        TestAuthority authority = TestAuthority.in(folder);
+        TestAuthority.Issued own = authority.issue("nobody", "ip:127.0.0.1");
+        String url = "https://127.0.0.1:" + FreePorts.next();
+        try (var server = TenonServer.start(folder.resolve("node.etcd"), "--listen-client-urls=" + url, "--advertise-client-urls=" + url, "--bcrypt-cost=4",
+                "--cert-file=" + own.certificate(), "--key-file=" + own.key(), "--trusted-ca-file=" + authority.certificate(), "--client-cert-auth")) {
+            Etcdctl etcdctl = Etcdctl.withCertificate(url, authority, own);
+            etcdctl.run("user", "add", "root:a:b").ok();
+            etcdctl.run("auth", "enable").ok();
+            Function<String, CommandResult> as = user -> puts(url, "--total=20", "--seconds=60", "--cacert=" + authority.certificate(),
+                    "--cert=" + own.certificate(), "--key=" + own.key(), "--user=" + user);
+            JsonObject report = JsonParser.parseString(as.apply("root:a:b").ok()).getAsJsonObject();
+            assertTrue(report.get("requests").getAsInt() > 0 && report.getAsJsonObject("errors").isEmpty(), report + server.log());
+            assertTrue(as.apply("root:wrong").err().contains("cannot log in: INVALID_ARGUMENT: etcdserver: authentication failed"));
+        }
     }
 
     @Test

@@ -30,6 +30,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Makes a data directory from a snapshot: etcd's database with the members of a new cluster, and the log that this cluster begins with. It is created
@@ -86,11 +87,22 @@ final class Restoration {
             throw new CommandException("data-dir \"" + target.root() + "\" has a restore that was interrupted or still runs; remove " + unfinished.root()
                     + " and try again");
         }
-        if (!MemberFolder.isEmpty(target.root())) {
+        if (!MemberFolder.isEmpty(target.root()) && !hasScheduledSnapshotsOnly()) {
             throw new CommandException("data-dir \"" + target.root() + "\" not empty or could not be read");
         }
         if (target.walElsewhere().isPresent() && !MemberFolder.isEmpty(target.wal())) {
             throw new CommandException("wal-dir \"" + target.wal() + "\" not empty or could not be read");
+        }
+    }
+
+    /** They may be what is restored, and an operator who is told to empty the directory would remove them. */
+    private boolean hasScheduledSnapshotsOnly() throws IOException {
+        Path snapshots = target.root().resolve("snapshots");
+        if (!Files.isDirectory(snapshots)) {
+            return false;
+        }
+        try (Stream<Path> entries = Files.list(target.root())) {
+            return entries.allMatch(snapshots::equals);
         }
     }
 

@@ -138,8 +138,10 @@ public final class Util extends CommandGroup {
         @Override
         public void run() {
             PrintWriter out = command.commandLine().getOut();
-            out.println("etcdutl version: " + Compat.V3_5.serverVersion());
-            out.println("API version: " + Compat.V3_5.minorVersion());
+            // A container image has the version of its tag.
+            Compat compat = Compat.ofCluster(System.getenv().getOrDefault("TENON_ETCD_VERSION", "")).orElse(Compat.V3_5);
+            out.println("etcdutl version: " + compat.serverVersion());
+            out.println("API version: " + compat.minorVersion());
             out.println("Tenon version: " + command.root().version()[0].replaceAll(".* ", ""));
         }
     }

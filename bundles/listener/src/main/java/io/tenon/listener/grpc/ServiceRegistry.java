@@ -4,6 +4,8 @@ import io.grpc.BindableService;
 import io.grpc.HandlerRegistry;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
@@ -49,6 +51,7 @@ public final class ServiceRegistry extends HandlerRegistry implements NodeCalls,
     private final CallCounts counts;
     private final CallStreamFinder calls;
     private final List<Entry> entries = new ArrayList<>();
+    private final List<ServerInterceptor> interceptors = new ArrayList<>();
     /** Unary calls of all services: such a call may outlive its service, and ends with the ports at the latest. */
     private final CallTracker single;
     private final WaitingCalls waiting;
@@ -92,6 +95,18 @@ public final class ServiceRegistry extends HandlerRegistry implements NodeCalls,
             rebuild();
         }
         waiting.back(entry.name());
+    }
+
+    /** Calls that begin from now on pass this interceptor, on their event loop. */
+    public synchronized void addInterceptor(ServerInterceptor interceptor) {
+        interceptors.add(interceptor);
+        rebuild();
+    }
+
+    /** Calls that have begun keep what the interceptor has wrapped around them. */
+    public synchronized void removeInterceptor(ServerInterceptor interceptor) {
+        interceptors.remove(interceptor);
+        rebuild();
     }
 
     /**
@@ -153,11 +168,20 @@ public final class ServiceRegistry extends HandlerRegistry implements NodeCalls,
             if (services.putIfAbsent(entry.name(), entry.definition) == null) {
                 for (ServerMethodDefinition<?, ?> method : entry.definition.getMethods()) {
                     methods.put(method.getMethodDescriptor().getFullMethodName(), gate(entry, method)
-                            .guard(entry, method, counts.of(method.getMethodDescriptor())));
+                            .guard(entry, intercepted(method), counts.of(method.getMethodDescriptor())));
                 }
             }
         }
         table = new Table(methods, services);
+    }
+
+    private <Q, A> ServerMethodDefinition<Q, A> intercepted(ServerMethodDefinition<Q, A> method) {
+        ServerCallHandler<Q, A> handler = method.getServerCallHandler();
+        for (ServerInterceptor interceptor : interceptors) {
+            ServerCallHandler<Q, A> next = handler;
+            handler = (call, headers) -> interceptor.interceptCall(call, headers, next);
+        }
+        return method.withServerCallHandler(handler);
     }
 
     private CallTracker gate(Entry entry, ServerMethodDefinition<?, ?> method) {

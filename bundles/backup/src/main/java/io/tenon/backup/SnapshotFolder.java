@@ -1,0 +1,190 @@
+package io.tenon.backup;
+
+import io.tenon.api.maintenance.DatabaseSnapshot;
+import io.tenon.bolt.BoltFile;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.URLEncoder;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+
+/**
+ * The snapshots of one member in a folder, which other members and other files may share: {@code NAME-20260102T030405Z.db}, each etcd's database with its
+ * SHA-256 behind it. A file has that name only when it is durable and was read back. Used by one thread.
+ */
+final class SnapshotFolder {
+    /** The disk may be the member's own, which needs space for its log, and twice its state for a snapshot from the leader. */
+    private static final long SPARE_BYTES = 256L << 20;
+    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
+    private static final String ENDING = ".db";
+    private static final int PIECE_BYTES = 256 << 10;
+    /** The log's syncs wait for all that is unwritten on some file systems, so this much at most is. */
+    private static final long SYNC_BYTES = 8L << 20;
+
+    private final Path folder;
+    private final String prefix;
+    private final BooleanSupplier cancelled;
+
+    /** A complete snapshot, with the time at which it was begun. */
+    record Saved(Path file, Instant time) {
+    }
+
+    /** @param cancelled once it is true, {@link #save} fails soon */
+    SnapshotFolder(Path folder, String memberName, BooleanSupplier cancelled) {
+        this.folder = folder;
+        this.prefix = URLEncoder.encode(memberName, StandardCharsets.UTF_8) + "-";
+        this.cancelled = cancelled;
+    }
+
+    /** This member's snapshots, the newest first. */
+    List<Saved> list() throws IOException {
+        if (Files.notExists(folder)) {
+            return List.of();
+        }
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.flatMap(file -> saved(file).stream()).sorted(Comparator.comparing(Saved::time).reversed()).toList();
+        }
+    }
+
+    private Optional<Saved> saved(Path file) {
+        String name = file.getFileName().toString();
+        if (!name.startsWith(prefix) || !name.endsWith(ENDING)) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(new Saved(file, TIME.parse(name.substring(prefix.length(), name.length() - ENDING.length()), Instant::from)));
+        } catch (DateTimeParseException ofAnotherMember) {
+            return Optional.empty();
+        }
+    }
+
+    /** Writes and verifies a snapshot; durable on return. After an error no file of it is left. */
+    Saved save(DatabaseSnapshot snapshot, Instant time) throws IOException {
+        Files.createDirectories(folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        // One name for all attempts, so that a crash leaves one such file at most.
+        Path part = folder.resolve(prefix + "next" + ENDING + ".part");
+        Files.deleteIfExists(part);
+        long sizeBytes = snapshot.sizeBytes();
+        long freeBytes = Files.getFileStore(folder).getUsableSpace();
+        long spareBytes = SPARE_BYTES + 2 * sizeBytes;
+        if (freeBytes - spareBytes < sizeBytes) {
+            throw new IOException(folder + " has " + freeBytes + " bytes free; the snapshot needs " + sizeBytes + " and leaves " + spareBytes + " free");
+        }
+        try {
+            write(snapshot, part);
+            // The storage engine need not keep its old state while the file is read.
+            snapshot.close();
+            verify(part, sizeBytes);
+            Path file = Files.move(part, folder.resolve(prefix + TIME.format(time) + ENDING), StandardCopyOption.ATOMIC_MOVE);
+            try (FileChannel entries = FileChannel.open(folder)) {
+                entries.force(true);
+            }
+            return new Saved(file, time);
+        } finally {
+            Files.deleteIfExists(part);
+        }
+    }
+
+    private void write(DatabaseSnapshot snapshot, Path part) throws IOException {
+        try (FileChannel file = FileChannel.open(part, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
+            var hashed = new HashedFile(file);
+            var buffered = new BufferedOutputStream(hashed, PIECE_BYTES);
+            snapshot.writeTo(buffered);
+            buffered.flush();
+            hashed.write(hashed.hash.digest());
+            file.force(true);
+        }
+    }
+
+    private void verify(Path part, long databaseBytes) throws IOException {
+        MessageDigest hash = newHash();
+        try (InputStream file = Files.newInputStream(part)) {
+            byte[] piece = new byte[PIECE_BYTES];
+            for (long left = databaseBytes; left > 0; left -= piece.length) {
+                requireWanted();
+                hash.update(piece, 0, file.readNBytes(piece, 0, (int) Math.min(piece.length, left)));
+            }
+            if (!MessageDigest.isEqual(hash.digest(), file.readNBytes(piece.length))) {
+                throw new IOException(part + " differs from the snapshot that was written");
+            }
+        }
+        try (BoltFile database = BoltFile.open(part)) {
+            database.check();
+        }
+    }
+
+    /**
+     * Removes the oldest snapshots. Files from the future, which a wrong clock has named, are not counted: they would displace every new one.
+     *
+     * @param count how many stay, with the newest; positive
+     */
+    void keep(long count, Instant now) throws IOException {
+        for (Saved old : list().stream().filter(saved -> !saved.time.isAfter(now)).skip(count).toList()) {
+            Files.deleteIfExists(old.file);
+        }
+    }
+
+    private void requireWanted() throws IOException {
+        if (cancelled.getAsBoolean()) {
+            throw new IOException("the snapshot was cancelled");
+        }
+    }
+
+    private static MessageDigest newHash() {
+        try {
+            return MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java platform has SHA-256", e);
+        }
+    }
+
+    /** Writes a file with regular syncs, and computes its hash. */
+    private final class HashedFile extends OutputStream {
+        private final MessageDigest hash = newHash();
+        private final FileChannel file;
+        private long unsyncedBytes;
+
+        HashedFile(FileChannel file) {
+            this.file = file;
+        }
+
+        @Override
+        public void write(int one) throws IOException {
+            write(new byte[] {(byte) one});
+        }
+
+        @Override
+        public void write(byte[] bytes, int from, int count) throws IOException {
+            requireWanted();
+            hash.update(bytes, from, count);
+            for (ByteBuffer left = ByteBuffer.wrap(bytes, from, count); left.hasRemaining();) {
+                unsyncedBytes += file.write(left);
+            }
+            if (unsyncedBytes >= SYNC_BYTES) {
+                file.force(false);
+                unsyncedBytes = 0;
+            }
+        }
+    }
+}

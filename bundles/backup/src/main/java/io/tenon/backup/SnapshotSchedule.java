@@ -1,0 +1,170 @@
+package io.tenon.backup;
+
+import io.tenon.api.RefusedException;
+import io.tenon.api.ReplyFuture;
+import io.tenon.api.Slot;
+import io.tenon.api.auth.NodeOwner;
+import io.tenon.api.config.NodeConfig;
+import io.tenon.api.maintenance.DatabaseSnapshot;
+import io.tenon.api.maintenance.Maintenance;
+import io.tenon.api.metrics.MetricSink;
+import io.tenon.api.metrics.MetricSource;
+import io.tenon.backup.SnapshotFolder.Saved;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Saves a snapshot whenever the newest one in the folder is older than the interval, so a restart neither skips one nor adds one. A snapshot makes
+ * way only for one that was verified. The thread {@code tenon-backup} does all of it, and is never interrupted: that would close the engine's file.
+ */
+@Component(service = MetricSource.class, immediate = true)
+public final class SnapshotSchedule implements MetricSource {
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotSchedule.class);
+    /** Doubles with each failure, up to the interval: an attempt reads the whole state. */
+    private static final Duration FIRST_RETRY_PAUSE = Duration.ofMinutes(1);
+    private static final Duration LONGEST_STOP = Duration.ofMillis(500);
+
+    private final Maintenance maintenance;
+    private final Duration interval;
+    private final long keptCount;
+    private final SnapshotFolder folder;
+    private final CountDownLatch stopped = new CountDownLatch(1);
+    private final Thread thread = Thread.ofPlatform().name("tenon-backup").daemon().unstarted(this::run);
+    private volatile long newestEpochSeconds;
+    private volatile long failures;
+
+    @Activate
+    public SnapshotSchedule(@Reference NodeConfig config, @Reference(target = Slot.TARGET) Maintenance maintenance) {
+        this.maintenance = maintenance;
+        interval = config.duration("tenon-snapshot-every");
+        keptCount = config.number("tenon-snapshot-keep");
+        String named = config.text("tenon-snapshot-dir");
+        folder = new SnapshotFolder(named.isEmpty() ? config.dataDirectory().resolve("snapshots") : Path.of(named), config.name(), this::isStopped);
+    }
+
+    @Activate
+    void start() {
+        if (interval.isPositive()) {
+            thread.start();
+        }
+    }
+
+    private void run() {
+        try {
+            Duration pause = firstPause();
+            Duration retryPause = FIRST_RETRY_PAUSE;
+            while (!stopped.await(pause.toNanos(), TimeUnit.NANOSECONDS)) {
+                long beginNanos = System.nanoTime();
+                if (attempt()) {
+                    pause = nextPause(interval, Duration.ofNanos(System.nanoTime() - beginNanos));
+                    retryPause = FIRST_RETRY_PAUSE;
+                } else {
+                    pause = interval.compareTo(retryPause) < 0 ? interval : retryPause;
+                    retryPause = pause.multipliedBy(2);
+                }
+            }
+        } catch (InterruptedException stop) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private Duration firstPause() {
+        try {
+            Instant now = Instant.now();
+            Optional<Instant> newest = newestUntil(folder.list(), now);
+            newestEpochSeconds = newest.map(Instant::getEpochSecond).orElse(0L);
+            return newest.map(time -> Duration.between(now, time.plus(interval))).orElse(Duration.ZERO);
+        } catch (IOException unreadable) {
+            fail(unreadable);
+            return Duration.ZERO;
+        }
+    }
+
+    private static Optional<Instant> newestUntil(List<Saved> newestFirst, Instant now) {
+        return newestFirst.stream().map(Saved::time).filter(time -> !time.isAfter(now)).findFirst();
+    }
+
+    /** Snapshots that take longer than their interval leave the disk alone for half of the time. */
+    static Duration nextPause(Duration interval, Duration taken) {
+        return taken.compareTo(interval) < 0 ? interval.minus(taken) : taken;
+    }
+
+    private boolean attempt() throws InterruptedException {
+        Instant time = Instant.now();
+        // An operator who lowers the number to free the disk cannot wait for a new snapshot.
+        removeOldest(time);
+        try (DatabaseSnapshot snapshot = open()) {
+            Saved saved = folder.save(snapshot, time);
+            newestEpochSeconds = time.getEpochSecond();
+            LOG.atInfo().addKeyValue("path", saved.file().toString()).addKeyValue("bytes", Files.size(saved.file()))
+                    .addKeyValue("took-ms", Duration.between(time, Instant.now()).toMillis()).log("saved and verified a scheduled snapshot");
+            removeOldest(time);
+            return true;
+        } catch (IOException | RuntimeException failure) {
+            fail(failure);
+            return false;
+        }
+    }
+
+    private DatabaseSnapshot open() throws InterruptedException {
+        ReplyFuture<DatabaseSnapshot> asked = ReplyFuture.begin(reply -> maintenance.snapshot(NodeOwner.READER, reply));
+        try {
+            return asked.await();
+        } catch (IllegalStateException | InterruptedException late) {
+            // A snapshot that comes after all would hold the engine's old state for ever.
+            asked.answer().thenAccept(DatabaseSnapshot::close);
+            throw late;
+        }
+    }
+
+    /** A failure here is no reason to save another snapshot early. */
+    private void removeOldest(Instant now) {
+        try {
+            if (keptCount > 0) {
+                folder.keep(keptCount, now);
+            }
+        } catch (IOException failure) {
+            failures++;
+            LOG.atWarn().addKeyValue("error", failure.toString()).log("cannot remove old scheduled snapshots");
+        }
+    }
+
+    private void fail(Exception failure) {
+        if (!isStopped()) {
+            failures++;
+            boolean isExplained = failure.getClass() == IOException.class || failure instanceof RefusedException;
+            LOG.atWarn().addKeyValue("error", isExplained ? failure.getMessage() : failure.toString()).log("cannot save a scheduled snapshot");
+        }
+    }
+
+    private boolean isStopped() {
+        return stopped.getCount() == 0;
+    }
+
+    @Override
+    public void report(MetricSink sink) {
+        sink.gauge("tenon_backup_last_success_timestamp_seconds", "Time of the newest scheduled snapshot; 0 if there is none.", newestEpochSeconds);
+        sink.counter("tenon_backup_failures_total", "Scheduled snapshots that could not be saved, verified or removed.", failures);
+    }
+
+    @Deactivate
+    void stop() throws InterruptedException {
+        stopped.countDown();
+        if (thread.isAlive() && !thread.join(LONGEST_STOP)) {
+            LOG.info("a scheduled snapshot is still being cancelled");
+        }
+    }
+}

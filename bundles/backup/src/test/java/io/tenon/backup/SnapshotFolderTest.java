@@ -1,0 +1,120 @@
+package io.tenon.backup;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.tenon.api.maintenance.DatabaseSnapshot;
+import io.tenon.bolt.BoltSource;
+import io.tenon.bolt.BoltWriter;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class SnapshotFolderTest {
+    private static final Instant NOON = Instant.parse("2026-01-02T12:00:00Z");
+
+    @TempDir
+    private Path path;
+
+    /** A snapshot that announces a size and writes these bytes. */
+    private record FakeSnapshot(long sizeBytes, byte[] bytes) implements DatabaseSnapshot {
+        @Override
+        public void writeTo(OutputStream stream) throws IOException {
+            stream.write(bytes);
+        }
+
+        @Override
+        public void close() {
+        }
+    }
+
+    private static FakeSnapshot database() throws IOException {
+        var bytes = new ByteArrayOutputStream();
+        BoltWriter.of(new BoltSource() {
+            @Override
+            public List<byte[]> buckets() {
+                return List.of(new byte[] {'b'});
+            }
+
+            @Override
+            public void rows(byte[] bucket, Rows rows) throws IOException {
+                rows.row(new byte[] {'k'}, new byte[300_000]);
+            }
+        }).writeTo(bytes);
+        return new FakeSnapshot(bytes.size(), bytes.toByteArray());
+    }
+
+    private SnapshotFolder folder(String member) {
+        return new SnapshotFolder(path, member, () -> false);
+    }
+
+    private List<String> names() throws IOException {
+        try (Stream<Path> files = Files.list(path)) {
+            return files.map(file -> file.getFileName().toString()).sorted().toList();
+        }
+    }
+
+    @Test
+    void onlyTheOldestOfThisMemberAreRemoved() throws IOException {
+        folder("m-2").save(database(), NOON);
+        Files.createFile(path.resolve("m-manual.db"));
+        SnapshotFolder folder = folder("m");
+        folder.save(database(), NOON);
+        folder.save(database(), NOON.plusSeconds(1));
+        folder.keep(2, folder.save(database(), NOON.plusSeconds(2)).time());
+        assertEquals(List.of("m-2-20260102T120000Z.db", "m-20260102T120001Z.db", "m-20260102T120002Z.db", "m-manual.db"), names());
+    }
+
+    @Test
+    void snapshotsFromTheFutureDisplaceNone() throws IOException {
+        SnapshotFolder folder = folder("m");
+        folder.save(database(), NOON.plus(Duration.ofDays(365)));
+        folder.keep(1, folder.save(database(), NOON.plusMillis(500)).time());
+        assertEquals(List.of("m-20260102T120000Z.db", "m-20270102T120000Z.db"), names());
+    }
+
+    @Test
+    void nameOfAMemberStaysInTheFolder() throws IOException {
+        folder("../a b").save(database(), NOON);
+        assertEquals(List.of("..%2Fa+b-20260102T120000Z.db"), names());
+        assertEquals(1, folder("../a b").list().size());
+    }
+
+    @Test
+    void damagedSnapshotLeavesNoFile() throws IOException {
+        FakeSnapshot whole = database();
+        var cut = new FakeSnapshot(whole.sizeBytes, Arrays.copyOf(whole.bytes, whole.bytes.length - 1));
+        var noDatabase = new FakeSnapshot(whole.sizeBytes, new byte[whole.bytes.length]);
+        assertThrows(IOException.class, () -> folder("m").save(cut, NOON));
+        assertThrows(IOException.class, () -> folder("m").save(noDatabase, NOON));
+        assertEquals(List.of(), names());
+    }
+
+    @Test
+    void snapshotThatWouldFillTheDiskIsNotBegun() throws IOException {
+        var large = new FakeSnapshot(Files.getFileStore(path).getTotalSpace(), new byte[0]);
+        assertTrue(assertThrows(IOException.class, () -> folder("m").save(large, NOON)).getMessage().contains("bytes free"));
+    }
+
+    @Test
+    void cancelledSnapshotLeavesNoFile() throws IOException {
+        assertThrows(IOException.class, () -> new SnapshotFolder(path, "m", () -> true).save(database(), NOON));
+        assertEquals(List.of(), names());
+    }
+
+    @Test
+    void slowSnapshotsDoNotFollowWithoutAPause() {
+        assertEquals(Duration.ofSeconds(50), SnapshotSchedule.nextPause(Duration.ofMinutes(1), Duration.ofSeconds(10)));
+        assertEquals(Duration.ofSeconds(70), SnapshotSchedule.nextPause(Duration.ofMinutes(1), Duration.ofSeconds(70)));
+    }
+}

@@ -1,0 +1,82 @@
+package io.tenon.blackbox.etcd;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.tenon.blackbox.EtcdPrograms;
+import io.tenon.blackbox.EtcdServer;
+import io.tenon.blackbox.Etcdctl;
+import io.tenon.blackbox.TenonServer;
+import io.tenon.blackbox.TenonUtil;
+import io.tenon.harness.Await;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code --tenon-snapshot-every}. */
+class ScheduledSnapshotsIT {
+    private static final String SAVED = "saved and verified a scheduled snapshot";
+
+    @TempDir
+    private Path folder;
+
+    private static List<Path> snapshots(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.filter(file -> file.toString().endsWith(".db")).sorted().toList();
+        }
+    }
+
+    private static long savedCount(TenonServer server) {
+        return server.log().lines().filter(line -> line.contains(SAVED)).count();
+    }
+
+    @Test
+    void newestAreKeptAndEtcdRestoresThem() throws IOException {
+        Path saved = folder.resolve("node.etcd/snapshots");
+        try (var server = TenonServer.start(folder.resolve("node.etcd"), "--tenon-snapshot-every=1s", "--tenon-snapshot-keep=2", "--profile=minimal")) {
+            Etcdctl.ok(server.endpoint(), "put", "k", "v");
+            Etcdctl.ok(server.endpoint(), "user", "add", "root:secret");
+            Etcdctl.ok(server.endpoint(), "auth", "enable");
+            long before = savedCount(server);
+            Await.until("three more snapshots", () -> savedCount(server) >= before + 3);
+            Await.until("two that are kept", () -> snapshots(saved).size() == 2);
+            server.stop();
+        }
+        EtcdPrograms.etcdutl("snapshot", "restore", snapshots(saved).getLast().toString(), "--data-dir", folder.resolve("go.etcd").toString());
+        try (var etcd = EtcdServer.start(folder.resolve("go.etcd"))) {
+            assertEquals("v", Etcdctl.ok(etcd.endpoint(), "--user=root:secret", "get", "k", "--print-value-only"));
+        }
+        List<Path> kept = snapshots(saved);
+        Files.move(folder.resolve("node.etcd/member"), folder.resolve("lost"));
+        TenonUtil.ok("snapshot", "restore", kept.getLast(), "--data-dir", folder.resolve("node.etcd"));
+        assertEquals(kept, snapshots(saved));
+    }
+
+    @Test
+    void restartWithinTheIntervalSavesNoFurtherOne() throws IOException {
+        Path saved = folder.resolve("backups/of today");
+        try (var server = TenonServer.start(folder.resolve("node.etcd"), "--tenon-snapshot-every=1h", "--tenon-snapshot-dir=" + saved)) {
+            server.awaitPrinted(SAVED);
+            server.stop();
+            server.start();
+            server.shell().run("status").ok();
+            server.stop();
+            assertFalse(server.log().contains(SAVED), server.log());
+            assertEquals(1, snapshots(saved).size());
+        }
+    }
+
+    @Test
+    void unusableDirectoryIsReportedAndTriedAgain() throws IOException {
+        Path saved = Files.createFile(folder.resolve("backups"));
+        try (var server = TenonServer.start(folder.resolve("node.etcd"), "--tenon-snapshot-every=1s", "--tenon-snapshot-dir=" + saved)) {
+            server.awaitPrinted("cannot save a scheduled snapshot");
+            Files.delete(saved);
+            server.awaitPrinted(SAVED);
+        }
+    }
+}
