@@ -1,6 +1,7 @@
 package io.tenon.bench;
 
 import io.grpc.CallOptions;
+import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
@@ -18,16 +19,20 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
+import io.tenon.tls.Pem;
+import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
-import javax.net.ssl.SSLException;
 
 /** The connections of a run. Each channel is one TCP connection; callbacks run on its event loop. */
 final class Connections implements AutoCloseable {
@@ -41,6 +46,7 @@ final class Connections implements AutoCloseable {
         boolean epoll = Epoll.isAvailable();
         Optional<SslContext> tls = tls(options);
         group = new MultiThreadIoEventLoopGroup(options.threads, epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+        List<Login> logins = new ArrayList<>();
         for (int at = 0; at < options.connections; at++) {
             String endpoint = options.endpoints.get(at % options.endpoints.size()).replaceFirst("^https?://", "");
             int colon = endpoint.lastIndexOf(':');
@@ -52,7 +58,24 @@ final class Connections implements AutoCloseable {
                     .channelType(epoll ? EpollSocketChannel.class : NioSocketChannel.class).maxInboundMessageSize(LARGEST_MESSAGE_BYTES)
                     .flowControlWindow(1 << 20);
             tls.ifPresentOrElse(channel::sslContext, channel::usePlaintext);
+            options.user.map(user -> new Login(user, options.password)).ifPresent(login -> {
+                channel.intercept(login);
+                logins.add(login);
+            });
             channels.add(channel.build());
+        }
+        logIn(logins);
+    }
+
+    /** One after the other: each login costs the server a bcrypt hash. */
+    private void logIn(List<Login> logins) {
+        try {
+            for (int at = 0; at < logins.size(); at++) {
+                logins.get(at).begin(channels.get(at)).orTimeout(CALL_SECONDS, TimeUnit.SECONDS).join();
+            }
+        } catch (CompletionException refused) {
+            close();
+            throw new IllegalStateException("cannot log in: " + Objects.requireNonNullElse(refused.getCause().getMessage(), "no answer"), refused);
         }
     }
 
@@ -60,11 +83,16 @@ final class Connections implements AutoCloseable {
         if (options.authorities.isEmpty()) {
             return Optional.empty();
         }
-        SslContextBuilder context = GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK).trustManager(options.authorities.get());
-        options.certificate.ifPresent(certificate -> context.keyManager(certificate, options.key.orElseThrow()));
         try {
+            // Netty reads keys in PKCS #8 only, which is not what kubeadm and cfssl write.
+            SslContextBuilder context = GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK)
+                    .trustManager(Pem.certificates(options.authorities.get().toPath()));
+            if (options.certificate.isPresent()) {
+                context.keyManager(Pem.privateKey(options.key.orElseThrow().toPath()),
+                        Pem.certificates(options.certificate.get().toPath()).toArray(X509Certificate[]::new));
+            }
             return Optional.of(context.build());
-        } catch (SSLException e) {
+        } catch (IOException e) {
             throw new IllegalArgumentException("cannot set up TLS: " + e.getMessage(), e);
         }
     }
@@ -78,7 +106,7 @@ final class Connections implements AutoCloseable {
     }
 
     /** One call without waiting. The callback gets the status and the message (empty when there was none). */
-    static void call(ManagedChannel channel, MethodDescriptor<byte[], byte[]> method, byte[] request, BiConsumer<Status, byte[]> done) {
+    static void call(Channel channel, MethodDescriptor<byte[], byte[]> method, byte[] request, BiConsumer<Status, byte[]> done) {
         ClientCall<byte[], byte[]> call = channel.newCall(method, CallOptions.DEFAULT);
         call.start(new Unary(done), new Metadata());
         call.request(2);

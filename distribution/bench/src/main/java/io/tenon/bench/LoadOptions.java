@@ -21,6 +21,13 @@ final class LoadOptions {
     @Option(names = "--key", paramLabel = "FILE", description = "its key (PEM)")
     Optional<File> key = Optional.empty();
 
+    @Option(names = "--user", paramLabel = "NAME[:PASSWORD]", description = "log in as this user, who must be allowed to use the keys")
+    Optional<String> user = Optional.empty();
+
+    @Option(names = "--password", paramLabel = "PASSWORD", defaultValue = "${env:ETCDCTL_PASSWORD}",
+            description = "password, if it is not in --user (default: $$ETCDCTL_PASSWORD)")
+    Optional<String> password = Optional.empty();
+
     @Option(names = "--connections", defaultValue = "1", description = "TCP connections (default: ${DEFAULT-VALUE})")
     int connections;
 
@@ -76,6 +83,7 @@ final class LoadOptions {
     void check() {
         require(connections > 0 && clients > 0 && threads > 0, "--connections, --clients and --threads must be positive");
         require(certificate.isPresent() == key.isPresent() && (certificate.isEmpty() || authorities.isPresent()), "--cert needs --key and --cacert");
+        require(user.isEmpty() || user.get().contains(":") || password.isPresent(), "--user needs a password: --user NAME:PASSWORD, or --password");
         require(clients >= connections, "--clients must be at least --connections");
         require(keySizeBytes >= KeySpace.SHORTEST_BYTES, "--key-size must be at least " + KeySpace.SHORTEST_BYTES);
         require(valueSizeBytes >= 0 && keySpace > 0 && seconds > 0 && warmupSeconds >= 0 && ratePerSecond >= 0,
