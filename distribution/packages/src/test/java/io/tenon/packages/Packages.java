@@ -1,0 +1,41 @@
+package io.tenon.packages;
+
+import static org.junit.jupiter.api.Assertions.fail;
+
+import io.tenon.harness.CommandResult;
+import io.tenon.testkit.process.TestPrograms;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Assumptions;
+
+/** What the build has made, and what tests need of the machine. */
+final class Packages {
+    static final String VERSION = System.getProperty("tenon.version");
+    static final Path TARGET = Path.of("target").toAbsolutePath();
+
+    private Packages() {
+    }
+
+    /** A file of the archive's build, by its ending. */
+    static Path ofArchive(String ending) {
+        return TARGET.resolve("tenon-" + VERSION + "-linux-" + System.getProperty("os.arch").replace("amd64", "x64") + ending);
+    }
+
+    static Path etcdProgram(String name) {
+        return TestPrograms.find(name).orElseGet(() -> Assumptions.abort(TestPrograms.missing()));
+    }
+
+    /** Skips the test if this machine lacks one of the programs, or does not let this user make namespaces; in continuous integration that is a failure. */
+    static void requireContainers(String... programs) {
+        for (String program : programs) {
+            require(CommandResult.of("sh", "-c", "command -v " + program).exitCode() == 0, program + " is not installed");
+        }
+        require(CommandResult.of("unshare", "--mount", "--net", "true").exitCode() == 0, "this user cannot make namespaces");
+    }
+
+    private static void require(boolean holds, String reason) {
+        if (!holds && System.getProperty("tenon.programs").equals("required")) {
+            fail(reason);
+        }
+        Assumptions.assumeTrue(holds, "packages cannot be installed: " + reason);
+    }
+}
