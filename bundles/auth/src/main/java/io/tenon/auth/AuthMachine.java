@@ -14,6 +14,7 @@ import io.tenon.api.config.AuthChoice;
 import io.tenon.api.config.Compat;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.config.TokenOptions;
+import io.tenon.api.loop.ExpiryClock;
 import io.tenon.api.loop.LoopHost;
 import io.tenon.api.metrics.MetricSink;
 import io.tenon.api.metrics.MetricSource;
@@ -63,8 +64,14 @@ public final class AuthMachine extends PasswordCalls implements StateMachine, Pe
      *
      * @param nanoClock the monotonic clock of the loops
      * @param threads   runs a task, which may block, on a thread of this name
+     * @param clock     by which tokens expire
      */
-    public record Services(Proposals proposals, Gate gate, Auth auth, LongSupplier nanoClock, BiConsumer<String, Runnable> threads) {
+    public record Services(Proposals proposals, Gate gate, Auth auth, LongSupplier nanoClock, BiConsumer<String, Runnable> threads, ExpiryClock clock) {
+
+        /** With the real clock. */
+        public Services(Proposals proposals, Gate gate, Auth auth, LongSupplier nanoClock, BiConsumer<String, Runnable> threads) {
+            this(proposals, gate, auth, nanoClock, threads, ExpiryClock.REAL);
+        }
     }
 
     /**
@@ -74,9 +81,9 @@ public final class AuthMachine extends PasswordCalls implements StateMachine, Pe
     @Activate
     public AuthMachine(@Reference(target = Slot.TARGET) Proposals proposals, @Reference(target = Slot.TARGET) Gate gate,
                        @Reference(target = Slot.TARGET) Auth auth, @Reference(target = Slot.TARGET) LoopHost host,
-                       @Reference(target = Slot.TARGET) NodeControl node, @Reference NodeConfig config) {
-        this(new Services(proposals, gate, auth, host::nowNanos, host::runBlocking), checked(AuthChoice.of(config.flags()), node),
-                config.compat());
+                       @Reference(target = Slot.TARGET) NodeControl node, @Reference NodeConfig config, @Reference Optional<ExpiryClock> clock) {
+        this(new Services(proposals, gate, auth, host::nowNanos, host::runBlocking, clock.orElse(ExpiryClock.REAL)),
+                checked(AuthChoice.of(config.flags()), node), config.compat());
     }
 
     /** Stops the node if it cannot check the configured tokens. Until it has stopped, it accepts none of them. */

@@ -46,11 +46,11 @@ abstract class PasswordCalls implements Auth {
     PasswordCalls(AuthMachine.Services services, AuthChoice choice, Compat compat) {
         proposals = services.proposals();
         slot = services.auth();
-        tokens = new SimpleTokenStore(choice.tokenTtl().toNanos());
+        tokens = new SimpleTokenStore(choice.tokenTtl().toNanos(), services.clock());
         TokenOptions options = TokenOptions.parse(choice.token());
         tokenProvider = switch (options.kind()) {
             case SIMPLE -> new SimpleTokens(tokens, services.nanoClock(), () -> appliedIndex);
-            case JWT -> new JwtTokens(JwtKeys.of(options), options.ttl(), () -> System.currentTimeMillis() / MILLIS_A_SECOND, compat);
+            case JWT -> new JwtTokens(JwtKeys.of(options), options.ttl(), () -> services.clock().epochMillis() / MILLIS_A_SECOND, compat);
         };
         gate = new AuthGate(proposals, services.gate(), tokenProvider, compat);
         passwordHasher = PasswordHasher.ofCost(choice.bcryptCost());

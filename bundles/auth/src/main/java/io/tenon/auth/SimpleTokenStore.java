@@ -1,6 +1,7 @@
 package io.tenon.auth;
 
 import com.google.protobuf.ByteString;
+import io.tenon.api.loop.ExpiryClock;
 import io.tenon.wire.etcdserverpb.RequestHeader;
 import java.security.SecureRandom;
 import java.util.ArrayDeque;
@@ -23,6 +24,8 @@ final class SimpleTokenStore {
     private static final int MOST_LOOKS = 64;
 
     private final long ttlNanos;
+    /** Deadlines are of this clock; callers tell the time of the loops. */
+    private final ExpiryClock clock;
     private final Map<String, Entry> held = new ConcurrentHashMap<>();
     /** All tokens, and some that were removed, in the order in which the apply loop checks them next. Owned by the apply loop. */
     private final ArrayDeque<Entry> looks = new ArrayDeque<>();
@@ -43,15 +46,16 @@ final class SimpleTokenStore {
         }
     }
 
-    SimpleTokenStore(long ttlNanos) {
+    SimpleTokenStore(long ttlNanos, ExpiryClock clock) {
+        this.clock = clock;
         this.ttlNanos = ttlNanos;
     }
 
-    void assign(String token, ByteString user, long nowNanos) {
+    void assign(String token, ByteString user, long loopNanos) {
         if (held.size() >= MOST) {
             makeRoom();
         }
-        add(new Entry(token, user, nowNanos + ttlNanos));
+        add(new Entry(token, user, clock.nanos(loopNanos) + ttlNanos));
     }
 
     private void add(Entry one) {
@@ -77,7 +81,8 @@ final class SimpleTokenStore {
     }
 
     /** The user of a token; restarts its TTL. Thread-safe. */
-    Optional<ByteString> use(String token, long nowNanos) {
+    Optional<ByteString> use(String token, long loopNanos) {
+        long nowNanos = clock.nanos(loopNanos);
         Entry one = held.get(token);
         if (one == null || nowNanos - one.deadlineNanos >= 0) {
             return Optional.empty();
@@ -86,7 +91,8 @@ final class SimpleTokenStore {
         return Optional.of(one.user);
     }
 
-    void sweep(long nowNanos) {
+    void sweep(long loopNanos) {
+        long nowNanos = clock.nanos(loopNanos);
         while (!looks.isEmpty() && nowNanos - looks.peek().lookAtNanos >= 0) {
             Entry one = looks.poll();
             if (nowNanos - one.deadlineNanos >= 0) {

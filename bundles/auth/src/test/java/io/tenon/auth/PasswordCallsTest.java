@@ -10,6 +10,7 @@ import io.tenon.api.CallContext;
 import io.tenon.api.Refusal;
 import io.tenon.api.Refusals;
 import io.tenon.api.auth.Auth;
+import io.tenon.api.loop.ExpiryClock;
 import io.tenon.auth.PasswordCalls.PasswordExecutor;
 import io.tenon.testkit.state.RecordedReply;
 import io.tenon.wire.authpb.UserAddOptions;
@@ -210,7 +211,7 @@ class PasswordCallsTest {
 
     @Test
     void usedTokenOutlivesIdleToken() {
-        SimpleTokenStore tokens = new SimpleTokenStore(100);
+        SimpleTokenStore tokens = new SimpleTokenStore(100, ExpiryClock.REAL);
         for (int i = 0; i < SimpleTokenStore.MOST; i++) {
             tokens.assign("t" + i, bytes("u"), 0);
         }

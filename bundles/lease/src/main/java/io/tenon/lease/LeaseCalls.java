@@ -195,14 +195,18 @@ abstract class LeaseCalls implements Leases {
         int place = lessor.table().find(request.getID());
         if (place == LeaseTable.NONE) {
             ifStillUnknown(request.getID(), call, () -> keepAlive(call), () -> keepAliveResponse(before, request.getID(), 0));
-        } else if (!lessor.canRenew(place, call.askedNanos)) {
+        } else if (!lessor.canRenew(place, settings.clock().nanos(call.askedNanos))) {
             waitForEnd(new LateRenewal(call, before, call.askedNanos + services.waitNanos));
         } else if (settings.checkpoints() && lessor.table().checkpointSeconds(place) > 0) {
             clearCheckpoint(request.getID(), call.reply, () -> keepAlive(call));
         } else {
-            lessor.renew(place, services.nanoClock.getAsLong());
+            lessor.renew(place, expiryTimeNanos());
             call.reply.accept(keepAliveResponse(before, request.getID(), lessor.table().ttlSeconds(place)));
         }
+    }
+
+    private long expiryTimeNanos() {
+        return settings.clock().nanos(services.nanoClock.getAsLong());
     }
 
     /** @param here repeats the call on this member, on the apply loop */
@@ -257,7 +261,7 @@ abstract class LeaseCalls implements Leases {
         } else if (!lessor.leads()) {
             askLeader(call, here -> new ForwardedCall.TimeToLive(request, now, call.reply, here), () -> timeToLive(call));
         } else {
-            response.setTTL((lessor.table().expiryNanos(place) - services.nanoClock.getAsLong()) / LeaseSettings.SECOND_NANOS);
+            response.setTTL((lessor.table().expiryNanos(place) - expiryTimeNanos()) / LeaseSettings.SECOND_NANOS);
             response.setGrantedTTL(lessor.table().ttlSeconds(place));
             if (request.getKeys()) {
                 response.addAllKeys(lessor.keysOf(place));
@@ -334,7 +338,7 @@ abstract class LeaseCalls implements Leases {
             return;
         }
         List<Ending> endings = new ArrayList<>(lessor.table().size());
-        long nowNanos = services.nanoClock.getAsLong();
+        long nowNanos = expiryTimeNanos();
         lessor.forEach(place -> endings.add(new Ending(lessor.table().id(place),
                 lessor.leads() ? lessor.table().expiryNanos(place) - nowNanos : 0)));
         ResponseHeader now = header();

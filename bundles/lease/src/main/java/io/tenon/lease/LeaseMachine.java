@@ -8,6 +8,7 @@ import io.tenon.api.Slot;
 import io.tenon.api.config.Compat;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.lease.Leases;
+import io.tenon.api.loop.ExpiryClock;
 import io.tenon.api.loop.LoopHandle;
 import io.tenon.api.loop.LoopHost;
 import io.tenon.api.loop.LoopRole;
@@ -16,6 +17,7 @@ import io.tenon.api.metrics.MetricSink;
 import io.tenon.api.metrics.MetricSource;
 import io.tenon.api.proposal.Proposals;
 import io.tenon.spi.state.ApplyContext;
+import io.tenon.spi.state.Expiring;
 import io.tenon.spi.state.Handover;
 import io.tenon.spi.state.LeasePort;
 import io.tenon.spi.state.Ports;
@@ -58,7 +60,7 @@ import org.slf4j.LoggerFactory;
  * are not: only the leader counts time, and a new one starts anew.
  */
 @Component(service = {StateMachine.class, Leases.class, PeerEndpoint.class, MetricSource.class}, immediate = true)
-public final class LeaseMachine extends LeaseCalls implements StateMachine, LeasePort, PeerEndpoint, MetricSource {
+public final class LeaseMachine extends LeaseCalls implements StateMachine, Expiring, LeasePort, PeerEndpoint, MetricSource {
     private static final Logger LOG = LoggerFactory.getLogger(LeaseMachine.class);
     /** Ticks come every 100 ms. In a longer gap than this, clients could not renew: the process was paused, or the loop waited for a disk. */
     private static final long LONGEST_TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -69,13 +71,19 @@ public final class LeaseMachine extends LeaseCalls implements StateMachine, Leas
     private long nowNanos;
     private long tickedNanos;
 
+    /** With the real clock. */
+    public LeaseMachine(Proposals proposals, WorkerPool workers, Leases slot, LoopHost host, PeerCalls peers, PeerBook peerBook, NodeConfig config) {
+        this(proposals, workers, slot, host, peers, peerBook, config, Optional.empty());
+    }
+
     @Activate
     public LeaseMachine(@Reference(target = Slot.TARGET) Proposals proposals, @Reference(target = Slot.TARGET) WorkerPool workers,
                         @Reference(target = Slot.TARGET) Leases slot, @Reference(target = Slot.TARGET) LoopHost host,
                         @Reference(target = Slot.TARGET) PeerCalls peers, @Reference(target = Slot.TARGET) PeerBook peerBook,
-                        @Reference NodeConfig config) {
+                        @Reference NodeConfig config, @Reference Optional<ExpiryClock> clock) {
         this(new LeaseCalls.Services(proposals, workers, slot, host::nowNanos, config.timing().requestTimeout().toNanos(),
-                new LeaseForwarder(new LeaseForwarder.Services(peers, peerBook, proposals, host::nowNanos))), LeaseSettings.of(config));
+                new LeaseForwarder(new LeaseForwarder.Services(peers, peerBook, proposals, host::nowNanos))),
+                LeaseSettings.of(config, clock.orElse(ExpiryClock.REAL)));
         LoopHandle handle = host.attach(LoopRole.WATCH, "lease-forwarding", services.leaseForwarder());
         services.leaseForwarder().onWork(handle::wake);
         forwardingLoop = Optional.of(handle);
@@ -83,7 +91,7 @@ public final class LeaseMachine extends LeaseCalls implements StateMachine, Leas
 
     LeaseMachine(LeaseCalls.Services services, LeaseSettings settings) {
         super(settings, services);
-        leaseRevoker = new LeaseRevoker(lessor, services.proposals(), this::asRoot);
+        leaseRevoker = new LeaseRevoker(lessor, services.proposals(), this::asRoot, settings.clock());
         endpoint = new LeaseEndpoint(this);
     }
 
@@ -156,7 +164,7 @@ public final class LeaseMachine extends LeaseCalls implements StateMachine, Leas
         if (exists(id)) {
             throw Refusals.LEASE_EXISTS.asException();
         }
-        long ttlSeconds = lessor.table().ttlSeconds(lessor.grant(id, request.getTTL(), context.nowNanos()));
+        long ttlSeconds = lessor.table().ttlSeconds(lessor.grant(id, request.getTTL(), settings.clock().nanos(context.nowNanos())));
         lessor.counts().granted(ttlSeconds);
         context.put(Bucket.LEASE, LeaseRow.key(id), LeaseRow.value(id, ttlSeconds, 0));
         return LeaseGrantResponse.newBuilder().setHeader(context.header(context.ports().keyspace().revision())).setID(id)
@@ -203,7 +211,7 @@ public final class LeaseMachine extends LeaseCalls implements StateMachine, Leas
     @Override
     public void tick(ApplyContext context, long atNanos) {
         long sinceLastNanos = atNanos - tickedNanos;
-        if (lessor.leads() && sinceLastNanos > LONGEST_TICK_NANOS && !isAtRest()) {
+        if (lessor.leads() && sinceLastNanos > LONGEST_TICK_NANOS && !isAtRest() && !settings.clock().isControlled()) {
             LOG.warn("this member was paused, leases are extended took-ms={} leases={}", sinceLastNanos / 1_000_000, lessor.table().size());
             lessor.prolong(sinceLastNanos);
         }
@@ -211,6 +219,11 @@ public final class LeaseMachine extends LeaseCalls implements StateMachine, Leas
         nowNanos = atNanos;
         leaseRevoker.tick(atNanos);
         tick(atNanos);
+    }
+
+    @Override
+    public boolean expireDue(long loopNanos) {
+        return leaseRevoker.lookNow(loopNanos);
     }
 
     /** Ticks that are far apart would be taken for a pause, in which clients could not renew. */
@@ -234,7 +247,7 @@ public final class LeaseMachine extends LeaseCalls implements StateMachine, Leas
             tickedNanos = atNanos;
             runsAt(atNanos);
             if (leads) {
-                lessor.lead(atNanos);
+                lessor.lead(settings.clock().nanos(atNanos));
                 mayBeBehind();
             } else {
                 lessor.follow();

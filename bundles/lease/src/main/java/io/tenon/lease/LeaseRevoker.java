@@ -3,6 +3,7 @@ package io.tenon.lease;
 import io.tenon.api.Refusal;
 import io.tenon.api.Refusals;
 import io.tenon.api.Reply;
+import io.tenon.api.loop.ExpiryClock;
 import io.tenon.api.proposal.Proposals;
 import io.tenon.wire.etcdserverpb.InternalRaftRequest;
 import io.tenon.wire.etcdserverpb.LeaseCheckpoint;
@@ -35,6 +36,7 @@ final class LeaseRevoker {
     private final Lessor lessor;
     private final Proposals proposals;
     private final Supplier<RequestHeader> asRoot;
+    private final ExpiryClock clock;
     /** Leases that ended; at most {@link #MOST_EXPIRED}, because the next search waits until they are gone. */
     private final ArrayDeque<Long> expired = new ArrayDeque<>();
     private LeaseCheckpointRequest.Builder checkpoints = LeaseCheckpointRequest.newBuilder();
@@ -47,7 +49,8 @@ final class LeaseRevoker {
     private long nowNanos;
 
     /** @param asRoot the header for what needs permissions */
-    LeaseRevoker(Lessor lessor, Proposals proposals, Supplier<RequestHeader> asRoot) {
+    LeaseRevoker(Lessor lessor, Proposals proposals, Supplier<RequestHeader> asRoot, ExpiryClock clock) {
+        this.clock = clock;
         this.asRoot = asRoot;
         this.lessor = lessor;
         this.proposals = proposals;
@@ -68,7 +71,7 @@ final class LeaseRevoker {
         if (!lessor.leads() || nowNanos - lookAtNanos < 0 || !expired.isEmpty()) {
             return;
         }
-        boolean all = lessor.look(nowNanos, LIMITS, new Found());
+        boolean all = lessor.look(clock.nanos(nowNanos), LIMITS, new Found());
         proposeCheckpoints();
         boolean foundMost = expired.size() >= MOST_EXPIRED;
         // A search that stopped at its limit continues at the next tick.
@@ -76,6 +79,13 @@ final class LeaseRevoker {
         if (!expired.isEmpty()) {
             confirm();
         }
+    }
+
+    /** Searches without waiting for the next search; true if this member leads, and no lease that has ended is left. */
+    boolean lookNow(long atNanos) {
+        lookAtNanos = atNanos;
+        tick(atNanos);
+        return lessor.leads() && expired.isEmpty() && inFlight == 0 && !lessor.isDue(clock.nanos(atNanos));
     }
 
     /** Receives the leases that are due. */
@@ -88,7 +98,7 @@ final class LeaseRevoker {
 
         @Override
         public void checkpoint(int place) {
-            long remainingSeconds = lessor.remainingSecondsUp(place, nowNanos);
+            long remainingSeconds = lessor.remainingSecondsUp(place, clock.nanos(nowNanos));
             if (remainingSeconds < lessor.table().ttlSeconds(place)) {
                 checkpoints.addCheckpoints(LeaseCheckpoint.newBuilder().setID(lessor.table().id(place)).setRemainingTTL(remainingSeconds));
             }
@@ -122,7 +132,8 @@ final class LeaseRevoker {
             confirming = false;
             LOG.warn("expired leases not revoked, leadership not confirmed leases={} reason=\"{}\"", expired.size(), refusal.text());
             for (Long id = expired.poll(); id != null; id = expired.poll()) {
-                lessor.retry(id, nowNanos + RETRY_NANOS);
+                // By a controlled clock, which may be paused, this is at the next search.
+                lessor.retry(id, clock.nanos(nowNanos + RETRY_NANOS));
             }
         }));
     }
@@ -157,7 +168,7 @@ final class LeaseRevoker {
             inFlight--;
             if (!refusal.equals(Refusals.LEASE_NOT_FOUND)) {
                 LOG.warn("expired lease not revoked, will try again lease={} reason=\"{}\"", Long.toHexString(id), refusal.text());
-                lessor.retry(id, nowNanos + RETRY_NANOS);
+                lessor.retry(id, clock.nanos(nowNanos) + RETRY_NANOS);
             }
             send();
         }));

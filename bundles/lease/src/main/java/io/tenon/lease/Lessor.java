@@ -85,6 +85,12 @@ final class Lessor {
         counts.renewed();
         table.checkpointSeconds(place, 0);
         restart(place, nowNanos);
+        if (settings.clock().isControlled()) {
+            // After a jump of the clock, the old deadline would put the lease before others that end earlier.
+            expiryQueue.remove(place);
+            expiryQueue.add(place, attentionAt(place));
+            return;
+        }
         // A new leader extends leases beyond their TTL, so a renewal can shorten one.
         expiryQueue.notAfter(place, attentionAt(place));
     }
@@ -177,6 +183,11 @@ final class Lessor {
             expiryQueue.add(place, attentionAt(place));
         }
         return true;
+    }
+
+    /** Whether {@link #look} has a lease to check. */
+    boolean isDue(long nowNanos) {
+        return expiryQueue.isDue(nowNanos);
     }
 
     /** Limits of one search. */

@@ -48,9 +48,12 @@ public final class Tls {
     /**
      * Two extensions that the JDK's servers do not need. They refuse a client that names the server with an underscore, as containers are named, although the
      * name decides nothing here. And with tickets of TLS 1.2 they cannot exclude a session from being resumed. The JDK has only this way to say so,
-     * and reads it before its first handshake as a server.
+     * and reads it before its first handshake as a server. In the JVM of an application the property would change the application's servers, too.
      */
     private static void disableExtensions() {
+        if ("tenon-embedded".equals(Tls.class.getClassLoader().getName())) {
+            return;
+        }
         String others = System.getProperty(DISABLED, "");
         System.setProperty(DISABLED, (others.isEmpty() ? "" : others + ",") + "server_name,session_ticket");
     }

@@ -4,6 +4,7 @@ import io.tenon.api.Refusal;
 import io.tenon.api.Refusals;
 import io.tenon.api.Reply;
 import io.tenon.api.config.NodeConfig;
+import io.tenon.api.loop.ExpiryClock;
 import io.tenon.api.proposal.Proposals;
 import io.tenon.wire.etcdserverpb.CompactionRequest;
 import io.tenon.wire.etcdserverpb.CompactionResponse;
@@ -23,6 +24,7 @@ import org.slf4j.LoggerFactory;
 final class AutoCompaction {
     private static final Logger LOG = LoggerFactory.getLogger(AutoCompaction.class);
     private final Proposals proposals;
+    private final ExpiryClock clock;
     private final AtomicReference<Outcome> outcome = new AtomicReference<>(Outcome.NONE);
     private Mode mode;
     private boolean leader;
@@ -31,14 +33,15 @@ final class AutoCompaction {
 
     private enum Outcome { NONE, ASKED, DONE, FAILED }
 
-    AutoCompaction(NodeConfig.Compaction config, Proposals proposals) {
+    AutoCompaction(NodeConfig.Compaction config, Proposals proposals, ExpiryClock clock) {
         this.proposals = proposals;
+        this.clock = clock;
         mode = mode(config);
     }
 
-    private static Mode mode(NodeConfig.Compaction config) {
+    private Mode mode(NodeConfig.Compaction config) {
         if (!config.retentionPeriod().isZero()) {
-            return new Periodic(config.retentionPeriod());
+            return new Periodic(config.retentionPeriod(), clock);
         }
         return config.retentionRevisions() > 0 ? new Revisions(config.retentionRevisions()) : new Off();
     }
@@ -52,7 +55,13 @@ final class AutoCompaction {
         leader = nowLeader;
     }
 
-    void tick(long nowNanos, long revision) {
+    /** True if this member leads, and has no compaction under way. */
+    boolean isIdleLeader() {
+        return leader && outcome.get() == Outcome.NONE;
+    }
+
+    void tick(long loopNanos, long revision) {
+        long nowNanos = clock.nanos(loopNanos);
         settle();
         OptionalLong due = mode.due(nowNanos, revision);
         if (due.isEmpty() || !leader || outcome.get() != Outcome.NONE) {
@@ -164,11 +173,13 @@ final class AutoCompaction {
         private final long noteNanos;
         private final int mostNotes;
         private final long periodNanos;
+        private final ExpiryClock clock;
         private final Deque<Long> notes = new ArrayDeque<>();
         private long nextNoteNanos;
         private long nextCompactionNanos;
 
-        Periodic(Duration period) {
+        Periodic(Duration period, ExpiryClock clock) {
+            this.clock = clock;
             Duration interval = period.compareTo(LONGEST_INTERVAL) < 0 ? period : LONGEST_INTERVAL;
             periodNanos = period.toNanos();
             intervalNanos = interval.toNanos();
@@ -185,9 +196,13 @@ final class AutoCompaction {
             if (nowNanos - nextNoteNanos < 0) {
                 return OptionalLong.empty();
             }
-            nextNoteNanos = nowNanos + noteNanos;
-            notes.addLast(revision);
-            if (notes.size() > mostNotes) {
+            // The revision was the same during all the time that a test has skipped.
+            long skippedNanos = clock.isControlled() ? nowNanos - nextNoteNanos : 0;
+            nextNoteNanos = nowNanos + noteNanos - skippedNanos % noteNanos;
+            for (long note = 0; note <= Math.min(mostNotes, skippedNanos / noteNanos); note++) {
+                notes.addLast(revision);
+            }
+            while (notes.size() > mostNotes) {
                 notes.removeFirst();
             }
             boolean isTime = nowNanos - nextCompactionNanos >= 0;

@@ -7,6 +7,7 @@ import io.tenon.api.Slot;
 import io.tenon.api.answer.AnswerMemory;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.kv.KeyValues;
+import io.tenon.api.loop.ExpiryClock;
 import io.tenon.api.loop.WorkerPool;
 import io.tenon.api.metrics.MetricSink;
 import io.tenon.api.metrics.MetricSource;
@@ -23,6 +24,7 @@ import io.tenon.spi.history.HistoryKeeper;
 import io.tenon.spi.kv.DeleteCheck;
 import io.tenon.spi.state.ApplyContext;
 import io.tenon.spi.state.Arrival;
+import io.tenon.spi.state.Expiring;
 import io.tenon.spi.state.Handover;
 import io.tenon.spi.state.KeyspacePort;
 import io.tenon.spi.state.Ports;
@@ -52,7 +54,7 @@ import org.osgi.service.component.annotations.ReferencePolicy;
  * connects the parts of this bundle.
  */
 @Component(immediate = true, service = {StateMachine.class, KeyspacePort.class, KeyValues.class, MetricSource.class, Mvcc.class})
-public final class Mvcc extends KeyValueService implements StateMachine, KeyspacePort, MetricSource {
+public final class Mvcc extends KeyValueService implements StateMachine, Expiring, KeyspacePort, MetricSource {
     private final WorkerPool workers;
     private final NodeConfig config;
     private final AutoCompaction autoCompaction;
@@ -66,6 +68,11 @@ public final class Mvcc extends KeyValueService implements StateMachine, Keyspac
 
     private enum Phase { NEW, ACTIVE, HANDED_OVER }
 
+    /** With the real clock. */
+    public Mvcc(Proposals proposals, WorkerPool workers, AnswerMemory memory, KeyValues successor, NodeControl node, NodeConfig config) {
+        this(proposals, workers, memory, successor, node, config, Optional.empty());
+    }
+
     /**
      * @param successor the slot of the KV service: answers once this keyspace was handed over
      * @param node      is stopped when a row turns out to be damaged or lost
@@ -73,12 +80,12 @@ public final class Mvcc extends KeyValueService implements StateMachine, Keyspac
     @Activate
     public Mvcc(@Reference(target = Slot.TARGET) Proposals proposals, @Reference(target = Slot.TARGET) WorkerPool workers,
                 @Reference(target = Slot.TARGET) AnswerMemory memory, @Reference(target = Slot.TARGET) KeyValues successor,
-                @Reference(target = Slot.TARGET) NodeControl node, @Reference NodeConfig config) {
+                @Reference(target = Slot.TARGET) NodeControl node, @Reference NodeConfig config, @Reference Optional<ExpiryClock> clock) {
         super(proposals, successor, new LongRead.Tools(new Reads(workers, node::fail), memory), config);
         this.workers = workers;
         this.config = config;
         historyKeepers = new HistoryKeepers(config.dataDirectory().resolve("member/tenon/history"));
-        autoCompaction = new AutoCompaction(config.compaction(), proposals);
+        autoCompaction = new AutoCompaction(config.compaction(), proposals, clock.orElse(ExpiryClock.REAL));
         compaction = newCompaction();
     }
 
@@ -222,6 +229,18 @@ public final class Mvcc extends KeyValueService implements StateMachine, Keyspac
         historyKeepers.tick(nowNanos, keyspace.revision());
         compaction.tick(context, nowNanos);
         autoCompaction.tick(nowNanos, keyspace.revision());
+    }
+
+    @Override
+    public boolean expireDue(long loopNanos) {
+        autoCompaction.tick(loopNanos, keyspace.revision());
+        return autoCompaction.isIdleLeader();
+    }
+
+    @Override
+    public void restartSchedule(long loopNanos) {
+        autoCompaction.change(config.compaction());
+        autoCompaction.tick(loopNanos, keyspace.revision());
     }
 
     @Override
