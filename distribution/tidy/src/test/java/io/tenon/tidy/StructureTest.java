@@ -48,6 +48,8 @@ class StructureTest {
     void onlyChildProcessStartsProcesses() throws IOException {
         Map<String, String> sources = sources();
         sources.remove("distribution/tidy/src/test/java/io/tenon/tidy/StructureTest.java");
+        // It is shipped without the testkit, and its process ends with its input.
+        sources.remove("distribution/embedded/src/main/java/io/tenon/embedded/HostConnection.java");
         sources.values().removeIf(source -> !START.matcher(source).find());
         assertEquals(Set.of(STARTER), sources.keySet(), "use ChildProcess.builder instead");
     }

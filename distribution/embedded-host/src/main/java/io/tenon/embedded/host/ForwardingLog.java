@@ -1,0 +1,108 @@
+package io.tenon.embedded.host;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import org.slf4j.ILoggerFactory;
+import org.slf4j.IMarkerFactory;
+import org.slf4j.Marker;
+import org.slf4j.event.Level;
+import org.slf4j.helpers.BasicMarkerFactory;
+import org.slf4j.helpers.LegacyAbstractLogger;
+import org.slf4j.helpers.MessageFormatter;
+import org.slf4j.helpers.NOPMDCAdapter;
+import org.slf4j.spi.MDCAdapter;
+import org.slf4j.spi.SLF4JServiceProvider;
+
+/** The slf4j of embedded members: it hands each line from INFO up to the application, with the name of the member whose thread wrote it. */
+public final class ForwardingLog implements SLF4JServiceProvider {
+    /** Threads of a member inherit its name from the thread that starts it. */
+    static final InheritableThreadLocal<String> MEMBER = new InheritableThreadLocal<>();
+    private static volatile BiConsumer<String, String> target = (_, _) -> { };
+
+    private final IMarkerFactory markers = new BasicMarkerFactory();
+
+    /** Called by slf4j alone. */
+    public ForwardingLog() {
+    }
+
+    static void forwardTo(BiConsumer<String, String> levelAndText) {
+        target = levelAndText;
+    }
+
+    @Override
+    public ILoggerFactory getLoggerFactory() {
+        return ForwardingLogger::new;
+    }
+
+    @Override
+    public IMarkerFactory getMarkerFactory() {
+        return markers;
+    }
+
+    @Override
+    public MDCAdapter getMDCAdapter() {
+        return new NOPMDCAdapter();
+    }
+
+    @Override
+    public String getRequestedApiVersion() {
+        return "2.0.99";
+    }
+
+    @Override
+    public void initialize() {
+        // There is no configuration.
+    }
+
+    private static final class ForwardingLogger extends LegacyAbstractLogger {
+        private final boolean isTenons;
+
+        ForwardingLogger(String name) {
+            this.name = name;
+            isTenons = name.startsWith("io.tenon.");
+        }
+
+        @Override
+        protected void handleNormalizedLoggingCall(Level level, Marker marker, String pattern, Object[] arguments, Throwable failure) {
+            var text = new StringWriter();
+            text.append(Optional.ofNullable(MEMBER.get()).orElse("host")).append(' ').append(name.substring(name.lastIndexOf('.') + 1)).append(": ")
+                    .append(MessageFormatter.basicArrayFormat(pattern, arguments));
+            if (failure != null) {
+                failure.printStackTrace(new PrintWriter(text.append('\n')));
+            }
+            target.accept(level.name(), text.toString());
+        }
+
+        @Override
+        protected String getFullyQualifiedCallerName() {
+            return ForwardingLogger.class.getName();
+        }
+
+        @Override
+        public boolean isTraceEnabled() {
+            return false;
+        }
+
+        @Override
+        public boolean isDebugEnabled() {
+            return false;
+        }
+
+        @Override
+        public boolean isInfoEnabled() {
+            return isTenons;
+        }
+
+        @Override
+        public boolean isWarnEnabled() {
+            return true;
+        }
+
+        @Override
+        public boolean isErrorEnabled() {
+            return true;
+        }
+    }
+}

@@ -1,0 +1,170 @@
+package io.tenon.embedded;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** The settings of an embedded cluster. Used by one thread; it may start several clusters. */
+public final class TenonBuilder {
+    private static final int MOST_MEMBERS = 7;
+    private static final int LAST_PORT = 65_535;
+
+    /** In the words of the host's command; of two with one name the later one counts. */
+    private final List<String> settings = new ArrayList<>(List.of("members=1", "port=0"));
+    private Optional<Path> directory = Optional.empty();
+    private boolean inThisJvm;
+
+    TenonBuilder() {
+    }
+
+    /**
+     * Sets the size of the cluster.
+     *
+     * @param count from 1, the default, to 7
+     * @return this
+     */
+    public TenonBuilder members(int count) {
+        if (count < 1 || count > MOST_MEMBERS) {
+            throw new IllegalArgumentException("a cluster has 1 to " + MOST_MEMBERS + " members, not " + count);
+        }
+        return with("members=" + count);
+    }
+
+    /**
+     * Sets the client ports, which are free ones by default.
+     *
+     * @param first of the first member, such as 2379; the others have the next ones
+     * @return this
+     */
+    public TenonBuilder port(int first) {
+        if (first < 0 || first > LAST_PORT) {
+            throw new IllegalArgumentException("there is no port " + first);
+        }
+        return with("port=" + first);
+    }
+
+    /**
+     * Keeps the data, with syncs as a server makes them, and adds the shell and the web console. The start prints the commands that open them.
+     *
+     * @param path has a data directory for each member, {@code m1.etcd} and so on; created if it does not exist
+     * @return this
+     */
+    public TenonBuilder directory(Path path) {
+        directory = Optional.of(path.toAbsolutePath().normalize());
+        return with("directory=" + directory.get());
+    }
+
+    /**
+     * Serves clients with TLS; see {@link Tenon#trustedCertificates()}.
+     *
+     * @return this
+     */
+    public TenonBuilder tls() {
+        return with("tls");
+    }
+
+    /**
+     * Adds a user, and makes all clients log in. {@code root} may do everything; any other user may read and write all keys.
+     *
+     * @param name     not empty
+     * @param password not empty
+     * @return this
+     */
+    public TenonBuilder user(String name, String password) {
+        if (name.isEmpty() || password.isEmpty()) {
+            throw new IllegalArgumentException("a user needs a name and a password");
+        }
+        return with("user=" + name).with(password);
+    }
+
+    /**
+     * Gives every member flags of etcd or Tenon. Those for addresses, directories and the log are refused at the start.
+     *
+     * @param flags each with its value, such as {@code --auto-compaction-retention=1h}
+     * @return this
+     */
+    public TenonBuilder flags(String... flags) {
+        for (String flag : flags) {
+            if (!flag.startsWith("-")) {
+                throw new IllegalArgumentException("\"" + flag + "\" is no flag: write --name=value");
+            }
+            with(flag);
+        }
+        return this;
+    }
+
+    /**
+     * Starts with the clock paused, so that only {@link TenonClock#advance} moves it.
+     *
+     * @return this
+     */
+    public TenonBuilder pausedClock() {
+        return with("paused");
+    }
+
+    /**
+     * Stops the timers of heartbeats and elections, except while {@link TenonClock#advance} or another method waits for the cluster. A cluster that has lost its
+     * leader then has none until the test goes on, and a member at a breakpoint causes no election. Election timeouts are random, as in etcd: after the loss of
+     * a leader, skipping less than one second elects none, and skipping between one and a few may.
+     *
+     * @return this
+     */
+    public TenonBuilder controlledElections() {
+        return with("elections");
+    }
+
+    /**
+     * Runs the members in this JVM, with a class loader of their own. Needs Java 25.
+     *
+     * @return this
+     */
+    public TenonBuilder inThisJvm() {
+        inThisJvm = true;
+        return this;
+    }
+
+    private TenonBuilder with(String setting) {
+        settings.add(setting);
+        return this;
+    }
+
+    /**
+     * Starts the cluster.
+     *
+     * @return a cluster whose members all serve
+     * @throws TenonException it did not start; nothing of it is left
+     */
+    public Tenon start() {
+        SharedHost host = inThisJvm ? SharedHost.ofThisJvm() : SharedHost.ofProcess();
+        List<String> all = new ArrayList<>(settings);
+        all.add("temporary=" + Path.of(System.getProperty("java.io.tmpdir")).toAbsolutePath());
+        Tenon started;
+        try {
+            started = new Tenon(host, all);
+        } catch (RuntimeException | Error failure) {
+            host.release();
+            throw failure;
+        }
+        if (directory.isPresent()) {
+            System.out.println("Tenon serves at " + started.endpoint() + " with its data in " + directory.get() + "\n  shell:    "
+                    + host.toolCommand("shell", started.member(1).dataDirectory()) + "\n  console:  "
+                    + host.toolCommand("console", started.member(1).dataDirectory()));
+        }
+        return started;
+    }
+
+    /**
+     * Starts the cluster and runs code against it, while one member at a time is killed, cut off or given a slow disk, and then repaired. The seed repeats the
+     * faults. It does not repeat how threads of the code and of the members are scheduled, so a failure that needs a rare race may take several runs.
+     *
+     * @param seed decides the faults, their order and their times
+     * @param test the code; it fails by throwing
+     * @throws AssertionError the code has failed; the message has the seed and the faults
+     */
+    public void simulate(long seed, Tenon.Scenario test) {
+        try (Tenon etcd = start()) {
+            new SeededFaults(etcd, seed).during(test);
+        }
+    }
+}

@@ -1,0 +1,152 @@
+package io.tenon.embedded;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.etcd.jetcd.options.GetOption;
+import io.tenon.harness.Await;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Test;
+
+/** The clock of a cluster that {@link TenonTest} shares between tests. */
+@TenonTest(flags = {"--auto-compaction-retention=1h", "--auth-token-ttl=300"})
+class ClockIT {
+    private final Tenon etcd;
+    private final TextClient client;
+
+    ClockIT(Tenon etcd) {
+        this.etcd = etcd;
+        client = new TextClient(System.getProperty("tenon.endpoints"));
+    }
+
+    @AfterEach
+    void close() {
+        client.close();
+    }
+
+    @RepeatedTest(10)
+    void leaseOfAnHourEndsAfterExactlyAnHour() {
+        assertEquals(List.of(), client.keys());
+        long lease = client.putFor("a", 3600);
+        etcd.clock().advance(Duration.ofHours(1).minusMillis(1));
+        assertEquals(List.of("a"), client.keys());
+        etcd.clock().advance(Duration.ofMillis(1));
+        assertEquals(List.of(), client.keys());
+        assertEquals(-1, client.ttl(lease));
+        client.putFor("left for the next reset", 5);
+    }
+
+    @Test
+    void leasesEndInTheOrderOfTheirEndsAndGrants() {
+        BlockingQueue<String> events = client.watchAfter(client.put("first"));
+        List<Integer> numbers = IntStream.range(0, 60).boxed().toList();
+        numbers.forEach(number -> client.putFor("k" + number, 30 - number % 3 * 10));
+        TextClient.take(events, numbers.size());
+        etcd.clock().advance(Duration.ofDays(1));
+        assertEquals(numbers.stream().sorted(Comparator.comparingInt(number -> -number % 3)).map(number -> "DELETE k" + number).toList(),
+                TextClient.take(events, numbers.size()));
+    }
+
+    @Test
+    void moreLeasesThanOneSearchFindsEndInOneAdvance() {
+        IntStream.range(0, 12).forEach(_ -> IntStream.range(0, 100).mapToObj(_ -> client.jetcd.getLeaseClient().grant(10)).toList().forEach(TextClient::await));
+        client.putFor("last", 10);
+        etcd.clock().advance(Duration.ofSeconds(10));
+        assertEquals(List.of(), client.keys());
+    }
+
+    @Test
+    void renewalCountsFromTheAdvancedTime() {
+        long lease = client.putFor("a", 60);
+        etcd.clock().advance(Duration.ofSeconds(50));
+        assertEquals(9, client.ttl(lease));
+        client.renew(lease);
+        etcd.clock().advance(Duration.ofSeconds(50));
+        assertEquals(9, client.ttl(lease));
+    }
+
+    @Test
+    void renewedLeaseEndsAfterOneThatItHasOvertaken() {
+        long renewed = client.putFor("renewed", 60);
+        client.putFor("left", 70);
+        BlockingQueue<String> events = client.watchAfter(client.put("last"));
+        etcd.clock().advance(Duration.ofSeconds(50));
+        client.renew(renewed);
+        etcd.clock().advance(Duration.ofHours(1));
+        assertEquals(List.of("DELETE left", "DELETE renewed"), TextClient.take(events, 2));
+    }
+
+    @Test
+    void pausedClockStandsUntilItIsResumed() {
+        Instant before = etcd.clock().now();
+        client.putFor("a", 2);
+        etcd.clock().advance(Duration.ofMillis(1900));
+        assertEquals(before.plusMillis(1900), etcd.clock().now());
+        etcd.clock().resume();
+        Await.until("the end of the lease", () -> client.keys().isEmpty());
+    }
+
+    @Test
+    void clockDoesNotGoBack() {
+        assertThrows(IllegalArgumentException.class, () -> etcd.clock().advance(Duration.ofNanos(-1)));
+        etcd.clock().advance(Duration.ofDays(1));
+        Instant advanced = etcd.clock().now();
+        etcd.reset();
+        assertFalse(etcd.clock().now().isBefore(advanced));
+    }
+
+    @Test
+    void revisionsOlderThanTheRetentionAreCompacted() {
+        long old = client.put("a");
+        client.put("a");
+        etcd.clock().advance(Duration.ofMinutes(59));
+        assertEquals(List.of("a"), client.keys(GetOption.builder().withRevision(old)));
+        IntStream.range(0, 7).forEach(_ -> etcd.clock().advance(Duration.ofMinutes(10)));
+        assertTrue(TextClient.refusal(() -> client.keys(GetOption.builder().withRevision(old))).contains("has been compacted"));
+    }
+
+    private HttpResponse<String> post(String path, String token, String json) throws Exception {
+        try (HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+            var request = HttpRequest.newBuilder(URI.create(etcd.endpoint() + "/v3/" + path)).POST(HttpRequest.BodyPublishers.ofString(json));
+            return http.send((token.isEmpty() ? request : request.header("Authorization", token)).build(), HttpResponse.BodyHandlers.ofString());
+        }
+    }
+
+    /** jetcd would log in again by itself. */
+    @Test
+    void tokenExpiresAndResetRemovesItsUser() throws Exception {
+        String root = "{\"name\": \"root\", \"password\": \"secret\"}";
+        post("auth/user/add", "", root);
+        post("auth/user/grant", "", "{\"user\": \"root\", \"role\": \"root\"}");
+        post("auth/enable", "", "{}");
+        String token = post("auth/authenticate", "", root).body().replaceAll("(?s).*\"token\":\\s*\"([^\"]+)\".*", "$1");
+        etcd.clock().advance(Duration.ofSeconds(299));
+        assertEquals(200, post("auth/user/list", token, "{}").statusCode());
+        etcd.clock().advance(Duration.ofSeconds(300));
+        assertTrue(post("auth/user/list", token, "{}").body().contains("invalid auth token"));
+        etcd.reset();
+        assertEquals(List.of(), TextClient.await(client.jetcd.getAuthClient().userList()).getUsers());
+    }
+
+    @Nested
+    class Inner {
+        @Test
+        void nestedClassHasTheSameCluster(Tenon inner) {
+            assertEquals(etcd, inner);
+        }
+    }
+}

@@ -1,0 +1,100 @@
+package io.tenon.embedded;
+
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.etcd.jetcd.ByteSequence;
+import io.etcd.jetcd.Client;
+import io.etcd.jetcd.ClientBuilder;
+import io.etcd.jetcd.options.GetOption;
+import io.etcd.jetcd.options.LeaseOption;
+import io.etcd.jetcd.options.PutOption;
+import io.etcd.jetcd.options.WatchOption;
+import io.tenon.harness.Await;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+
+/** jetcd, with text for keys and values, and calls that wait for their answers. */
+final class TextClient implements AutoCloseable {
+    private static final long PATIENCE_SECONDS = 60;
+
+    final Client jetcd;
+
+    TextClient(String endpoint) {
+        this(Client.builder().endpoints(endpoint));
+    }
+
+    TextClient(ClientBuilder builder) {
+        jetcd = builder.build();
+    }
+
+    static ByteSequence bytes(String text) {
+        return ByteSequence.from(text, StandardCharsets.UTF_8);
+    }
+
+    static <T> T await(CompletableFuture<T> call) {
+        return call.orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS).join();
+    }
+
+    /** @return the new revision */
+    long put(String key) {
+        return await(beginPut(key));
+    }
+
+    CompletableFuture<Long> beginPut(String key) {
+        return jetcd.getKVClient().put(bytes(key), bytes("v")).thenApply(answer -> answer.getHeader().getRevision());
+    }
+
+    /** @return the id of a new lease that has the key */
+    long putFor(String key, long ttlSeconds) {
+        long lease = await(jetcd.getLeaseClient().grant(ttlSeconds)).getID();
+        await(jetcd.getKVClient().put(bytes(key), bytes("v"), PutOption.builder().withLeaseId(lease).build()));
+        return lease;
+    }
+
+    long ttl(long lease) {
+        return await(jetcd.getLeaseClient().timeToLive(lease, LeaseOption.DEFAULT)).getTTL();
+    }
+
+    void renew(long lease) {
+        await(jetcd.getLeaseClient().keepAliveOnce(lease));
+    }
+
+    List<String> keys() {
+        return keys(GetOption.builder());
+    }
+
+    List<String> keys(GetOption.Builder option) {
+        ByteSequence zero = ByteSequence.from(new byte[1]);
+        return await(jetcd.getKVClient().get(zero, option.withRange(zero).build())).getKvs().stream().map(pair -> pair.getKey().toString()).toList();
+    }
+
+    /** Gets a line such as {@code DELETE a} for each event after this revision. */
+    BlockingQueue<String> watchAfter(long revision) {
+        BlockingQueue<String> events = new LinkedBlockingQueue<>();
+        ByteSequence zero = ByteSequence.from(new byte[1]);
+        jetcd.getWatchClient().watch(zero, WatchOption.builder().withRange(zero).withRevision(revision + 1).build(),
+                answer -> answer.getEvents().forEach(event -> events.add(event.getEventType() + " " + event.getKeyValue().getKey())));
+        return events;
+    }
+
+    static List<String> take(BlockingQueue<String> events, int count) {
+        Await.until(count + " events", () -> events.size() >= count);
+        return IntStream.range(0, count).mapToObj(_ -> events.remove()).toList();
+    }
+
+    /** The message of a call that must fail. */
+    static String refusal(Runnable call) {
+        return assertThrows(CompletionException.class, call::run).getMessage();
+    }
+
+    @Override
+    public void close() {
+        jetcd.close();
+    }
+}
