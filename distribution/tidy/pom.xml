@@ -14,6 +14,12 @@
   <name>Tenon tidy</name>
   <description>Checks the built jars and the sources: dependencies between bundles, names of tests, sizes of files, methods and classes. Built last.</description>
 
+  <properties>
+    <!-- There is no jar. -->
+    <maven.install.skip>true</maven.install.skip>
+    <maven.deploy.skip>true</maven.deploy.skip>
+  </properties>
+
   <dependencies>
     <dependency>
       <!-- What is read; only its place in the build order is used. -->

@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,7 +24,9 @@ class PrepareIT {
     @TempDir
     private Path folder;
 
+    /** Each build runs the command twice, for the image and for the packages; this adds a folder that is named. */
     @Test
+    @Tag("long")
     void aotCacheIsCreatedAndReused() throws IOException {
         Path learned = folder.resolve("learned");
         String printed = CommandResult.of(List.of(ServerKind.image().resolve("bin/tenon").toString(), "prepare"), Map.of("TENON_AOT", learned.toString()), "")

@@ -22,6 +22,7 @@ import io.tenon.testkit.FreePorts;
 import io.tenon.wire.etcdserverpb.PutRequest;
 import io.tenon.wire.etcdserverpb.RangeRequest;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.HexFormat;
@@ -50,7 +51,8 @@ class TracingIT {
         final Server server;
 
         Collector(int port) throws IOException {
-            server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", port)).addService(ServerServiceDefinition.builder(SERVICE)
+            server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
+                    .addService(ServerServiceDefinition.builder(SERVICE)
                     .addMethod(RawMethods.of(MethodType.UNARY, SERVICE + "/Export"), ServerCalls.asyncUnaryCall(this::export)).build()).build().start();
         }
 

@@ -84,7 +84,8 @@ class DebianPackageIT {
     @Test
     void purgeAsksBeforeItRemovesData() {
         machine.ok("mkdir -p /var/lib/tenon/member /etc/systemd/system; systemctl mask tenon; " + INSTALL);
-        String said = machine.ok("echo yes | DEBIAN_FRONTEND=teletype dpkg --purge tenon; systemctl unmask tenon; test ! -e /var/lib/tenon");
+        String said = machine.ok(
+                "systemctl unmask tenon; echo yes | DEBIAN_FRONTEND=teletype script -qec 'dpkg --purge tenon' /dev/null; test ! -e /var/lib/tenon");
         assertTrue(said.contains("Remove the data of Tenon?"), said);
     }
 
@@ -106,7 +107,7 @@ class DebianPackageIT {
                 """);
         String client = "export ETCDCTL_ENDPOINTS=https://127.0.0.1:12379 ETCDCTL_CACERT=/etc/etcd/ca.crt; ";
         String members = machine.ok(client + "etcdctl put k v >&2; etcdctl member list");
-        assertTrue(machine.ok(INSTALL).contains("Tenon was not started"));
+        assertTrue(machine.ok(INSTALL + " 2>&1").contains("Tenon was not started"));
         assertTrue(machine.ok("tenon take-over-etcd --dry-run").contains("copy /var/lib/etcd/default/member"));
         assertRefused("tenon take-over-etcd --yes", "etcd is running");
         assertRefused("systemctl stop etcd; echo n | tenon take-over-etcd", "nothing was changed");

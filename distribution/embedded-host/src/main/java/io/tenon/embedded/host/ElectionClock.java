@@ -2,41 +2,47 @@ package io.tenon.embedded.host;
 
 import io.tenon.api.loop.Loop;
 import io.tenon.api.loop.LoopHandle;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The time of the Raft loops of a cluster, which decides heartbeats and elections. It may stand, or run faster than real time, so a test need not wait for an
+ * The time of the Raft loops of a cluster, which decides heartbeats and elections. It may be paused, or skip time, so a test need not wait for an
  * election timeout and the members keep etcd's timeouts, on which the shortest TTL of a lease depends. Thread-safe.
  */
 final class ElectionClock {
     private final Set<LoopHandle> loops = ConcurrentHashMap.newKeySet();
     private long readAtNanos = System.nanoTime();
     private long nanos = readAtNanos;
-    private int speed = 1;
+    private boolean paused;
 
     synchronized long nanos() {
         long nowNanos = System.nanoTime();
-        nanos += (nowNanos - readAtNanos) * speed;
+        nanos += paused ? 0 : nowNanos - readAtNanos;
         readAtNanos = nowNanos;
         return nanos;
     }
 
-    /** @param factor of real time; 0 stops the clock */
-    void speed(int factor) {
+    synchronized void pause() {
+        nanos();
+        paused = true;
+    }
+
+    /** Resumes the clock if it is paused, and skips some time. */
+    void run(Duration skipped) {
         synchronized (this) {
-            if (factor == speed) {
+            if (!paused && skipped.isZero()) {
                 return;
             }
-            nanos();
-            speed = factor;
+            nanos = nanos() + skipped.toNanos();
+            paused = false;
         }
         loops.forEach(LoopHandle::wake);
     }
 
     private synchronized long realTimeOf(long atNanos) {
         long leftNanos = atNanos - nanos();
-        return atNanos == Loop.NEVER || speed == 0 && leftNanos > 0 ? Loop.NEVER : readAtNanos + leftNanos / Math.max(1, speed);
+        return atNanos == Loop.NEVER || paused && leftNanos > 0 ? Loop.NEVER : readAtNanos + leftNanos;
     }
 
     /** The loop with this clock in the place of its host's. */
@@ -54,7 +60,7 @@ final class ElectionClock {
         };
     }
 
-    /** The loop is woken when the speed changes, until it is removed. */
+    /** The loop is woken when the clock is resumed or skips, until it is removed. */
     void add(LoopHandle loop) {
         loops.add(loop);
     }

@@ -42,8 +42,10 @@ import org.osgi.framework.BundleException;
 final class HostedCluster implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Duration POLL = Duration.ofNanos(200_000);
-    /** While a command waits for an election, its timers run this much faster; after a while they do not, in case the machine cannot keep up. */
-    private static final int HURRY = 10;
+    /** While a command waits for an election, it skips a heartbeat this often; after a while it does not, in case the machine cannot keep up. */
+    private static final Duration HURRIED_POLL = Duration.ofMillis(10);
+    /** For waits that the time of elections does not limit. */
+    private static final Duration UNLIMITED = Duration.ofNanos(Long.MAX_VALUE);
     private static final Duration LONGEST_HURRY = Duration.ofSeconds(1);
     private static final Duration SLOWEST_AWAITED_DISK = Duration.ofMillis(500);
     /** Clients of a killed member resume their watches within this time, and could not after a compaction. */
@@ -211,16 +213,16 @@ final class HostedCluster implements AutoCloseable {
 
     /** The election comes before the jump: a new leader gives each lease its whole TTL, which would otherwise begin after the time that has passed. */
     void advance(Duration time) throws InterruptedException {
-        Optional<HostedMember> leader = settle(settings.controlsElections() ? time : PATIENCE.multipliedBy(HURRY), _ -> true);
+        Optional<HostedMember> leader = settle(settings.controlsElections() ? time : UNLIMITED, now -> onApplyLoop(now, Expiring::expireDue));
         clock().advance(time);
         if (leader.isPresent()) {
-            settle(PATIENCE.multipliedBy(HURRY), now -> onApplyLoop(now, Expiring::expireDue)
+            settle(UNLIMITED, now -> onApplyLoop(now, Expiring::expireDue)
                     && awaited(now).stream().allMatch(HostedCluster::isCurrent) && awaited(now).stream().allMatch(HostedCluster::hasNotifiedWatchers));
         }
     }
 
     private Optional<HostedMember> settle() throws InterruptedException {
-        return settle(PATIENCE.multipliedBy(HURRY), _ -> true);
+        return settle(UNLIMITED, _ -> true);
     }
 
     /**
@@ -244,11 +246,14 @@ final class HostedCluster implements AutoCloseable {
                         || around.elections().nanos() - electionStartNanos >= electionTime.toNanos())) {
                     return Optional.empty();
                 }
-                around.elections().speed(leader.isEmpty() && mayHurry(startNanos) ? HURRY : 1);
-                Thread.sleep(leader.isEmpty() ? POLL.multipliedBy(HURRY) : POLL);
+                boolean hurries = leader.isEmpty() && mayHurry(startNanos);
+                around.elections().run(hurries ? member(1).config().timing().heartbeat() : Duration.ZERO);
+                Thread.sleep(hurries ? HURRIED_POLL : leader.isEmpty() ? POLL.multipliedBy(10) : POLL);
             }
         } finally {
-            around.elections().speed(settings.controlsElections() ? 0 : 1);
+            if (settings.controlsElections()) {
+                around.elections().pause();
+            }
         }
     }
 

@@ -40,7 +40,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(60)
-class GatewayTest {
+class TcpGatewayTest {
     private static final int SRV = 33;
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
