@@ -21,8 +21,7 @@ import java.util.concurrent.atomic.LongAdder;
 final class TraceCollector implements SpanExporter {
     private static final long STOP_MILLIS = 200;
 
-    /** A thread of its own, because it looks up the collector's name at each attempt to connect, which blocks. */
-    private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("tenon-tracing", true), NioIoHandler.newFactory());
+    private final EventLoopGroup loop;
     private final ManagedChannel channel;
     private final SpanExporter exporter;
     private final LongAdder exported = new LongAdder();
@@ -30,15 +29,22 @@ final class TraceCollector implements SpanExporter {
 
     @SuppressWarnings("deprecation") // Without setChannel the SDK needs OkHttp and Kotlin's library, 3 MB, beside the gRPC that a node has.
     TraceCollector(UrlAddress address) {
-        // gRPC refuses names with an underscore, so these are looked up once.
-        InetSocketAddress socket = address.host().contains("_") ? address.resolve() : InetSocketAddress.createUnresolved(address.host(), address.port());
-        if (socket.isUnresolved() && address.host().contains("_")) {
-            loop.shutdownGracefully(0, 0, TimeUnit.MILLISECONDS);
+        NettyChannelBuilder builder = channelTo(address);
+        loop = new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("tenon-tracing", true), NioIoHandler.newFactory());
+        channel = builder.usePlaintext().directExecutor().eventLoopGroup(loop).channelType(NioSocketChannel.class, InetSocketAddress.class).build();
+        exporter = OtlpGrpcSpanExporter.builder().setChannel(channel).setServiceClassLoader(TraceCollector.class.getClassLoader()).build();
+    }
+
+    /** gRPC looks a name up again when the connection breaks. It refuses names with an underscore, so these are looked up once. */
+    private static NettyChannelBuilder channelTo(UrlAddress address) {
+        if (!address.host().contains("_")) {
+            return NettyChannelBuilder.forAddress(address.host(), address.port());
+        }
+        InetSocketAddress socket = address.resolve();
+        if (socket.isUnresolved()) {
             throw new IllegalArgumentException("the host " + address.host() + " is unknown");
         }
-        channel = NettyChannelBuilder.forAddress(socket).usePlaintext().directExecutor().eventLoopGroup(loop)
-                .channelType(NioSocketChannel.class, InetSocketAddress.class).build();
-        exporter = OtlpGrpcSpanExporter.builder().setChannel(channel).setServiceClassLoader(TraceCollector.class.getClassLoader()).build();
+        return NettyChannelBuilder.forAddress(socket);
     }
 
     @Override
