@@ -388,23 +388,23 @@
         <maven.test.skip>true</maven.test.skip>
       </properties>
     </profile>
-    <!-- Each of these three builds a package in distribution/packages/target, without tests. -->
+    <!-- Each of these three builds a package in distribution/packages/target, and runs no tests. With -Dserver it compiles none either. -->
     <profile>
       <id>runtime</id>
       <activation><property><name>runtime</name></property></activation>
-      <properties><maven.test.skip>true</maven.test.skip><java.checks.off>-XepDisableAllChecks</java.checks.off></properties>
+      <properties><skipTests>true</skipTests><java.checks.off>-XepDisableAllChecks</java.checks.off></properties>
       <modules><module>distribution/packages</module></modules>
     </profile>
     <profile>
       <id>container</id>
       <activation><property><name>container</name></property></activation>
-      <properties><maven.test.skip>true</maven.test.skip><java.checks.off>-XepDisableAllChecks</java.checks.off></properties>
+      <properties><skipTests>true</skipTests><java.checks.off>-XepDisableAllChecks</java.checks.off></properties>
       <modules><module>distribution/packages</module></modules>
     </profile>
     <profile>
       <id>deb</id>
       <activation><property><name>deb</name></property></activation>
-      <properties><maven.test.skip>true</maven.test.skip><java.checks.off>-XepDisableAllChecks</java.checks.off></properties>
+      <properties><skipTests>true</skipTests><java.checks.off>-XepDisableAllChecks</java.checks.off></properties>
       <modules><module>distribution/packages</module></modules>
     </profile>
     <profile>
