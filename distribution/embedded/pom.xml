@@ -63,6 +63,12 @@
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <!-- The JVM would generate a class for each concatenation, before the first test. -->
+        <configuration><compilerArgs combine.children="append"><arg>-XDstringConcat=inline</arg></compilerArgs></configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
           <archive><manifestEntries><Automatic-Module-Name>io.tenon.embedded</Automatic-Module-Name></manifestEntries></archive>
