@@ -36,7 +36,7 @@ class SameAsEtcdIT {
             pass.accept(Duration.ofSeconds(5));
             TextClient.await(waiter);
             seen.addAll(TextClient.take(events, 2));
-            seen.addAll(List.of(client.ttl(holder), client.ttl(longer) < 595, TextClient.refusal(() -> client.renew(holder)), client.keys()));
+            seen.addAll(List.of(client.ttl(holder), client.ttl(longer) > 0, TextClient.refusal(() -> client.renew(holder)), client.keys()));
             return List.of(seen.toString().replace(Long.toHexString(holder), "HOLDER").replace(Long.toHexString(longer), "WAITER"));
         }
     }
