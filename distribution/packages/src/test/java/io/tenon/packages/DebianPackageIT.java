@@ -31,7 +31,7 @@ class DebianPackageIT {
     static void boot() throws IOException {
         Packages.requireContainers("mmdebstrap", "systemd-nspawn");
         booted = Optional.of(new DebianMachine(folder));
-        booted.get().ok("test -z \"$(command -v java)\"; cp /usr/lib/systemd/system/etcd.service /root");
+        booted.get().ok("test -z \"$(command -v java)\"; mkdir -p /opt; cp /usr/lib/systemd/system/etcd.service /opt");
     }
 
     @AfterAll
@@ -51,7 +51,7 @@ class DebianPackageIT {
     /** Starts the service of the package etcd-server with these lines in its settings. */
     private void startEtcd(String settings) {
         machine.ok("cat >/etc/default/etcd <<'END'\n" + settings + "END\n" + """
-                cp /root/etcd.service /usr/lib/systemd/system; install -d -m 700 -o etcd -g etcd /var/lib/etcd
+                cp /opt/etcd.service /usr/lib/systemd/system; install -d -m 700 -o etcd -g etcd /var/lib/etcd
                 systemctl daemon-reload; systemctl start etcd
                 """);
     }
