@@ -109,6 +109,16 @@ class LockIT {
     }
 
     @Test
+    void leaseOfAWaitingClientIsNotRenewedForIt() throws Exception {
+        CLIENT.ok(LOCK, lock("silent", lease()));
+        long brief = LeaseGrantResponse.parseFrom(CLIENT.ok("Lease/LeaseGrant", LeaseGrantRequest.newBuilder().setTTL(4).build())).getID();
+        RawCalls.Pending silent = CLIENT.calls().begin(LOCK, lock("silent", brief).toByteArray());
+        awaitInLine("silent", 2);
+        awaitInLine("silent", 1);
+        assertFalse(silent.status().isDone());
+    }
+
+    @Test
     void observerSeesEveryLeaderAndProclamation() throws Exception {
         RawCalls.Stream observer = CLIENT.calls().stream(ELECTION + "Observe");
         observer.send(LeaderRequest.newBuilder().setName(bytes("office")).build().toByteArray());

@@ -28,16 +28,22 @@ class SameAsEtcdIT {
             BlockingQueue<String> events = client.watchAfter(client.put("plain"));
             seen.add(TextClient.await(client.jetcd.getLeaseClient().grant(1)).getTTL());
             long longer = client.putFor("long", 600);
-            long holder = client.putFor("short", 4);
+            long holder = client.putFor("short", 6);
             TextClient.await(client.jetcd.getLockClient().lock(TextClient.bytes("lock"), holder));
             var waiter = client.jetcd.getLockClient().lock(TextClient.bytes("lock"), longer);
             seen.addAll(TextClient.take(events, 4));
+            long brief = TextClient.await(client.jetcd.getLeaseClient().grant(2)).getID();
+            var late = client.jetcd.getLockClient().lock(TextClient.bytes("lock"), brief);
+            seen.addAll(TextClient.take(events, 1));
             seen.add(waiter.isDone());
-            pass.accept(Duration.ofSeconds(5));
+            pass.accept(Duration.ofSeconds(7));
             TextClient.await(waiter);
-            seen.addAll(TextClient.take(events, 2));
-            seen.addAll(List.of(client.ttl(holder), client.ttl(longer) > 0, TextClient.refusal(() -> client.renew(holder)), client.keys()));
-            return List.of(seen.toString().replace(Long.toHexString(holder), "HOLDER").replace(Long.toHexString(longer), "WAITER"));
+            seen.addAll(TextClient.take(events, 3).stream().map(event -> event.replace(Long.toHexString(brief), "LATE"))
+                    .map(event -> event.replace(Long.toHexString(holder), "HOLDER")).sorted().toList());
+            seen.add(late.isDone());
+            seen.addAll(List.of(client.ttl(holder), client.ttl(longer) < 595, TextClient.refusal(() -> client.renew(holder)), client.keys()));
+            return List.of(seen.toString().replace(Long.toHexString(holder), "HOLDER").replace(Long.toHexString(longer), "WAITER")
+                    .replace(Long.toHexString(brief), "LATE"));
         }
     }
 

@@ -10,8 +10,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The lease of a client that waits for a lock or an election. It is kept alive while the client waits; after that, this is up to the client. Runs on the
- * event loop of the client's call.
+ * The lease of a client that waits for a lock or an election. A lease that the client has brought is the client's to renew, as in etcd. One that was granted
+ * for the call is kept alive while the client waits, since the client does not know it yet. Runs on the event loop of the client's call.
  */
 final class Session {
     /** For clients that bring no lease. */
@@ -21,29 +21,31 @@ final class Session {
 
     private final NodeClient node;
     private final long lease;
+    private final boolean grantedForCall;
     private Optional<Future<?>> renewal = Optional.empty();
     private boolean over;
 
-    private Session(NodeClient node, long lease) {
+    private Session(NodeClient node, long lease, boolean grantedForCall) {
         this.node = node;
         this.lease = lease;
+        this.grantedForCall = grantedForCall;
     }
 
     /** @param lease the client's, or 0 for a new one */
     static CompletableFuture<Session> open(NodeClient node, long lease) {
-        return lease != 0 ? CompletableFuture.completedFuture(new Session(node, lease))
+        return lease != 0 ? CompletableFuture.completedFuture(new Session(node, lease, false))
                 : node.call("Lease/LeaseGrant", LeaseGrantRequest.newBuilder().setTTL(TTL_SECONDS).build(), LeaseGrantResponse.parser())
-                        .thenApply(granted -> new Session(node, granted.getID()));
+                        .thenApply(granted -> new Session(node, granted.getID(), true));
     }
 
     long lease() {
         return lease;
     }
 
-    /** Keeps the lease alive until this future completes. */
+    /** Keeps a lease that was granted for the call alive until this future completes. */
     <T> CompletableFuture<T> during(CompletableFuture<T> waiting) {
-        if (!waiting.isDone()) {
-            renew();
+        if (grantedForCall) {
+            renewAfter(TTL_SECONDS / RENEWALS);
         }
         return waiting.whenComplete((value, failure) -> {
             over = true;
