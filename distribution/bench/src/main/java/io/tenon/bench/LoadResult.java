@@ -34,6 +34,9 @@ record LoadResult(double seconds, long requests, Histogram histogram, Map<String
 
     /** CPU time of the server per request. */
     double cpuMicros() {
+        if (requests == 0) {
+            throw new IllegalStateException(String.format("the server has answered no request in %.0f s", seconds));
+        }
         return cpuSeconds.orElse(0.0) * 1e6 / requests;
     }
 
@@ -45,7 +48,8 @@ record LoadResult(double seconds, long requests, Histogram histogram, Map<String
         }
         out.printf("  max         %,12.3f ms%n", histogram.getMaxValue() / 1e6);
         retryShare.ifPresent(share -> out.printf("  retries     %,12.2f %% of the attempts%n", share * 100));
-        cpuSeconds.ifPresent(cpu -> out.printf("  server CPU  %,12.1f us/request (%.2f cores)%n", cpu * 1e6 / requests, cpu / seconds));
+        cpuSeconds.filter(_ -> requests > 0)
+                .ifPresent(cpu -> out.printf("  server CPU  %,12.1f us/request (%.2f cores)%n", cpu * 1e6 / requests, cpu / seconds));
         residentBytes.ifPresent(bytes -> out.printf("  server RSS  %,12.0f MiB%n", bytes / 1048576.0));
         errors.forEach((text, count) -> out.printf("  error       %,12d x %s%n", count.sum(), text));
     }
@@ -61,7 +65,7 @@ record LoadResult(double seconds, long requests, Histogram histogram, Map<String
         }
         json.addProperty("max_ms", histogram.getMaxValue() / 1e6);
         retryShare.ifPresent(share -> json.addProperty("retry_share", share));
-        cpuSeconds.ifPresent(cpu -> json.addProperty("server_cpu_us_per_request", cpu * 1e6 / requests));
+        cpuSeconds.filter(_ -> requests > 0).ifPresent(cpu -> json.addProperty("server_cpu_us_per_request", cpu * 1e6 / requests));
         residentBytes.ifPresent(bytes -> json.addProperty("server_rss_bytes", bytes));
         JsonObject errorCounts = new JsonObject();
         errors.forEach((text, count) -> errorCounts.addProperty(text, count.sum()));

@@ -10,6 +10,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 
 /**
  * Runs a load: every client starts its next request when the last one is done. With a rate, requests have a planned start, and latency
@@ -17,6 +18,8 @@ import java.util.concurrent.locks.LockSupport;
  */
 final class LoadRun {
     private static final long DRAIN_SECONDS = 10;
+    /** A measurement in which no request has ended says nothing, so it goes on for this long at most. A new server may take seconds for its handshakes. */
+    private static final int FIRST_ANSWER_SECONDS = 30;
     private static final long LOOK_MILLIS = 10;
 
     private final LoadOptions options;
@@ -43,7 +46,7 @@ final class LoadRun {
             inFlight.incrementAndGet();
             next(client);
         }
-        await("warming up", options.warmupSeconds);
+        await("warming up", options.warmupSeconds, () -> false);
         double cpuBefore = cpuSeconds(servers);
         recorder.count(true);
         long from = System.nanoTime();
@@ -51,7 +54,8 @@ final class LoadRun {
         if (options.total > 0) {
             limit = planned.get() - inFlight.get() + options.total;
         }
-        await("measuring", options.seconds);
+        await("measuring", options.seconds, () -> false);
+        await("waiting for the first answer", FIRST_ANSWER_SECONDS, () -> recorder.done() > doneBefore);
         recorder.count(false);
         double seconds = (System.nanoTime() - from) / 1e9;
         long requests = recorder.done() - doneBefore;
@@ -102,11 +106,11 @@ final class LoadRun {
     }
 
     /** Lets the load run for this time, or until its requests are done. */
-    private void await(String what, int seconds) throws InterruptedException {
+    private void await(String what, int seconds, BooleanSupplier enough) throws InterruptedException {
         long nowNanos = System.nanoTime();
         long until = nowNanos + TimeUnit.SECONDS.toNanos(seconds);
         RunProgress progress = RunProgress.start(nowNanos, recorder.done());
-        while (until - nowNanos > 0 && end.filter(Future::isDone).isEmpty() && inFlight.get() > 0) {
+        while (until - nowNanos > 0 && end.filter(Future::isDone).isEmpty() && inFlight.get() > 0 && !enough.getAsBoolean()) {
             TimeUnit.MILLISECONDS.sleep(Math.min(LOOK_MILLIS, TimeUnit.NANOSECONDS.toMillis(until - nowNanos) + 1));
             nowNanos = System.nanoTime();
             long secondsLeft = Math.max(0, TimeUnit.NANOSECONDS.toSeconds(until - nowNanos));

@@ -19,6 +19,13 @@ class LoadRunTest {
     }
 
     @Test
+    void measurementGoesOnUntilTheFirstAnswer() throws Exception {
+        LoadOptions options = CommandLine.populateCommand(new LoadOptions(), "--clients", "1", "--total", "1", "--warmup", "0", "--seconds", "1");
+        Load slow = (client, done) -> RequestPacer.at(System.nanoTime() + TimeUnit.SECONDS.toNanos(2), () -> done.accept(Status.OK));
+        assertEquals(1, new LoadRun(options, slow).go().requests());
+    }
+
+    @Test
     void totalCountsMeasuredRequests() throws Exception {
         LoadResult result = run("--clients", "4", "--total", "100", "--warmup", "1", "--seconds", "60");
         assertEquals(100.0, (double) result.requests(), 4.0);
