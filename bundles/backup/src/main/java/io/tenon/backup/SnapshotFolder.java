@@ -6,6 +6,7 @@ import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.net.URLEncoder;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -63,6 +64,8 @@ final class SnapshotFolder {
         }
         try (Stream<Path> files = Files.list(folder)) {
             return files.flatMap(file -> saved(file).stream()).sorted(Comparator.comparing(Saved::time).reversed()).toList();
+        } catch (UncheckedIOException unreadable) {
+            throw unreadable.getCause();
         }
     }
 

@@ -1,5 +1,6 @@
 package io.tenon.backup;
 
+import io.tenon.api.ClientAddresses;
 import io.tenon.api.RefusedException;
 import io.tenon.api.ReplyFuture;
 import io.tenon.api.Slot;
@@ -35,6 +36,7 @@ public final class SnapshotSchedule implements MetricSource {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotSchedule.class);
     /** Doubles with each failure, up to the interval: an attempt reads the whole state. */
     private static final Duration FIRST_RETRY_PAUSE = Duration.ofMinutes(1);
+    private static final Duration SERVING_POLL = Duration.ofMillis(200);
     private static final Duration LONGEST_STOP = Duration.ofMillis(500);
 
     private final Maintenance maintenance;
@@ -43,6 +45,8 @@ public final class SnapshotSchedule implements MetricSource {
     private final SnapshotFolder folder;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final Thread thread = Thread.ofPlatform().name("tenon-backup").daemon().unstarted(this::run);
+    @Reference
+    private volatile List<ClientAddresses> openPorts = List.of();
     private volatile long newestEpochSeconds;
     private volatile long failures;
 
@@ -65,6 +69,9 @@ public final class SnapshotSchedule implements MetricSource {
     private void run() {
         try {
             Duration pause = firstPause();
+            long listedNanos = System.nanoTime();
+            awaitServing();
+            pause = pause.minusNanos(System.nanoTime() - listedNanos);
             Duration retryPause = FIRST_RETRY_PAUSE;
             while (!stopped.await(pause.toNanos(), TimeUnit.NANOSECONDS)) {
                 long beginNanos = System.nanoTime();
@@ -78,6 +85,14 @@ public final class SnapshotSchedule implements MetricSource {
             }
         } catch (InterruptedException stop) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Until then a member with a new disk has an empty or old state, whose snapshots would displace the good ones. */
+    private void awaitServing() throws InterruptedException {
+        boolean stops = false;
+        while (!stops && openPorts.isEmpty()) {
+            stops = stopped.await(SERVING_POLL.toMillis(), TimeUnit.MILLISECONDS);
         }
     }
 

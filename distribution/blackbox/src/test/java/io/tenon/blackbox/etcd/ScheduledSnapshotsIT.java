@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import io.tenon.blackbox.EtcdPrograms;
 import io.tenon.blackbox.EtcdServer;
 import io.tenon.blackbox.Etcdctl;
+import io.tenon.blackbox.InitialCluster;
 import io.tenon.blackbox.TenonServer;
 import io.tenon.blackbox.TenonUtil;
 import io.tenon.harness.Await;
@@ -68,6 +69,21 @@ class ScheduledSnapshotsIT {
             assertFalse(server.log().contains(SAVED), server.log());
             assertEquals(1, snapshots(saved).size());
         }
+    }
+
+    @Test
+    void memberThatHasNotCaughtUpDisplacesNoSnapshot() throws IOException {
+        Path saved = Files.createDirectory(folder.resolve("backups"));
+        Path good = Files.createFile(saved.resolve("m1-20250101T000000Z.db"));
+        InitialCluster cluster = InitialCluster.of("m1", "m2");
+        String peer = cluster.urls().get("m1");
+        try (var server = TenonServer.launch(folder.resolve("node.etcd"), "--name=m1", "--initial-cluster=" + cluster.members(), "--listen-peer-urls=" + peer,
+                "--initial-advertise-peer-urls=" + peer, "--tenon-snapshot-every=1s", "--tenon-snapshot-keep=1", "--tenon-snapshot-dir=" + saved)) {
+            Await.until("the bundle", () -> server.shell().run("bundles").out().lines().anyMatch(line -> line.matches(".* backup .* active .*")));
+            server.shell().run("status").ok();
+            server.stop();
+        }
+        assertEquals(List.of(good), snapshots(saved));
     }
 
     @Test
