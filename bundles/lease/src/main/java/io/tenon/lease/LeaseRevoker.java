@@ -132,10 +132,14 @@ final class LeaseRevoker {
             confirming = false;
             LOG.warn("expired leases not revoked, leadership not confirmed leases={} reason=\"{}\"", expired.size(), refusal.text());
             for (Long id = expired.poll(); id != null; id = expired.poll()) {
-                // By a controlled clock, which may be paused, this is at the next search.
-                lessor.retry(id, clock.nanos(nowNanos + RETRY_NANOS));
+                retry(id);
             }
         }));
+    }
+
+    /** By a controlled clock, which may be paused, this is at the next search. */
+    private void retry(long id) {
+        lessor.retry(id, clock.nanos(nowNanos + RETRY_NANOS));
     }
 
     /** An answer may come before the proposal returns; the loop, not the recursion, takes the next lease then. */
@@ -168,7 +172,7 @@ final class LeaseRevoker {
             inFlight--;
             if (!refusal.equals(Refusals.LEASE_NOT_FOUND)) {
                 LOG.warn("expired lease not revoked, will try again lease={} reason=\"{}\"", Long.toHexString(id), refusal.text());
-                lessor.retry(id, clock.nanos(nowNanos) + RETRY_NANOS);
+                retry(id);
             }
             send();
         }));
