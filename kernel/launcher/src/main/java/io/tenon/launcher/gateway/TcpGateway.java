@@ -33,12 +33,15 @@ final class TcpGateway implements AutoCloseable {
     /** Shorter than the five seconds after which clients give up, so that the next member gets its turn. */
     private static final int CONNECT_MILLIS = 2_000;
     private static final Duration ACCEPT_PAUSE = Duration.ofSeconds(1);
+    private static final Duration BETWEEN_WARNINGS = Duration.ofMinutes(1);
 
     private final ServerSocket port;
     private final List<Member> members;
     private final Duration retryDelay;
     private final AtomicInteger turn = new AtomicInteger();
     private final Semaphore places = new Semaphore((int) Math.min(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_CONNECTION));
+    /** Owned by the thread that accepts. */
+    private long warnAgainNanos = System.nanoTime();
 
     private static final class Member {
         final UrlAddress address;
@@ -94,7 +97,7 @@ final class TcpGateway implements AutoCloseable {
     /** Accepts connections until {@link #close}. */
     void serve() {
         while (!port.isClosed()) {
-            places.acquireUninterruptibly();
+            takePlace();
             try {
                 Socket client = port.accept();
                 Thread.startVirtualThread(() -> forward(client));
@@ -106,6 +109,16 @@ final class TcpGateway implements AutoCloseable {
                     LockSupport.parkNanos(ACCEPT_PAUSE.toNanos());
                 }
             }
+        }
+    }
+
+    private void takePlace() {
+        if (!places.tryAcquire()) {
+            if (System.nanoTime() - warnAgainNanos >= 0) {
+                warnAgainNanos = System.nanoTime() + BETWEEN_WARNINGS.toNanos();
+                GatewayCommand.log(new LogLine(Severity.WARN, "too many connections, new ones wait; a larger TENON_HEAP allows more"));
+            }
+            places.acquireUninterruptibly();
         }
     }
 
