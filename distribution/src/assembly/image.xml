@@ -21,38 +21,45 @@
       <directory>src/image/bin</directory>
       <outputDirectory>bin</outputDirectory>
       <fileMode>0755</fileMode>
+      <directoryMode>0755</directoryMode>
     </fileSet>
     <fileSet>
       <directory>target/shared</directory>
       <outputDirectory>lib</outputDirectory>
       <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
     </fileSet>
     <fileSet>
       <directory>target/native/META-INF/native</directory>
       <outputDirectory>lib/native</outputDirectory>
       <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
     </fileSet>
     <!-- A module below this one adds to the image by leaving bin and lib in its target/image; nothing is added if it is not built. -->
     <fileSet>
       <directory>bench/target/image/bin</directory>
       <outputDirectory>bin</outputDirectory>
       <fileMode>0755</fileMode>
+      <directoryMode>0755</directoryMode>
     </fileSet>
     <fileSet>
       <directory>bench/target/image/lib</directory>
       <outputDirectory>lib</outputDirectory>
       <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
     </fileSet>
     <fileSet>
       <directory>offline/target/image/lib</directory>
       <outputDirectory>lib</outputDirectory>
       <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
     </fileSet>
     <fileSet>
       <directory>..</directory>
       <outputDirectory>/</outputDirectory>
       <includes><include>LICENSE</include></includes>
       <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
     </fileSet>
   </fileSets>
   <dependencySets>
@@ -61,6 +68,7 @@
       <outputDirectory>lib</outputDirectory>
       <useProjectArtifact>false</useProjectArtifact>
       <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
       <includes>
         <include>io.tenon:tenon-launcher</include>
         <include>org.apache.felix:org.apache.felix.framework</include>
@@ -76,6 +84,7 @@
       <outputDirectory>bundles/${artifact.properties.bundle.folder}</outputDirectory>
       <useProjectArtifact>false</useProjectArtifact>
       <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
       <includes>
         <include>io.tenon:*</include>
       </includes>
@@ -88,6 +97,7 @@
       <outputDirectory>bundles/1-libraries</outputDirectory>
       <useProjectArtifact>false</useProjectArtifact>
       <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
       <includes>
         <include>com.google.protobuf:protobuf-java</include>
         <include>com.google.guava:guava</include>
@@ -104,6 +114,7 @@
       <outputDirectory>bundles/5-tools</outputDirectory>
       <useProjectArtifact>false</useProjectArtifact>
       <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
       <includes>
         <include>org.apache.felix:org.apache.felix.configadmin</include>
         <include>org.apache.felix:org.apache.felix.fileinstall</include>

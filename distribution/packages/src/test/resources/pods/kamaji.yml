@@ -4,8 +4,8 @@ metadata:
     job: |
       export ETCDCTL_ENDPOINTS=https://etcd-0.etcd.svc:2379 ETCDCTL_CACERT=/etc/etcd/pki/ca.crt
       export ETCDCTL_CERT=/etc/etcd/pki/server.pem ETCDCTL_KEY=/etc/etcd/pki/server-key.pem
-      etcdctl user add --no-password=true root && etcdctl role add root && etcdctl user grant-role root root && etcdctl auth enable
-      etcdctl put k v && etcdctl defrag
+      etcdctl user add --no-password=true root; etcdctl role add root; etcdctl user grant-role root root; etcdctl auth enable
+      etcdctl put k v; etcdctl defrag
 spec:
   containers:
   - image: localhost/tenon:v3.5.33

@@ -78,6 +78,7 @@ class DebianPackageIT {
         assertNotEquals(before, mainPid());
         machine.ok("dpkg --remove tenon; test ! -e /usr/lib/tenon -a ! -e /proc/" + mainPid());
         assertEquals("v", machine.ok(INSTALL + " >&2; " + GET));
+        assertTrue(machine.ok("sed -i 's|^data-dir:.*|&/other|' /etc/tenon/tenon.yml; systemctl restart tenon; tenon shell -c status").contains("leader"));
         machine.ok("dpkg --purge tenon; test -d /var/lib/tenon/member -a ! -e /etc/tenon");
     }
 
@@ -118,10 +119,22 @@ class DebianPackageIT {
 
     @Test
     void configurationFileOfEtcdIsTakenOver() {
-        machine.ok("mkdir /etc/etcd; printf '\\xef\\xbb\\xbfname: m1\\r\\ndata-dir: \"/var/lib/etcd/my data\" # here, too\\r\\n' >/etc/etcd/etcd.yml");
+        machine.ok("mkdir /etc/etcd; printf '\\xef\\xbb\\xbfdata-dir: \"/var/lib/etcd/my data\" # here, too\\r\\nname: m1\\r\\n"
+                + "log-outputs: [systemd/journal]\\r\\n' >/etc/etcd/etcd.yml");
         startEtcd("DAEMON_ARGS=--config-file=/etc/etcd/etcd.yml\n");
         String members = machine.ok("etcdctl put k v >&2; etcdctl member list; systemctl stop etcd");
         assertEquals("v\n" + members, machine.ok("{ " + INSTALL + "; tenon take-over-etcd --yes; } >&2; " + GET + "; etcdctl member list"));
+    }
+
+    @Test
+    void takeOverFailsWithOldDataAndWithARefusedSetting() {
+        startEtcd("");
+        machine.ok("systemctl stop etcd; echo ETCD_ELECTION_TIMEOUT=1 >/etc/default/etcd; " + INSTALL);
+        assertRefused("""
+                mkdir -p /opt/dpkg; sed '/^Package: etcd-server$/,/^$/s/^Version: .*/Version: 3.4.23-4/' /var/lib/dpkg/status >/opt/dpkg/status
+                DPKG_ADMINDIR=/opt/dpkg tenon take-over-etcd --yes
+                """, "this is etcd 3.4.23-4");
+        assertRefused("tenon take-over-etcd --yes", "the service does not start");
     }
 
     private void assertRefused(String script, String reason) {
