@@ -1,6 +1,7 @@
 package io.tenon.embedded;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -10,6 +11,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The classes that an earlier process of the server has loaded, which halve the time of a start. Such a file fits one JVM only, so it cannot come with this
@@ -30,23 +32,37 @@ final class ClassCache {
     /** @param options of the JVM, on which the content depends */
     ClassCache(Path javaHome, Path server, List<String> options) throws IOException {
         Path modules = javaHome.resolve("lib").resolve("modules");
-        int key = Objects.hash(javaHome.toString(), Files.size(modules), Files.getLastModifiedTime(modules).toMillis(), options);
+        // The JVM ignores the file if the jars have other times, as after a copy of the folder.
+        int key = Objects.hash(javaHome.toString(), Files.size(modules), Files.getLastModifiedTime(modules).toMillis(), options,
+                Files.getLastModifiedTime(UnpackedFiles.classPath(server).get(0)).to(TimeUnit.SECONDS));
         file = server.resolve("classes-" + Integer.toHexString(key) + ".jsa");
         part = server.resolve(file.getFileName() + "." + ProcessHandle.current().pid() + "-" + Long.toHexString(System.nanoTime()) + ".part");
         adoptAbandoned();
         exists = Files.exists(file);
     }
 
-    /** An application that ends without closing its cluster leaves the file of its process under the first name. The JVM ignores an incomplete one. */
+    /** An application that ends without closing its cluster leaves the file of its process under the first name. */
     private void adoptAbandoned() throws IOException {
         try (DirectoryStream<Path> parts = Files.newDirectoryStream(file.getParent(), file.getFileName() + ".*.part")) {
             for (Path other : parts) {
-                if (Files.getLastModifiedTime(other).toInstant().isBefore(Instant.now().minus(WRITING_TIME))) {
+                if (Files.getLastModifiedTime(other).toInstant().isAfter(Instant.now().minus(WRITING_TIME))) {
+                    continue;
+                }
+                if (Files.notExists(file) && isComplete(other)) {
                     Files.move(other, file, StandardCopyOption.ATOMIC_MOVE);
+                } else {
+                    Files.delete(other);
                 }
             }
         } catch (NoSuchFileException adoptedByAnother) {
             // The next start looks at the rest.
+        }
+    }
+
+    /** The JVM writes the header last. */
+    private static boolean isComplete(Path classes) throws IOException {
+        try (InputStream bytes = Files.newInputStream(classes)) {
+            return bytes.read() > 0;
         }
     }
 

@@ -21,7 +21,7 @@ final class JavaSearch {
     }
 
     /**
-     * The home of the first that is new enough: the one that {@code tenon.embedded.java} names, that of {@code tenon-embedded-runtime}, this JVM's, and those
+     * The home of the first that is new enough: the one that {@code tenon.embedded.java} names, this JVM's, that of {@code tenon-embedded-runtime}, and those
      * in the usual places.
      */
     static Path find(int version) throws IOException {
@@ -30,10 +30,12 @@ final class JavaSearch {
             return usable(given, version).orElseThrow(() -> new IOException("tenon.embedded.java=" + given + " is not the home of a Java " + version
                     + " or newer"));
         }
-        Optional<Path> own = UnpackedFiles.runtime().or(() -> usable(System.getProperty("java.home"), version));
+        Optional<Path> running = usable(System.getProperty("java.home"), version);
+        Optional<Path> own = running.isPresent() ? running : UnpackedFiles.runtime();
+        String artifact = UnpackedFiles.platform().startsWith("linux-")
+                ? ", or add the dependency io.tenon:tenon-embedded-runtime with the classifier " + UnpackedFiles.platform() : "";
         return own.or(() -> candidates().stream().flatMap(home -> usable(home, version).stream()).findFirst()).orElseThrow(() -> new IOException(
-                "the server needs Java " + version + " or newer, and none was found. Install one and set JAVA" + version + "_HOME to it, or add the dependency"
-                        + " io.tenon:tenon-embedded-runtime"));
+                "the server needs Java " + version + " or newer, and none was found. Install one and set JAVA" + version + "_HOME to it" + artifact));
     }
 
     private static List<String> candidates() {

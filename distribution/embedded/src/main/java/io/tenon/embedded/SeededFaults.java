@@ -2,9 +2,11 @@ package io.tenon.embedded;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 
@@ -20,6 +22,7 @@ final class SeededFaults {
     private final long seed;
     private final SplittableRandom random;
     private final List<String> caused = new CopyOnWriteArrayList<>();
+    private final CountDownLatch begun = new CountDownLatch(1);
     private final CountDownLatch over = new CountDownLatch(1);
 
     private enum Kind { KILL, ISOLATE, CUT, SLOW_DISK }
@@ -30,27 +33,58 @@ final class SeededFaults {
         random = new SplittableRandom(seed);
     }
 
-    void during(Tenon.Scenario test) {
+    /** The test begins after the first fault, so that even a short one meets it. */
+    void during(Tenon.Scenario test, Optional<Tenon.Scenario> check) {
         FutureTask<Void> faults = new FutureTask<>(() -> {
-            causeAll();
-            return null;
+            try {
+                causeAll();
+                return null;
+            } finally {
+                begun.countDown();
+            }
         });
         Thread thread = new Thread(faults, "tenon-faults");
         thread.setDaemon(true);
         thread.start();
         try {
-            try {
-                test.run(etcd);
-            } finally {
-                over.countDown();
+            run(test, faults);
+            if (check.isPresent()) {
+                etcd.call("repair");
+                check.get().run(etcd);
             }
-            faults.get();
-        } catch (Exception | AssertionError failure) {
+        } catch (Exception | Error failure) {
+            if (failure instanceof RuntimeException aborted && isAbort(aborted.getClass())) {
+                throw aborted;
+            }
             if (failure instanceof InterruptedException) {
                 Thread.currentThread().interrupt();
             }
             throw new AssertionError(report(failure), failure);
         }
+    }
+
+    private void run(Tenon.Scenario test, FutureTask<Void> faults) throws Exception {
+        try {
+            begun.await();
+            test.run(etcd);
+        } catch (Exception | Error failure) {
+            if (faults.isDone()) {
+                try {
+                    faults.get();
+                } catch (ExecutionException ofFaults) {
+                    failure.addSuppressed(ofFaults.getCause());
+                }
+            }
+            throw failure;
+        } finally {
+            over.countDown();
+        }
+        faults.get();
+    }
+
+    /** By its name, since the application need not have JUnit. */
+    private static boolean isAbort(Class<?> kind) {
+        return kind != Object.class && (kind.getName().equals("org.opentest4j.TestAbortedException") || isAbort(kind.getSuperclass()));
     }
 
     private String report(Throwable failure) {
@@ -74,6 +108,7 @@ final class SeededFaults {
             Kind possible = count == 1 && kind != Kind.SLOW_DISK ? Kind.KILL : kind;
             caused.add(describe(possible, victim, diskMillis) + " for " + faultMillis + " ms");
             cause(possible, member, diskMillis);
+            begun.countDown();
             if (over.await(faultMillis, TimeUnit.MILLISECONDS)) {
                 return;
             }

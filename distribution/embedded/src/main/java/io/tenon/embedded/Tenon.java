@@ -85,7 +85,7 @@ public final class Tenon implements AutoCloseable {
      *
      * @return lets the process end when it is closed
      */
-    public static AutoCloseable keepProcess() {
+    public static KeptProcess keepProcess() {
         SharedHost kept = SharedHost.ofProcess();
         AtomicBoolean released = new AtomicBoolean();
         return () -> {
@@ -93,6 +93,13 @@ public final class Tenon implements AutoCloseable {
                 kept.release();
             }
         };
+    }
+
+    /** What {@link #keepProcess()} returns. */
+    public interface KeptProcess extends AutoCloseable {
+        /** Lets the process end with its last cluster. Idempotent. */
+        @Override
+        void close();
     }
 
     /**
@@ -113,6 +120,17 @@ public final class Tenon implements AutoCloseable {
     public static void simulate(Scenario test) {
         String given = System.getProperty("tenon.seed", "").strip();
         simulate(given.isEmpty() ? ThreadLocalRandom.current().nextLong(1L << 32) : Long.parseLong(given), test);
+    }
+
+    /**
+     * As {@link #simulate(long, Scenario)}, followed by a check on the repaired cluster.
+     *
+     * @param seed  decides the faults, their order and their times
+     * @param test  the code; it fails by throwing
+     * @param check runs when all members serve again
+     */
+    public static void simulate(long seed, Scenario test, Scenario check) {
+        builder().members(3).simulate(seed, test, check);
     }
 
     /** Code that uses a cluster. */
@@ -214,9 +232,10 @@ public final class Tenon implements AutoCloseable {
     /**
      * Ends all faults, and removes keys, their history, leases, alarms, and all users and roles but the builder's. The clock is paused or runs as at the
      * start. Clients stay connected, and their watchers see the deletions; for their sake the history stays if a member was restarted in the last ten seconds.
-     * Neither the revision nor the clock goes back.
+     * Neither the revision nor the clock goes back. Keys of the v2 API stay. If a client has changed the members, they start again without data, on their
+     * ports and at revision 1.
      *
-     * @throws TenonException a client has added or removed members
+     * @throws TenonException a client has changed the members of a kept directory
      */
     public void reset() {
         call("reset");

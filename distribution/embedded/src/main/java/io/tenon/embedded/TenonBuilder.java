@@ -163,8 +163,25 @@ public final class TenonBuilder {
      * @throws AssertionError the code has failed; the message has the seed and the faults
      */
     public void simulate(long seed, Tenon.Scenario test) {
+        simulate(seed, test, Optional.empty());
+    }
+
+    /**
+     * As {@link #simulate(long, Tenon.Scenario)}, followed by a check on the repaired cluster.
+     *
+     * @param seed  decides the faults, their order and their times
+     * @param test  the code; it fails by throwing
+     * @param check runs when all members serve again
+     */
+    public void simulate(long seed, Tenon.Scenario test, Tenon.Scenario check) {
+        simulate(seed, test, Optional.of(check));
+    }
+
+    private void simulate(long seed, Tenon.Scenario test, Optional<Tenon.Scenario> check) {
+        // A test that hangs is ended from outside, without a failure that could name the seed.
+        System.out.println("Tenon simulates faults with the seed " + seed);
         try (Tenon etcd = start()) {
-            new SeededFaults(etcd, seed).during(test);
+            new SeededFaults(etcd, seed).during(test, check);
         }
     }
 }

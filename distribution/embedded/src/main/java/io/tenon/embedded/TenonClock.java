@@ -8,7 +8,7 @@ import java.time.Instant;
  * a client sends no keep-alives in the time that {@link #advance} skips. Thread-safe.
  */
 public final class TenonClock {
-    private static final Duration LONGEST = Duration.ofDays(100 * 365);
+    private static final Duration LONGEST = Duration.ofDays(100 * 366);
 
     private final Tenon cluster;
 
@@ -18,9 +18,10 @@ public final class TenonClock {
 
     /**
      * Skips time. Returns when the leases that are due have been revoked in the order of their ends, a compaction that is due was made, and the events were sent
-     * to all watchers; their clients get them a moment later. If no member reaches a majority, the time passes and nothing is revoked.
+     * to all watchers; their clients get them a moment later. If no member reaches a majority, or its disks are too slow, the time passes and
+     * nothing is revoked yet.
      *
-     * @param time not negative; a cluster's clock goes 100 years in all
+     * @param time not negative; a cluster's clock goes 100 years between two resets
      */
     public void advance(Duration time) {
         if (time.isNegative() || time.compareTo(LONGEST) > 0) {

@@ -1,7 +1,11 @@
 package io.tenon.embedded;
 
 import java.net.URI;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -33,19 +37,48 @@ final class TenonExtension implements TestInstancePreConstructCallback, BeforeAl
 
     @Override
     public void beforeEach(ExtensionContext context) {
-        cluster(context).reset();
+        withoutInterrupt(() -> clustersToReset(context).forEach(Tenon::reset));
     }
 
     /** A cluster that a test has ruined is replaced before the next instance is given it. */
     @Override
     public void afterEach(ExtensionContext context) {
-        Tenon etcd = cluster(context);
+        withoutInterrupt(() -> clustersToReset(context).forEach(etcd -> {
+            try {
+                etcd.reset();
+            } catch (TenonException ruined) {
+                etcd.close();
+                new ServerLog().accept("WARN", "the cluster of " + context.getDisplayName() + " is replaced by one with other ports: " + ruined.getMessage());
+            }
+        }));
+    }
+
+    /** A test may leave its thread interrupted. */
+    private static void withoutInterrupt(Runnable work) {
+        boolean interrupted = Thread.interrupted();
         try {
-            etcd.reset();
-        } catch (TenonException ruined) {
-            context.publishReportEntry("tenon", "the cluster is replaced: " + ruined.getMessage());
-            etcd.close();
+            work.run();
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
         }
+    }
+
+    /** The instance around a {@code @Nested} class may use another cluster. The test's own comes last, so that the system property names it. */
+    private static List<Tenon> clustersToReset(ExtensionContext context) {
+        Deque<TenonTest> all = new ArrayDeque<>();
+        for (Optional<ExtensionContext> level = Optional.of(context); level.isPresent(); level = level.get().getParent()) {
+            AnnotationSupport.findAnnotation(level.get().getTestClass(), TenonTest.class).filter(found -> !all.contains(found)).ifPresent(all::addFirst);
+        }
+        List<Tenon> clusters = new ArrayList<>();
+        for (TenonTest settings : all) {
+            Tenon etcd = cluster(context, settings);
+            if (settings.reset()) {
+                clusters.add(etcd);
+            }
+        }
+        return clusters;
     }
 
     @Override
@@ -59,12 +92,16 @@ final class TenonExtension implements TestInstancePreConstructCallback, BeforeAl
     }
 
     private static Tenon cluster(ExtensionContext context) {
+        return cluster(context, settings(context));
+    }
+
+    private static Tenon cluster(ExtensionContext context, TenonTest settings) {
         synchronized (NAMESPACE) {
             ExtensionContext.Store store = context.getRoot().getStore(NAMESPACE);
             if (store.get(Clusters.class) == null) {
                 store.put(Clusters.class, new Clusters());
             }
-            Tenon etcd = store.get(Clusters.class, Clusters.class).of(settings(context));
+            Tenon etcd = store.get(Clusters.class, Clusters.class).of(settings);
             System.setProperty(ENDPOINTS, etcd.endpoints().stream().map(URI::toString).collect(Collectors.joining(",")));
             return etcd;
         }

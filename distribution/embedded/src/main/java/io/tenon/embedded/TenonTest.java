@@ -33,6 +33,14 @@ public @interface TenonTest {
     int members() default 1;
 
     /**
+     * Whether the cluster is reset around each test. That also removes what constructors, {@code @BeforeAll} methods and the start of an application have
+     * written.
+     *
+     * @return false if data stay for all tests of all classes with these settings
+     */
+    boolean reset() default true;
+
+    /**
      * Whether the clock also runs by itself, for tests that wait until a lease expires.
      *
      * @return false if only {@link TenonClock#advance} moves it

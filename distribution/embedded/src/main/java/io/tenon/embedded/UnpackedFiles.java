@@ -4,9 +4,13 @@ import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -23,6 +27,7 @@ import java.util.zip.ZipInputStream;
 final class UnpackedFiles {
     private static final String RESOURCES = "META-INF/tenon/";
     private static final int HASH_CHARS = 16;
+    private static final Duration LONGEST_UNPACKING = Duration.ofMinutes(10);
     /** Guarded by the class. */
     private static Optional<Path> temporaryCache = Optional.empty();
 
@@ -35,15 +40,18 @@ final class UnpackedFiles {
 
     /** Empty unless the application has the artifact {@code tenon-embedded-runtime} for this system. */
     static Optional<Path> runtime() throws IOException {
-        String processor = System.getProperty("os.arch").replaceAll("amd64|x86_64", "x64");
-        return unpack("runtime-" + System.getProperty("os.name").toLowerCase(Locale.ROOT) + "-" + processor);
+        return unpack("runtime-" + platform());
+    }
+
+    /** Such as {@code linux-x64}. */
+    static String platform() {
+        return System.getProperty("os.name").toLowerCase(Locale.ROOT) + "-" + System.getProperty("os.arch").replaceAll("amd64|x86_64", "x64");
     }
 
     /** The framework, the host, and the bundles of a node without its tools; always in one order, as the JVM's cache of classes needs. */
     static List<Path> classPath(Path server) throws IOException {
-        try (Stream<Path> files = Files.walk(server, 3)) {
-            return files.filter(file -> file.toString().endsWith(".jar") && !file.getParent().endsWith("5-tools")).sorted().toList();
-        }
+        return Files.readAllLines(server.resolve("files")).stream().filter(name -> name.endsWith(".jar") && name.split("/").length <= 3).map(server::resolve)
+                .filter(jar -> !jar.getParent().endsWith("5-tools")).sorted().toList();
     }
 
     private static synchronized Optional<Path> unpack(String name) throws IOException {
@@ -56,6 +64,7 @@ final class UnpackedFiles {
         }
         Path folder = cache().resolve(name + "-" + hash);
         if (!isComplete(folder)) {
+            deleteAbandonedParts(folder);
             Path part = Files.createTempDirectory(folder.getParent(), folder.getFileName() + ".part");
             try {
                 extract(RESOURCES + name + ".zip", part);
@@ -65,6 +74,19 @@ final class UnpackedFiles {
             }
         }
         return Optional.of(folder);
+    }
+
+    /** Of JVMs that were killed while they unpacked. */
+    private static void deleteAbandonedParts(Path folder) throws IOException {
+        try (DirectoryStream<Path> parts = Files.newDirectoryStream(folder.getParent(), folder.getFileName() + ".part*")) {
+            for (Path part : parts) {
+                if (Files.getLastModifiedTime(part).toInstant().isBefore(Instant.now().minus(LONGEST_UNPACKING))) {
+                    delete(part);
+                }
+            }
+        } catch (NoSuchFileException removedByAnother) {
+            // That JVM removes the rest, too.
+        }
     }
 
     /** Programs that clean caches remove files by their age, and may leave the folder. */

@@ -11,6 +11,8 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -21,10 +23,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The clock of a cluster that {@link TenonTest} shares between tests. */
 @TenonTest(flags = {"--auto-compaction-retention=1h", "--auth-token-ttl=300"})
 class ClockIT {
+    private static final String ROOT = "{\"name\": \"root\", \"password\": \"secret\"}";
+
     private final Tenon etcd;
     private final TextClient client;
 
@@ -109,6 +114,18 @@ class ClockIT {
         assertFalse(etcd.clock().now().isBefore(advanced));
     }
 
+    /** Together they are more than a long has nanoseconds. */
+    @RepeatedTest(4)
+    void eachTestMaySkipACentury() {
+        Instant before = etcd.clock().now();
+        client.put("plain");
+        client.putFor("a", 60);
+        etcd.clock().advance(Duration.ofDays(36_525));
+        assertEquals(36_525, Duration.between(before, etcd.clock().now()).toDays());
+        assertEquals(List.of("plain"), client.keys());
+        assertThrows(TenonException.class, () -> etcd.clock().advance(Duration.ofDays(36_525)));
+    }
+
     @Test
     void revisionsOlderThanTheRetentionAreCompacted() {
         long old = client.put("a");
@@ -119,7 +136,11 @@ class ClockIT {
         assertTrue(TextClient.refusal(() -> client.keys(GetOption.builder().withRevision(old))).contains("has been compacted"));
     }
 
-    private HttpResponse<String> post(String path, String token, String json) throws Exception {
+    private static String logIn(Tenon etcd) throws Exception {
+        return post(etcd, "auth/authenticate", "", ROOT).body().replaceAll("(?s).*\"token\":\\s*\"([^\"]+)\".*", "$1");
+    }
+
+    private static HttpResponse<String> post(Tenon etcd, String path, String token, String json) throws Exception {
         try (HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
             var request = HttpRequest.newBuilder(URI.create(etcd.endpoint() + "/v3/" + path)).POST(HttpRequest.BodyPublishers.ofString(json));
             return http.send((token.isEmpty() ? request : request.header("Authorization", token)).build(), HttpResponse.BodyHandlers.ofString());
@@ -129,17 +150,29 @@ class ClockIT {
     /** jetcd would log in again by itself. */
     @Test
     void tokenExpiresAndResetRemovesItsUser() throws Exception {
-        String root = "{\"name\": \"root\", \"password\": \"secret\"}";
-        post("auth/user/add", "", root);
-        post("auth/user/grant", "", "{\"user\": \"root\", \"role\": \"root\"}");
-        post("auth/enable", "", "{}");
-        String token = post("auth/authenticate", "", root).body().replaceAll("(?s).*\"token\":\\s*\"([^\"]+)\".*", "$1");
+        post(etcd, "auth/user/add", "", ROOT);
+        post(etcd, "auth/user/grant", "", "{\"user\": \"root\", \"role\": \"root\"}");
+        post(etcd, "auth/enable", "", "{}");
+        String token = logIn(etcd);
         etcd.clock().advance(Duration.ofSeconds(299));
-        assertEquals(200, post("auth/user/list", token, "{}").statusCode());
+        assertEquals(200, post(etcd, "auth/user/list", token, "{}").statusCode());
         etcd.clock().advance(Duration.ofSeconds(300));
-        assertTrue(post("auth/user/list", token, "{}").body().contains("invalid auth token"));
+        assertTrue(post(etcd, "auth/user/list", token, "{}").body().contains("invalid auth token"));
         etcd.reset();
         assertEquals(List.of(), TextClient.await(client.jetcd.getAuthClient().userList()).getUsers());
+    }
+
+    @Test
+    void signedTokenExpires(@TempDir Path folder) throws Exception {
+        Path key = Files.writeString(folder.resolve("key"), "a secret of more than thirty-two bytes");
+        try (Tenon signed = Tenon.builder().pausedClock().user("root", "secret").flags("--auth-token=jwt,sign-method=HS256,ttl=1h,priv-key=" + key).start()) {
+            String token = logIn(signed);
+            signed.clock().advance(Duration.ofMinutes(59));
+            assertEquals(200, post(signed, "auth/user/list", token, "{}").statusCode());
+            signed.clock().advance(Duration.ofMinutes(2));
+            assertTrue(post(signed, "auth/user/list", token, "{}").body().contains("invalid auth token"));
+            assertEquals(200, post(signed, "auth/user/list", logIn(signed), "{}").statusCode());
+        }
     }
 
     @Nested

@@ -6,19 +6,24 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.etcd.jetcd.Cluster;
 import io.etcd.jetcd.options.GetOption;
+import io.tenon.harness.Await;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Faults of a cluster of three; each test begins with all of them repaired. */
 @TenonTest(members = 3, controlledElections = true, flags = {"--snapshot-count=20", "--experimental-snapshot-catchup-entries=5"})
@@ -118,12 +123,50 @@ class FaultsIT {
         }
     }
 
-    @RepeatedTest(2)
-    void clusterWithAChangedMembershipIsReplaced(Tenon etcd) {
-        try (var client = new TextClient(etcd.endpoint())) {
-            assertEquals(3, TextClient.await(client.jetcd.getClusterClient().listMember()).getMembers().size());
-            TextClient.await(client.jetcd.getClusterClient().addMember(List.of(URI.create("http://m4.invalid:2380")), true));
-            assertTrue(assertThrows(TenonException.class, etcd::reset).getMessage().contains("cannot be undone"));
+    @ParameterizedTest
+    @ValueSource(strings = {"add", "remove", "move"})
+    void resetUndoesAChangeOfMembersOnTheSamePorts(String change, Tenon etcd) {
+        TenonMember leader = etcd.leader();
+        try (var client = new TextClient(leader.endpoint())) {
+            client.put("a");
+            Cluster cluster = client.jetcd.getClusterClient();
+            long other = TextClient.await(client.jetcd.getMaintenanceClient().statusMember(next(etcd, leader).endpoint())).getHeader().getMemberId();
+            Supplier<List<String>> members = () -> TextClient.await(cluster.listMember()).getMembers().stream()
+                    .map(member -> member.getId() + " " + member.getPeerURIs()).sorted().toList();
+            List<String> before = members.get();
+            List<URI> elsewhere = List.of(URI.create("http://m4.invalid:2380"));
+            // etcd refuses some changes until its members have been connected for a while.
+            Await.until("the change", () -> (change.equals("add") ? cluster.addMember(elsewhere, true) : change.equals("remove") ? cluster.removeMember(other)
+                    : cluster.updateMember(other, elsewhere)).handle((_, failure) -> failure == null).join());
+            etcd.reset();
+            assertEquals(List.of(), client.keys());
+            assertEquals(before, members.get());
+        }
+    }
+
+    @Test
+    void leasesEndInTheSameOrderUnderANewLeader(Tenon etcd) {
+        TenonMember leader = etcd.leader();
+        try (var client = new TextClient(next(etcd, leader).endpoint())) {
+            List<String> keys = IntStream.range(0, 20).mapToObj(number -> "k" + number).toList();
+            keys.forEach(key -> client.putFor(key, 60));
+            BlockingQueue<String> events = client.watchAfter(client.put("last"));
+            leader.kill();
+            etcd.clock().advance(Duration.ofSeconds(61));
+            assertEquals(keys.stream().map(key -> "DELETE " + key).toList(), TextClient.take(events, keys.size()));
+        }
+    }
+
+    @Test
+    void leaseEndsWhenTheDisksAreQuickAgain(Tenon etcd) {
+        try (var client = new TextClient(etcd.leader().endpoint())) {
+            client.putFor("a", 10);
+            etcd.members().forEach(member -> member.slowDisk(Duration.ofHours(1)));
+            etcd.clock().advance(Duration.ofSeconds(10));
+            assertEquals(List.of("a"), client.keys(GetOption.builder().withSerializable(true)));
+            etcd.members().forEach(member -> member.slowDisk(Duration.ZERO));
+            etcd.clock().advance(Duration.ZERO);
+            assertEquals(List.of(), client.keys());
         }
     }
 

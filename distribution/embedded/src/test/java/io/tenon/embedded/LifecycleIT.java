@@ -24,6 +24,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.jar.JarFile;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -137,6 +139,18 @@ class LifecycleIT {
         assertTrue(assertThrows(TenonException.class, etcd::reset).getMessage().contains("the process of the server has ended"));
         etcd.close();
         assertFalse(Files.exists(etcd.member(1).dataDirectory()));
+    }
+
+    /** Ctrl-C sends a signal to both processes. */
+    @Test
+    void serverOutlastsASignalUntilTheApplicationEnds() throws Exception {
+        try (Tenon etcd = Tenon.start(); var client = new TextClient(etcd.endpoint())) {
+            ProcessHandle host = hosts(ProcessHandle.current()).getFirst();
+            host.destroy();
+            assertThrows(TimeoutException.class, () -> host.onExit().get(1, TimeUnit.SECONDS));
+            client.put("a");
+        }
+        assertEquals(List.of(), hosts(ProcessHandle.current()));
     }
 
     @Test

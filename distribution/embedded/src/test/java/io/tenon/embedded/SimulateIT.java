@@ -10,16 +10,16 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.opentest4j.TestAbortedException;
 
 class SimulateIT {
-    private static AutoCloseable process;
+    private static Tenon.KeptProcess process;
 
     @BeforeAll
     static void keepProcess() {
@@ -27,7 +27,7 @@ class SimulateIT {
     }
 
     @AfterAll
-    static void endProcess() throws Exception {
+    static void endProcess() {
         process.close();
     }
 
@@ -37,19 +37,26 @@ class SimulateIT {
 
     @Test
     void acknowledgedWritesOutlastTheFaults() {
+        List<String> acknowledged = new ArrayList<>();
         Tenon.simulate(7, etcd -> {
             try (var client = new TextClient(Client.builder().endpoints(etcd.endpoints()).loadBalancerPolicy("round_robin"))) {
-                List<String> acknowledged = new ArrayList<>();
                 Instant end = Instant.now().plusSeconds(6);
                 for (int number = 0; Instant.now().isBefore(end) || acknowledged.isEmpty(); number++) {
                     if (tryPut(client, "k" + number)) {
                         acknowledged.add("k" + number);
                     }
                 }
-                Await.until("all acknowledged keys", () -> CompletableFuture.supplyAsync(client::keys).handle((keys, _) -> Optional.ofNullable(keys)).join()
-                        .filter(keys -> Set.copyOf(keys).containsAll(acknowledged)).isPresent());
             }
-        });
+        }, etcd -> etcd.members().forEach(member -> {
+            try (var client = new TextClient(member.endpoint())) {
+                assertTrue(Set.copyOf(client.keys()).containsAll(acknowledged), member.toString());
+            }
+        }));
+    }
+
+    @Test
+    void failedAssumptionIsNoFailure() {
+        assertThrows(TestAbortedException.class, () -> Tenon.builder().simulate(1, _ -> Assumptions.abort()));
     }
 
     /** Code that takes every member for granted. */

@@ -40,9 +40,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Puts the users of a cluster in place, and removes all that a test has added. Everything goes through the log, so clients stay connected. */
 final class ClusterContent {
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterContent.class);
     private static final String ROOT = "root";
     private static final String ALL_KEYS = "all-keys";
     private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
@@ -61,6 +64,8 @@ final class ClusterContent {
     void addUsers(HostedMember leader) throws InterruptedException {
         if (!passwords.isEmpty()) {
             enableUsers(leader, withoutAuthentication(leader));
+        } else if (!leader.require(Gate.class).isOpen()) {
+            LOG.warn("clients must log in, since these data have users. With user(\"root\", PASSWORD) a start sets the password of root, who can disable that");
         }
         authRevision = authRevision(leader);
     }

@@ -6,7 +6,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.osgi.framework.BundleException;
@@ -17,6 +19,9 @@ import org.slf4j.LoggerFactory;
  * Commands for one cluster run one after the other. Thread-safe.
  */
 public final class ClusterHost implements Function<List<String>, List<String>> {
+    /** Ctrl-C reaches the server's process too, but the shutdown hooks of the application may still need their cluster. */
+    private static final Duration LONGEST_SHUTDOWN = Duration.ofSeconds(30);
+
     private final Path home;
     private final Map<String, HostedCluster> clusters = new ConcurrentHashMap<>();
 
@@ -25,9 +30,17 @@ public final class ClusterHost implements Function<List<String>, List<String>> {
      * @param log  gets the level and the text of each log line, on any thread
      */
     public ClusterHost(Path home, BiConsumer<String, String> log) {
+        this(home, log, CompletableFuture.completedFuture(null));
+    }
+
+    /** @param unused when the JVM ends, clusters serve until this completes, for {@link #LONGEST_SHUTDOWN} at most */
+    ClusterHost(Path home, BiConsumer<String, String> log, CompletableFuture<Void> unused) {
         this.home = home;
         ForwardingLog.forwardTo(log);
-        Runtime.getRuntime().addShutdownHook(new Thread(this::closeAll, "tenon-close"));
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+            unused.completeOnTimeout(null, LONGEST_SHUTDOWN.toSeconds(), TimeUnit.SECONDS).join();
+            closeAll();
+        }, "tenon-close"));
     }
 
     /** @throws IllegalStateException the command failed; the message is for the author of a test */
@@ -37,11 +50,14 @@ public final class ClusterHost implements Function<List<String>, List<String>> {
             if (words.getFirst().equals("start")) {
                 return start(words.get(1), ClusterSettings.parse(words.subList(2, words.size())));
             }
-            HostedCluster cluster = Optional.ofNullable(clusters.get(words.get(1))).orElseThrow(() -> new IllegalStateException("the cluster is closed"));
+            Optional<HostedCluster> open = Optional.ofNullable(clusters.get(words.get(1)));
             if (words.getFirst().equals("close")) {
-                close(words.get(1), cluster);
+                if (open.isPresent()) {
+                    close(words.get(1), open.get());
+                }
                 return List.of();
             }
+            HostedCluster cluster = open.orElseThrow(() -> new IllegalStateException("the cluster is closed"));
             synchronized (cluster) {
                 return run(cluster, words.getFirst(), words.subList(2, words.size()).stream().mapToLong(Long::parseLong).toArray());
             }

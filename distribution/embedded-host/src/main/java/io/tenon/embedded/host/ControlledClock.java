@@ -2,7 +2,7 @@ package io.tenon.embedded.host;
 
 import io.tenon.api.loop.ExpiryClock;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
+import java.time.Instant;
 
 /**
  * The clock of all members of a cluster. No two readings are equal, even while it is paused: leases of one TTL then end in the order of their grants, and
@@ -10,16 +10,19 @@ import java.util.concurrent.TimeUnit;
  */
 final class ControlledClock implements ExpiryClock {
     /** Times are compared by their difference, which must not overflow. */
-    private static final Duration LONGEST_TOTAL = Duration.ofDays(100 * 365);
+    private static final Duration LONGEST_BETWEEN_RESETS = Duration.ofDays(101 * 365);
 
-    private final long startEpochMillis = System.currentTimeMillis();
+    /** The time of day at the last reset. */
+    private Instant base = Instant.now();
+    /** The reading at the last reset. Readings may wrap, as those of {@link System#nanoTime} may. */
+    private long baseNanos;
     private long elapsedNanos;
     private long readAtNanos = System.nanoTime();
     private boolean paused;
 
     @Override
     public synchronized long nanos(long loopNanos) {
-        return read();
+        return baseNanos + read();
     }
 
     private long read() {
@@ -31,7 +34,7 @@ final class ControlledClock implements ExpiryClock {
 
     @Override
     public synchronized long epochMillis() {
-        return startEpochMillis + TimeUnit.NANOSECONDS.toMillis(read());
+        return base.plusNanos(read()).toEpochMilli();
     }
 
     @Override
@@ -49,9 +52,16 @@ final class ControlledClock implements ExpiryClock {
         paused = false;
     }
 
+    /** All that had an earlier time is gone, so the limit of {@link #advance} counts from now. */
+    synchronized void reset() {
+        base = base.plusNanos(elapsedNanos);
+        baseNanos += elapsedNanos;
+        elapsedNanos = 0;
+    }
+
     synchronized void advance(Duration time) {
-        if (time.isNegative() || time.compareTo(LONGEST_TOTAL.minusNanos(elapsedNanos)) > 0) {
-            throw new IllegalArgumentException("the clock of a cluster goes forward, by 100 years in all, and not by " + time);
+        if (time.isNegative() || time.compareTo(LONGEST_BETWEEN_RESETS.minusNanos(elapsedNanos)) > 0) {
+            throw new IllegalArgumentException("the clock goes forward, by 100 years between two resets, and not by another " + time.toDays() + " days");
         }
         elapsedNanos += time.toNanos();
     }

@@ -11,6 +11,7 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
@@ -29,12 +30,14 @@ public final class HostProcess {
     /** @param arguments the folder of the unpacked server */
     public static void main(String[] arguments) throws IOException {
         System.setOut(System.err);
-        var host = new ClusterHost(Path.of(arguments[0]), (level, text) -> send("log", level, List.of(text)));
+        var inputEnded = new CompletableFuture<Void>();
+        var host = new ClusterHost(Path.of(arguments[0]), (level, text) -> send("log", level, List.of(text)), inputEnded);
         var input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.US_ASCII));
         for (String line = input.readLine(); line != null; line = input.readLine()) {
             List<String> words = Stream.of(line.split(" ", -1)).map(word -> URLDecoder.decode(word, StandardCharsets.UTF_8)).toList();
             Thread.ofPlatform().daemon().name("tenon-command").start(() -> answer(host, words));
         }
+        inputEnded.complete(null);
         System.exit(0);
     }
 

@@ -26,7 +26,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
@@ -57,7 +56,7 @@ final class HostedCluster implements AutoCloseable {
     private final List<ClientPort> ports = new ArrayList<>();
     private final List<HostedMember> members = new CopyOnWriteArrayList<>();
     private final HostedMember.Surroundings around;
-    private final ClusterContent content;
+    private ClusterContent content;
     private Optional<DirectoryLock> directoryLock = Optional.empty();
     private volatile boolean closing;
 
@@ -169,7 +168,9 @@ final class HostedCluster implements AutoCloseable {
     }
 
     void reset() throws IOException, BundleException, InterruptedException {
-        requireOwnMembers();
+        if (!hasOwnMembers()) {
+            beginAnew();
+        }
         repair();
         restoreClock();
         HostedMember leader = leader();
@@ -184,19 +185,38 @@ final class HostedCluster implements AutoCloseable {
                 return true;
             });
         }
+        clock().reset();
     }
 
-    private void requireOwnMembers() throws InterruptedException {
-        Set<Long> own = members.stream().map(HostedMember::id).collect(Collectors.toSet());
+    /** False if a client has added, removed or moved a member. */
+    private boolean hasOwnMembers() throws InterruptedException {
+        Map<Long, List<String>> own = new HashMap<>();
+        members.forEach(member -> own.put(member.id(), List.of(member.peerUrl().toString())));
         for (HostedMember member : members) {
             if (member.isRunning() && member.address().isPresent()) {
                 MemberListResponse list = ReplyFuture.of(reply -> member.require(Cluster.class).memberList(MemberListRequest.getDefaultInstance(),
                         NodeOwner.READER, reply));
-                if (!list.getMembersList().stream().map(Member::getID).collect(Collectors.toSet()).equals(own)) {
-                    throw new IllegalStateException("a client has added or removed members, which cannot be undone");
+                if (!own.equals(list.getMembersList().stream().collect(Collectors.toMap(Member::getID, Member::getPeerURLsList)))) {
+                    return false;
                 }
             }
         }
+        return true;
+    }
+
+    /** Members start without data, with the ports and certificates that clients know. */
+    private void beginAnew() throws IOException, BundleException, InterruptedException {
+        if (settings.directory().isPresent()) {
+            throw new IllegalStateException("a client has changed the members, which cannot be undone in a kept directory");
+        }
+        members.forEach(HostedMember::cutOff);
+        for (HostedMember member : members) {
+            member.kill();
+            ScratchFolder.delete(member.config().dataDirectory().resolve("member"));
+        }
+        repair();
+        content = new ClusterContent(settings.users());
+        content.addUsers(leader());
     }
 
     private void restoreClock() {
@@ -213,12 +233,18 @@ final class HostedCluster implements AutoCloseable {
 
     /** The election comes before the jump: a new leader gives each lease its whole TTL, which would otherwise begin after the time that has passed. */
     void advance(Duration time) throws InterruptedException {
-        Optional<HostedMember> leader = settle(settings.controlsElections() ? time : UNLIMITED, now -> onApplyLoop(now, Expiring::expireDue));
+        Optional<HostedMember> leader = settle(settings.controlsElections() ? time : UNLIMITED, this::hasExpiredAll);
         clock().advance(time);
         if (leader.isPresent()) {
-            settle(UNLIMITED, now -> onApplyLoop(now, Expiring::expireDue)
+            settle(UNLIMITED, now -> hasExpiredAll(now)
                     && awaited(now).stream().allMatch(HostedCluster::isCurrent) && awaited(now).stream().allMatch(HostedCluster::hasNotifiedWatchers));
         }
+    }
+
+    /** Also true if that would wait for a very slow disk. */
+    private boolean hasExpiredAll(HostedMember leader) {
+        List<HostedMember> quick = awaited(leader);
+        return onApplyLoop(leader, Expiring::expireDue) || !quick.contains(leader) || quick.size() <= members.size() / 2;
     }
 
     private Optional<HostedMember> settle() throws InterruptedException {
