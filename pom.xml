@@ -77,7 +77,8 @@
     <test.programs>optional</test.programs>
     <!-- Felix reads Unsafe, Netty loads native code: both are known, neither should fill the log. -->
     <test.jvm>--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED -Xmx1g -Dtest.log=${test.log} ${test.compiler}</test.jvm>
-    <test.compiler/>
+    <!-- Most tests and their servers end before the optimizing compiler pays, which would take a third of the processor time. The long profile has it. -->
+    <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
 
     <!-- The reason for each version is in docs/adr/0001-dependencies.md. -->
     <felix.framework.version>7.0.5</felix.framework.version>
@@ -230,7 +231,7 @@
           <configuration>
             <!-- Unit tests share nothing, and most keep one core busy. -->
             <forkCount>${test.forks}</forkCount>
-            <argLine>${test.jvm}</argLine>
+            <argLine>${test.jvm} -XX:+UseSerialGC</argLine>
             <excludedGroups>${test.left.out}</excludedGroups>
             <systemPropertyVariables>
               <tenon.test.long>${test.long}</tenon.test.long>
@@ -453,8 +454,6 @@
       <properties>
         <test.quick>true</test.quick>
         <test.integration>smoke</test.integration>
-        <!-- Most tests are over before thorough optimizing pays. -->
-        <test.compiler>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.compiler>
         <!-- Error Prone takes twice as long as the compiler. -->
         <java.checks.off>-XepDisableAllChecks</java.checks.off>
       </properties>
@@ -464,6 +463,7 @@
       <properties>
         <test.long>true</test.long>
         <test.left.out>none</test.left.out>
+        <test.compiler>-XX:TieredStopAtLevel=4</test.compiler>
       </properties>
     </profile>
   </profiles>

@@ -125,12 +125,9 @@
           <forkCount>${test.forks}</forkCount>
           <!-- By chance of their names, long classes begin first then. In the order of the file system, one of them may run alone at the end. -->
           <runOrder>reversealphabetical</runOrder>
-          <!-- Nodes within the tests' JVM load their classes anew, with each start and each update. -->
-          <argLine>${test.jvm} -XX:TieredStopAtLevel=1</argLine>
           <environmentVariables>
-            <!-- Servers live for seconds: the compiler that optimizes would cost a third of their processor time. -->
-            <TENON_JAVA_OPTS>-XX:TieredStopAtLevel=1</TENON_JAVA_OPTS>
-            <TENON_UTIL_OPTS>-XX:TieredStopAtLevel=1</TENON_UTIL_OPTS>
+            <TENON_JAVA_OPTS>${test.compiler}</TENON_JAVA_OPTS>
+            <TENON_UTIL_OPTS>${test.compiler}</TENON_UTIL_OPTS>
           </environmentVariables>
           <systemPropertyVariables>
             <tenon.image>${project.basedir}/../target/tenon</tenon.image>

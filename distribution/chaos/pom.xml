@@ -89,6 +89,10 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
+          <environmentVariables>
+            <TENON_JAVA_OPTS>${test.compiler}</TENON_JAVA_OPTS>
+            <TENON_UTIL_OPTS>${test.compiler}</TENON_UTIL_OPTS>
+          </environmentVariables>
           <systemPropertyVariables>
             <tenon.image>${project.basedir}/../target/tenon</tenon.image>
             <tenon.chaos.seconds>${tenon.chaos.seconds}</tenon.chaos.seconds>

@@ -54,7 +54,6 @@
         <configuration>
           <!-- Clusters of @TenonTest last as long as their JVM, and other tests look for processes that are left. -->
           <reuseForks>false</reuseForks>
-          <argLine>${test.jvm} -XX:TieredStopAtLevel=1</argLine>
           <systemPropertyVariables>
             <tenon.embedded.cache>${project.build.directory}/cache</tenon.embedded.cache>
             <tenon.version>${project.version}</tenon.version>

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Many clients of the v2 API at once, and one that does not read. */
 class V2ManyClientsIT {
     private static final int CLIENTS = TestEffort.of(2_000, 10_000);
-    private static final int CHILDREN = 10_000;
+    private static final int CHILDREN = TestEffort.of(2_500, 10_000);
 
     @RegisterExtension
     private static final SharedServer SHARED = new SharedServer("--enable-v2");
