@@ -57,6 +57,7 @@
           <systemPropertyVariables>
             <tenon.embedded.cache>${project.build.directory}/cache</tenon.embedded.cache>
             <tenon.version>${project.version}</tenon.version>
+            <logback.configurationFile>short-log.xml</logback.configurationFile>
           </systemPropertyVariables>
         </configuration>
       </plugin>
