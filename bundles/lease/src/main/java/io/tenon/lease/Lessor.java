@@ -127,7 +127,8 @@ final class Lessor {
         boolean spread = count > SPREAD_FROM;
         for (int i = 0; i < count; i++) {
             int place = placeOf(byRemaining[i]);
-            long expiry = nowNanos + settings.electionNanos() + remainingSeconds(place) * LeaseSettings.SECOND_NANOS - (ordered ? count - i : 0);
+            long expiry = nowNanos + settings.electionNanos() + remainingSeconds(place) * LeaseSettings.SECOND_NANOS;
+            expiry -= ordered ? count - i : 0;
             if (spread && i >= ENDS_PER_SECOND) {
                 long earliest = table.expiryNanos(placeOf(byRemaining[i - ENDS_PER_SECOND])) + LeaseSettings.SECOND_NANOS;
                 expiry = earliest - expiry > 0 ? earliest : expiry;
