@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The lease of a client that waits for a lock or an election. A lease that the client has brought is the client's to renew, as in etcd. One that was granted
+ * The lease of a client that waits for a lock or an election. A lease that the client has brought is the client's to renew (ADR 43). One that was granted
  * for the call is kept alive while the client waits, since the client does not know it yet. Runs on the event loop of the client's call.
  */
 final class Session {
