@@ -17,9 +17,9 @@ public final class TenonClock {
     }
 
     /**
-     * Skips time. Returns when the leases that are due have been revoked in the order of their ends, a compaction that is due was made, and the events were sent
-     * to all watchers; their clients get them a moment later. If no member reaches a majority, or its disks are too slow, the time passes and
-     * nothing is revoked yet.
+     * Skips time. Returns when the leases that are due have been revoked in the order of their ends, a compaction that is due was made, and the events were
+     * sent to all watchers; their clients get them a moment later. If no member reaches a majority, or its disks are too slow, the time passes and nothing
+     * is revoked yet.
      *
      * @param time not negative; a cluster's clock goes 100 years between two resets
      */
