@@ -16,6 +16,8 @@
 
   <properties>
     <bundle.name>io.tenon.lib.bolt</bundle.name>
+    <!-- These tests compute for long enough that the optimizing compiler pays. -->
+    <test.compiler/>
   </properties>
 
   <dependencies>

@@ -16,5 +16,7 @@
 
   <properties>
     <bundle.name>io.tenon.raft</bundle.name>
+    <!-- These tests compute for long enough that the optimizing compiler pays. -->
+    <test.compiler/>
   </properties>
 </project>
