@@ -81,7 +81,7 @@ class ArchiveIT {
         assertEquals(2, said.lines().count(), said);
     }
 
-    /** In another place and with another umask; with the same cache, which is the one file that differs from one training to the next. */
+    /** In a place with a space in its name, and with another umask; with the same cache, which is the one file that differs from one training to the next. */
     @Test
     @Tag("long")
     void secondBuildGivesTheSameBytes() {
@@ -89,9 +89,9 @@ class ArchiveIT {
                 umask 077
                 mkdir -p "$1/packages/target" "$1/target"
                 cp -R archive "$1/packages"; cp target/libraries.json "$1/packages/target"; cp "../target/tenon-$2.tar.gz" "$1/target"
-                JAVA_HOME=$4 "$1/packages/archive/build" "$2" "$3" target/runtime/*/aot/*.aot
+                LC_ALL=C JAVA_HOME=$4 "$1/packages/archive/build" "$2" "$3" target/runtime/*/aot/*.aot
                 cmp "$1"/packages/target/*-linux-*.sha256 target/*-linux-*.sha256
-                """, "bash", folder + "/again", Packages.VERSION, System.getProperty("tenon.time"), System.getProperty("java.home")).ok();
+                """, "bash", folder + "/once more", Packages.VERSION, System.getProperty("tenon.time"), System.getProperty("java.home")).ok();
     }
 
     private static List<Path> jars() throws IOException {
