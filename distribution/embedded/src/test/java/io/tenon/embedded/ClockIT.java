@@ -95,6 +95,17 @@ class ClockIT {
         assertEquals(List.of("DELETE left", "DELETE renewed"), TextClient.take(events, 2));
     }
 
+    /** The first renewal comes after 20 s of real time. */
+    @Test
+    void serverRenewsTheLeaseThatItGrantsAWaitingClient() {
+        TextClient.await(client.jetcd.getLockClient().lock(TextClient.bytes("lock"), client.putFor("holder", 3600)));
+        BlockingQueue<String> events = client.watchAfter(client.put("last"));
+        client.jetcd.getLockClient().lock(TextClient.bytes("lock"), 0);
+        long granted = Long.parseUnsignedLong(TextClient.take(events, 1).getFirst().replace("PUT lock/", ""), 16);
+        etcd.clock().advance(Duration.ofSeconds(50));
+        Await.until("the renewal", () -> client.ttl(granted) > 50);
+    }
+
     @Test
     void pausedClockStandsUntilItIsResumed() {
         Instant before = etcd.clock().now();

@@ -21,21 +21,24 @@ final class Session {
 
     private final NodeClient node;
     private final long lease;
-    private final boolean grantedForCall;
+    private final Owner owner;
     private Optional<Future<?>> renewal = Optional.empty();
     private boolean over;
 
-    private Session(NodeClient node, long lease, boolean grantedForCall) {
+    /** Who renews the lease. */
+    private enum Owner { CLIENT, CALL }
+
+    private Session(NodeClient node, long lease, Owner owner) {
         this.node = node;
         this.lease = lease;
-        this.grantedForCall = grantedForCall;
+        this.owner = owner;
     }
 
     /** @param lease the client's, or 0 for a new one */
     static CompletableFuture<Session> open(NodeClient node, long lease) {
-        return lease != 0 ? CompletableFuture.completedFuture(new Session(node, lease, false))
+        return lease != 0 ? CompletableFuture.completedFuture(new Session(node, lease, Owner.CLIENT))
                 : node.call("Lease/LeaseGrant", LeaseGrantRequest.newBuilder().setTTL(TTL_SECONDS).build(), LeaseGrantResponse.parser())
-                        .thenApply(granted -> new Session(node, granted.getID(), true));
+                        .thenApply(granted -> new Session(node, granted.getID(), Owner.CALL));
     }
 
     long lease() {
@@ -44,7 +47,7 @@ final class Session {
 
     /** Keeps a lease that was granted for the call alive until this future completes. */
     <T> CompletableFuture<T> during(CompletableFuture<T> waiting) {
-        if (grantedForCall) {
+        if (owner == Owner.CALL) {
             renewAfter(TTL_SECONDS / RENEWALS);
         }
         return waiting.whenComplete((value, failure) -> {
