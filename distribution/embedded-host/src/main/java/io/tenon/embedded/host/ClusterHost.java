@@ -33,12 +33,12 @@ public final class ClusterHost implements Function<List<String>, List<String>> {
         this(home, log, CompletableFuture.completedFuture(null));
     }
 
-    /** @param unused when the JVM ends, clusters serve until this completes, for {@link #LONGEST_SHUTDOWN} at most */
-    ClusterHost(Path home, BiConsumer<String, String> log, CompletableFuture<Void> unused) {
+    /** @param applicationEnded when the JVM ends, clusters serve until this completes, for {@link #LONGEST_SHUTDOWN} at most */
+    ClusterHost(Path home, BiConsumer<String, String> log, CompletableFuture<Void> applicationEnded) {
         this.home = home;
         ForwardingLog.forwardTo(log);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
-            unused.completeOnTimeout(null, LONGEST_SHUTDOWN.toSeconds(), TimeUnit.SECONDS).join();
+            applicationEnded.completeOnTimeout(null, LONGEST_SHUTDOWN.toSeconds(), TimeUnit.SECONDS).join();
             closeAll();
         }, "tenon-close"));
     }
