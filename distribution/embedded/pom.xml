@@ -96,6 +96,18 @@
         </executions>
       </plugin>
       <plugin>
+        <!-- Tests and applications that were written for a released io.tenon.embedded compile and run with every later version. -->
+        <groupId>com.github.siom79.japicmp</groupId>
+        <artifactId>japicmp-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>public types of cc6c32ad only grow, see CONTRIBUTING.md</id>
+            <goals><goal>cmp</goal></goals>
+            <configuration><oldVersion><file><path>${project.basedir}/src/released/tenon-embedded-cc6c32ad.jar</path></file></oldVersion></configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <!-- The installed POM has no parent, and none of the dependencies of this build. -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>flatten-maven-plugin</artifactId>

@@ -50,23 +50,16 @@
         <groupId>com.github.siom79.japicmp</groupId>
         <artifactId>japicmp-maven-plugin</artifactId>
         <executions>
+          <!-- One for each released jar. Maven prints the id with the incompatible changes. -->
           <execution>
-            <!-- Maven prints it with what is incompatible. -->
-            <id>contracts only grow, see CONTRIBUTING.md</id>
+            <id>contracts of 52d3882 only grow, see CONTRIBUTING.md</id>
             <goals><goal>cmp</goal></goals>
-            <configuration>
-              <oldVersion><file><path>${project.basedir}/src/released/tenon-api.jar</path></file></oldVersion>
-              <newVersion><file><path>${project.build.directory}/${project.build.finalName}.jar</path></file></newVersion>
-              <parameter>
-                <!-- An abstract method that is added to an interface breaks sources only, until it is called. -->
-                <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
-                <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
-              </parameter>
-              <skipDiffReport>true</skipDiffReport>
-              <skipHtmlReport>true</skipHtmlReport>
-              <skipMarkdownReport>true</skipMarkdownReport>
-              <skipXmlReport>true</skipXmlReport>
-            </configuration>
+            <configuration><oldVersion><file><path>${project.basedir}/src/released/tenon-api-52d3882.jar</path></file></oldVersion></configuration>
+          </execution>
+          <execution>
+            <id>contracts of cc6c32ad only grow, see CONTRIBUTING.md</id>
+            <goals><goal>cmp</goal></goals>
+            <configuration><oldVersion><file><path>${project.basedir}/src/released/tenon-api-cc6c32ad.jar</path></file></oldVersion></configuration>
           </execution>
         </executions>
       </plugin>

@@ -1,6 +1,7 @@
 package io.tenon.tidy;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -68,10 +69,17 @@ class BuiltBundlesIT {
     @Test
     void releasedPackagesKeepTheirVersions() throws IOException {
         var sourceTree = SourceTree.here();
-        var released = exports(sourceTree.root().resolve("kernel/api/src/released/tenon-api.jar"));
-        assertTrue(released.size() > 20, "only " + released.size() + " packages found");
-        released.entrySet().removeAll(exports(sourceTree.jar("kernel/api").orElseThrow()).entrySet());
-        assertEquals(Map.of(), released, "kernel/api was released with these versions of packages, see CONTRIBUTING.md");
+        List<Path> jars;
+        try (var files = Files.list(sourceTree.root().resolve("kernel/api/src/released"))) {
+            jars = files.toList();
+        }
+        assertFalse(jars.isEmpty(), "no released jars found");
+        for (Path jar : jars) {
+            var released = exports(jar);
+            assertTrue(released.size() > 20, "only " + released.size() + " packages found in " + jar);
+            released.entrySet().removeAll(exports(sourceTree.jar("kernel/api").orElseThrow()).entrySet());
+            assertEquals(Map.of(), released, jar.getFileName() + " was released with these versions of packages, see CONTRIBUTING.md");
+        }
     }
 
     private static Map<String, String> exports(Path jar) throws IOException {
