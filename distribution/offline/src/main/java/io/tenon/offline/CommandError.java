@@ -43,7 +43,7 @@ record CommandError(String text, int exitCode, boolean isOfArguments) {
     /** A command without commands of its own takes one argument, or none. */
     private static boolean isOfCount(ParameterException wrong) {
         return wrong.getCommandLine().getSubcommands().isEmpty() && switch (wrong) {
-            case UnmatchedArgumentException more -> !more.isUnknownOption();
+            case UnmatchedArgumentException _ -> true;
             case MissingParameterException less -> less.getMissing().stream().allMatch(ArgSpec::isPositional);
             default -> false;
         };
@@ -61,7 +61,7 @@ record CommandError(String text, int exitCode, boolean isOfArguments) {
             case FileAlreadyExistsException there -> there.getFile() + ": file exists";
             case DirectoryNotEmptyException full -> full.getMessage() + ": directory not empty";
             case NotDirectoryException file -> file.getFile() + ": not a directory";
-            case UnmatchedArgumentException unknown when !unknown.isUnknownOption() ->
+            case UnmatchedArgumentException unknown ->
                     "unknown command \"" + unknown.getUnmatched().getFirst() + "\" for \"" + unknown.getCommandLine().getCommandSpec().qualifiedName() + "\"";
             case UncheckedIOException failure -> text(failure.getCause());
             case Throwable other when other.getMessage() == null -> other.getClass().getSimpleName();

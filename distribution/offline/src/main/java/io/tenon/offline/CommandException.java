@@ -7,6 +7,7 @@ final class CommandException extends IOException {
     private static final long serialVersionUID = 1L;
     private static final int ERROR = 1;
     private static final int UNSUPPORTED = 4;
+    private static final int BAD_ARGUMENTS = 128;
 
     private final int exitCode;
 
@@ -22,6 +23,11 @@ final class CommandException extends IOException {
     /** For an unsupported value, such as an output format. */
     static CommandException unsupported(String message) {
         return new CommandException(UNSUPPORTED, message);
+    }
+
+    /** For options that do not fit together. */
+    static CommandException badArguments(String message) {
+        return new CommandException(BAD_ARGUMENTS, message);
     }
 
     int exitCode() {

@@ -161,8 +161,16 @@ final class SnapshotCommand extends CommandGroup {
 
         @Override
         public Integer call() throws IOException {
+            if (dataDirectory.toString().isEmpty()) {
+                // As in etcdutl, an empty value stands for the directory that a member of this name uses by default.
+                dataDirectory = Path.of(name + ".etcd");
+            }
             if (bump != 0 != marksCompacted) {
-                throw new CommandException("--mark-compacted required if --revision-bump > 0");
+                throw CommandException.badArguments("--mark-compacted required if --revision-bump > 0");
+            }
+            if (initialCluster.isEmpty() || peerUrls.isEmpty()) {
+                // With the defaults, a script with an unset variable would restore each member as a cluster of its own.
+                throw new CommandException("--initial-cluster and --initial-advertise-peer-urls must not be empty");
             }
             Optional<StorageEngine> filled = engine.isPresent() ? Optional.of(Engines.of(engine.get())) : Optional.empty();
             Restoration restoration = new Restoration(new MemberFolder(dataDirectory, walDirectory), flags(), ProgressLine.onTerminal());

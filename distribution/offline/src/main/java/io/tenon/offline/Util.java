@@ -6,12 +6,13 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
+import io.tenon.api.config.BadFlagException;
 import io.tenon.api.config.Compat;
+import io.tenon.api.config.Flags;
 import io.tenon.wal.disk.FileInUseException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
-import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
@@ -36,7 +37,7 @@ public final class Util extends CommandGroup {
     private static final int WIDTH = 100;
     private static final long RETRY_MILLIS = 100;
 
-    /** May precede the command, as in the documentation of etcd and Kubernetes, or follow it. Checked when it is used: a command without figures ignores it. */
+    /** Checked when it is used: a command without figures ignores it. */
     @Option(names = {"-w", "--write-out"}, paramLabel = "FORMAT", defaultValue = "simple", scope = ScopeType.INHERIT,
             description = "Output format: simple, json, table or fields (default: ${DEFAULT-VALUE}).")
     private String format;
@@ -61,7 +62,7 @@ public final class Util extends CommandGroup {
     }
 
     static CommandLine line() {
-        CommandLine line = new CommandLine(new Util());
+        CommandLine line = EtcdutlSyntax.parserOf(new Util());
         line.setUsageHelpWidth(WIDTH);
         line.setParameterExceptionHandler((wrong, given) -> {
             CommandLine command = wrong.getCommandLine();
@@ -97,12 +98,11 @@ public final class Util extends CommandGroup {
         }
     }
 
-    /** In Go's notation, of which the JDK reads the larger units. */
+    /** Reads Go's notation. */
     static Duration duration(String text) throws CommandException {
         try {
-            return text.endsWith("ms") ? Duration.ofMillis(Long.parseLong(text.substring(0, text.length() - 2)))
-                    : Duration.parse("PT" + text.toUpperCase(Locale.ROOT));
-        } catch (DateTimeParseException | NumberFormatException no) {
+            return Flags.duration(text.toLowerCase(Locale.ROOT));
+        } catch (BadFlagException malformed) {
             throw new CommandException("--timeout must be a duration such as 5s (set to " + text + ")");
         }
     }
