@@ -11,6 +11,9 @@ public interface NodeControl {
      */
     void fail(String message);
 
-    /** Logs one line and stops the node orderly with exit code 0, because it was removed from the cluster. Thread-safe; returns at once. */
+    /**
+     * Logs one line and stops the node, because it was removed from the cluster: orderly with exit code 0 if it has served since its start, otherwise
+     * as {@link #fail} does. Thread-safe; returns at once.
+     */
     void finish(String message);
 }

@@ -327,8 +327,8 @@ class RaftCoreTest {
     void violatedInvariantIsReportedWithNumbers() {
         start(1, 2, 3);
         var beyond = new Message(MessageType.HEARTBEAT, 1, 2, 2, 0, 0, List.of(), 17, Snapshot.EMPTY, false, 0, ByteString.EMPTY);
-        assertEquals("commit 17 beyond last 10, commit so far 10",
-                assertThrows(IllegalStateException.class, () -> receive(beyond)).getMessage());
+        String text = assertThrows(IllegalStateException.class, () -> receive(beyond)).getMessage();
+        assertTrue(text.startsWith("commit 17 beyond last 10, commit so far 10. Was the raft log corrupted, truncated, or lost? Replace this member"), text);
         assertThrows(IllegalStateException.class, () -> core.step(new Input.Applied(12)));
         start(1, 2, 3);
         lead();

@@ -8,13 +8,14 @@ import io.tenon.blackbox.Etcdctl;
 import io.tenon.blackbox.InitialCluster;
 import io.tenon.blackbox.TenonServer;
 import io.tenon.harness.Await;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two of three members are lost for good, and the third continues with its data as a cluster of one. */
+/** Members are lost or removed: one that is left continues as a cluster of one, and the others say what is wrong. */
 final class ForcedClusterIT {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path folder;
@@ -61,6 +62,32 @@ final class ForcedClusterIT {
             assertEquals("key\nvalue", new Etcdctl(alone).run("get", "key").ok());
             assertEquals("OK", new Etcdctl(alone).run("put", "one", "more").ok());
             assertEquals(1, new Etcdctl(alone).run("member", "list").ok().lines().count());
+        }
+    }
+
+    /** The steps follow one another, because each needs the cluster that the one before leaves. */
+    @Test
+    void memberWithWrongMembershipNamesTheRemedy() {
+        InitialCluster first = InitialCluster.of("m0");
+        InitialCluster both = first.with("m1");
+        String[] joining = both.flags("m1", "--initial-cluster-state=existing");
+        try (TenonServer voter = TenonServer.start(folder.resolve("m0"), first.flags("m0", "--force-new-cluster"))) {
+            assertTrue(voter.log().contains("--force-new-cluster has no effect on this start"), voter.log());
+            String id = new Etcdctl(voter).run("member", "add", "m1", "--learner", "--peer-urls=" + both.urls().get("m1")).ok().split("\\s+")[1];
+            try (TenonServer learner = TenonServer.start(folder.resolve("m1"), joining)) {
+                assertFalse(learner.log().contains("peer URLs of this member have changed"), learner.log());
+                String wiped = TenonServer.logOfFailedStart(folder.resolve("empty"), joining);
+                assertTrue(wiped.contains("has already been bootstrapped") && wiped.contains("etcdctl member remove " + id), wiped);
+                assertFalse(Files.exists(folder.resolve("empty/member/wal")));
+                new Etcdctl(voter).run("member", "remove", id).ok();
+                assertEquals(0, learner.awaitExit(), learner::log);
+            }
+            String removed = TenonServer.logOfFailedStart(folder.resolve("m1"), joining);
+            assertTrue(removed.contains("permanently removed from the cluster; data-dir used by this member must be removed"), removed);
+            voter.stop();
+        }
+        try (TenonServer moved = TenonServer.start(folder.resolve("m0"), InitialCluster.of("m0").flags("m0"))) {
+            assertTrue(moved.log().contains("the cluster has the peer URLs " + first.urls().get("m0")), moved.log());
         }
     }
 }

@@ -229,6 +229,7 @@ public final class FlagTable {
                 Versions.UNTIL_3_6);
         served(Group.UNSAFE, "force-new-cluster", BOOL, "false", "force a new one-member cluster from this data directory");
         served(Group.UNSAFE, "unsafe-no-fsync", BOOL, "false", "disable fsync (unsafe, will cause data loss)");
+        served(Group.UNSAFE, "tenon-unsafe-rejoin", BOOL, "false", "start a member that has lost its data under its old id (may lose acknowledged writes)");
     }
 
     /** Flags that lost their prefix in etcd 3.6. */

@@ -24,6 +24,7 @@ import io.tenon.runtime.host.deploy.TrialVersions;
 import io.tenon.runtime.host.slot.Slots;
 import io.tenon.runtime.member.NodeMetrics;
 import io.tenon.runtime.member.StorageMetrics;
+import io.tenon.runtime.member.bootstrap.MembershipAdvice;
 import io.tenon.runtime.member.consensus.ElectionOptions;
 import io.tenon.runtime.member.folder.DataDirectory;
 import io.tenon.runtime.member.loop.LoopThreads;
@@ -69,7 +70,7 @@ public final class Kernel {
         NodeConfig config = Flags.parse(flags(bundles));
         int cores = Runtime.getRuntime().availableProcessors();
         workers = new ReadWorkers(Math.min(MOST_READ_THREADS, Math.max(2, cores)));
-        NodeShutdown shutdown = new NodeShutdown(bundles);
+        NodeShutdown shutdown = new NodeShutdown(bundles, new MembershipAdvice(config));
         ThreadPlan plan = ThreadPlan.of(Optional.ofNullable(bundles.getProperty(THREADS_PROPERTY)).orElse(""), cores);
         threads = new LoopThreads(plan, shutdown::loopFailed);
         ProposalService proposals = new ProposalService();

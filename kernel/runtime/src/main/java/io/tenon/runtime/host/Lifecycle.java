@@ -1,6 +1,7 @@
 package io.tenon.runtime.host;
 
 import io.tenon.api.Refusals;
+import io.tenon.api.cluster.ClusterMember;
 import io.tenon.api.cluster.NodeIdentity;
 import io.tenon.api.config.CorruptionChecks;
 import io.tenon.api.config.DefragmentChoice;
@@ -19,6 +20,7 @@ import io.tenon.runtime.member.Node;
 import io.tenon.runtime.member.NodeParts;
 import io.tenon.runtime.member.bootstrap.DiscoveryTask;
 import io.tenon.runtime.member.bootstrap.FirstStart;
+import io.tenon.runtime.member.bootstrap.MembershipAdvice;
 import io.tenon.runtime.member.bootstrap.StartRefusedException;
 import io.tenon.runtime.member.consensus.ElectionOptions;
 import io.tenon.runtime.member.folder.DataDirectory;
@@ -71,6 +73,8 @@ import org.slf4j.LoggerFactory;
  */
 final class Lifecycle implements ProviderTracker.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(Lifecycle.class);
+    /** How long a member that is not ready waits before it compares its peer URLs; the cluster may be about to tell it of an update. */
+    private static final long PEER_URL_CHECK_TIMEOUT_NANOS = Duration.ofSeconds(5).toNanos();
 
     private final BundleContext bundles;
     private final NodeConfig config;
@@ -92,6 +96,7 @@ final class Lifecycle implements ProviderTracker.Listener {
     /** Seats that are filled even while no member runs. */
     private final List<Seat<?>> registries;
     private NodeState state;
+    private boolean peerUrlsChecked;
 
     /** The kernel's own services that the lifecycle fills. */
     record Services(LoopThreads threads, NodeShutdown shutdown, Slots slots, ProposalService proposals, NodeMaintenance maintenance, ElectionOptions options,
@@ -237,6 +242,18 @@ final class Lifecycle implements ProviderTracker.Listener {
         state = running;
         running.seats().settle();
         readiness.await(running.parts(), () -> ready(running.parts()));
+        thread.executeIn(PEER_URL_CHECK_TIMEOUT_NANOS, () -> checkPeerUrls(running.parts()));
+    }
+
+    /** Only warns: the member can serve, and the command that updates the URLs needs a cluster that serves. */
+    private void checkPeerUrls(NodeParts now) {
+        Optional<ClusterMember> self = now.machines().membershipInPlace().stream().flatMap(membership -> membership.members().stream())
+                .filter(member -> member.id() == now.identity().memberId()).findFirst();
+        if (self.isPresent() && !peerUrlsChecked && !isEnding()) {
+            peerUrlsChecked = true;
+            new MembershipAdvice(config).changedPeerUrls(self.get())
+                    .ifPresent(advice -> LOG.warn("the peer URLs of this member have changed hint=\"{}\"", advice));
+        }
     }
 
     private NodeState.Running wire(NodeParts now) {
@@ -271,6 +288,8 @@ final class Lifecycle implements ProviderTracker.Listener {
     }
 
     private void ready(NodeParts now) {
+        checkPeerUrls(now);
+        shutdown.serving();
         bundles.registerService(NodeIdentity.class, now.identity(), new Hashtable<>());
         LOG.info("the node has booted name={} member={} cluster={} listen-client-urls={}", config.name(),
                 Long.toHexString(now.identity().memberId()), Long.toHexString(now.identity().clusterId()),

@@ -1,6 +1,7 @@
 package io.tenon.runtime.host;
 
 import io.tenon.api.NodeControl;
+import io.tenon.runtime.member.bootstrap.MembershipAdvice;
 import io.tenon.runtime.member.bootstrap.StartRefusedException;
 import io.tenon.spi.state.NewerClusterException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -17,11 +18,14 @@ final class NodeShutdown implements NodeControl {
     private static final String CLUSTER_VERSION_PROPERTY = "tenon.cluster.version";
 
     private final BundleContext bundles;
+    private final MembershipAdvice advice;
     private final AtomicBoolean failed = new AtomicBoolean();
     private final AtomicBoolean finished = new AtomicBoolean();
+    private volatile boolean served;
 
-    NodeShutdown(BundleContext bundles) {
+    NodeShutdown(BundleContext bundles, MembershipAdvice advice) {
         this.bundles = bundles;
+        this.advice = advice;
     }
 
     @Override
@@ -60,10 +64,18 @@ final class NodeShutdown implements NodeControl {
         return true;
     }
 
+    /** The node begins to serve clients. */
+    void serving() {
+        served = true;
+    }
+
+    /** A member that is removed while it serves exits with 0, as etcd does. A start on the data of a removed member has failed. */
     @Override
     public void finish(String message) {
-        if (finished.compareAndSet(false, true)) {
-            LOG.warn("the node stops for good reason=\"{}\"", message);
+        if (!served) {
+            fail(advice.removed(message));
+        } else if (finished.compareAndSet(false, true)) {
+            LOG.warn("the node stops for good reason=\"{}\"", advice.removed(message));
             Thread.ofPlatform().name("tenon-finish").start(this::stopFramework);
         }
     }

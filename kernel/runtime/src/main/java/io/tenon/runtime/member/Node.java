@@ -111,6 +111,7 @@ public final class Node {
     public <R> R start(Providers from, Function<NodeParts, R> wiring) throws IOException, StartRefusedException {
         environment.engines().prepare();
         environment.databaseFiles().removeLeftovers();
+        boolean hadLog = !isNew(from.log());
         LogSession log = openLog(from.log());
         EngineSession session = engines.openFor(log, from.engine());
         HardState hardState = RecoveryCheck.check(log.recovery(), session.applied(), from.engine().id());
@@ -122,7 +123,7 @@ public final class Node {
         R wired = wiring.apply(parts);
         restore(from.machines(), session, parts.machines());
         startApplying(parts, session instanceof SharedStore shared && shared.changedByOthers());
-        startConsensus(parts, from.consensus(), from.rules(), firstStart(parts, hardState));
+        startConsensus(parts, from.consensus(), from.rules(), hadLog ? restart(parts, hardState) : firstStart(parts, hardState));
         return wired;
     }
 
@@ -178,10 +179,18 @@ public final class Node {
     private record Start(ConfState confState, HardState hardState) {
     }
 
+    /** As in etcd, {@code --force-new-cluster} needs a log: without one it would make an empty cluster with the id of the configured one. */
     private Start firstStart(NodeParts parts, HardState hardState) throws IOException {
+        if (ForceNewCluster.isAskedFor(config)) {
+            LOG.warn("--force-new-cluster has no effect on this start, because the member had no data data-dir={}", config.dataDirectory());
+        }
+        return new Start(confState(parts, hardState), hardState);
+    }
+
+    private Start restart(NodeParts parts, HardState hardState) throws IOException, StartRefusedException {
         ConfState confState = confState(parts, hardState);
         return new Start(confState, ForceNewCluster.isAskedFor(config) ? new ForceNewCluster(config, parts.log().session().orElseThrow())
-                .begin(confState, parts.applyLoop().applied().index(), hardState) : hardState);
+                .begin(confState, parts.machines().membership().removed(), parts.applyLoop().applied().index(), hardState) : hardState);
     }
 
     /** The applied configuration; a member that has applied nothing yet reads it from the log. */

@@ -13,12 +13,17 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Decides the first entries of a member without a log, and asks the other members if necessary: a joining member learns its id, and a member
- * of a new cluster makes sure that it was not started before with data that is lost.
+ * Decides the first entries of a member without a log, and asks the other members if necessary: a joining member learns its id, and every
+ * member makes sure that it has not run before with data that is lost (ADR 45).
  */
 public final class FirstStart implements Bootstrap {
+    /** Lets a member start without a log under an id that has run. */
+    static final String REJOIN_FLAG = "tenon-unsafe-rejoin";
+    private static final Logger LOG = LoggerFactory.getLogger(FirstStart.class);
     /**
      * etcd waits one second. A cold process may need that for its first call, and a member that is bootstrapped twice loses data that it had
      * acknowledged. A member that does not run refuses the connection at once.
@@ -57,14 +62,20 @@ public final class FirstStart implements Bootstrap {
     private LogBeginning ask(NodeConfig config) throws StartRefusedException {
         if (config.bootstrap().state() == NodeConfig.Bootstrap.State.EXISTING) {
             JoiningMember.JoinResult joinResult = new JoiningMember(config, peerCalls, FirstStart::address).join();
-            peerAddresses.found(joinResult.beginning().identity().memberId(), joinResult.members());
+            if (joinResult.published().isPresent()) {
+                refuseLostData(config, joinResult.published().get());
+            }
+            new VersionCompatibility(config.compat(), peerCalls)
+                    .check(joinResult.members().stream().filter(member -> member.id() != joinResult.self()).toList());
+            peerAddresses.found(joinResult.self(), joinResult.members());
             return joinResult.beginning();
         }
         NewCluster cluster = new NewCluster(config);
+        LogBeginning beginning = cluster.decide();
         if (asks(config)) {
-            refuseSecondBirth(cluster);
+            checkRunningMembers(config, cluster, beginning.identity());
         }
-        return cluster.decide();
+        return beginning;
     }
 
     @Override
@@ -81,16 +92,49 @@ public final class FirstStart implements Bootstrap {
         peerCalls.giveUp();
     }
 
-    private void refuseSecondBirth(NewCluster cluster) throws StartRefusedException {
-        ClusterMember self = cluster.self();
-        List<URI> others = cluster.members().stream().filter(member -> member.id() != self.id())
+    /** Refuses to bootstrap a member that running peers know better. */
+    private void checkRunningMembers(NodeConfig config, NewCluster cluster, LogIdentity self) throws StartRefusedException {
+        List<URI> others = cluster.members().stream().filter(member -> member.id() != self.memberId())
                 .flatMap(member -> PeerAddresses.urls(member).stream()).toList();
-        boolean known = peerCalls.ask(others, RemoteCluster.PATH, BOOTSTRAPPED_LIMIT).stream().map(RemoteCluster::of)
-                .flatMap(Optional::stream).flatMap(running -> running.member(self.id()).stream())
-                .anyMatch(member -> !member.clientUrls().isEmpty());
-        if (known) {
-            throw new StartRefusedException("member " + Long.toHexString(self.id()) + " has already been bootstrapped");
+        List<RemoteCluster> answers = peerCalls.ask(others, RemoteCluster.PATH, BOOTSTRAPPED_LIMIT).stream().map(RemoteCluster::of)
+                .flatMap(Optional::stream).toList();
+        for (RemoteCluster running : answers) {
+            // Until a member has published, the peer may not have applied the entries that add the first members.
+            if (running.member(self.memberId()).isEmpty() && running.members().stream().anyMatch(RemoteCluster::hasRun)) {
+                checkClusterWithoutOwnId(config, running, self);
+            }
         }
+        Optional<ClusterMember> published = RemoteCluster.published(answers, self.memberId());
+        if (published.isPresent()) {
+            refuseLostData(config, published.get());
+        }
+    }
+
+    /** The running cluster does not have the id that the flags give to this member. */
+    private static void checkClusterWithoutOwnId(NodeConfig config, RemoteCluster running, LogIdentity self) throws StartRefusedException {
+        MembershipAdvice advice = new MembershipAdvice(config);
+        JoiningMember.Addresses addresses = FirstStart::address;
+        Optional<ClusterMember> atOwnUrls = running.members().stream()
+                .filter(member -> addresses.areSame(member.peerUrls(), config.urls().initialAdvertisePeer())).findFirst();
+        // Only a member that was added at run time, and has not run, has no name.
+        if (atOwnUrls.filter(member -> member.name().isEmpty() && !RemoteCluster.hasRun(member)).isPresent()) {
+            throw new StartRefusedException(advice.addedButNew(running.clusterId(), atOwnUrls.get()));
+        }
+        if (running.clusterId() == self.clusterId()) {
+            throw new StartRefusedException(atOwnUrls.map(advice::dataLost).orElseGet(() -> advice.removedWithoutData(self.memberId())));
+        }
+        // No refusal: the members of a cluster may be replaced by those of a new one, one after the other.
+        LOG.warn("a peer belongs to another cluster; to join that one, stop this member, remove its data directory, add it with etcdctl member add, "
+                + "and start it with --initial-cluster-state existing cluster={} peer-cluster={}", Long.toHexString(self.clusterId()),
+                Long.toHexString(running.clusterId()));
+    }
+
+    private static void refuseLostData(NodeConfig config, ClusterMember self) throws StartRefusedException {
+        if (!config.isOn(REJOIN_FLAG)) {
+            throw new StartRefusedException(new MembershipAdvice(config).dataLost(self));
+        }
+        LOG.warn("this member has run before and starts without its data, as --{} allows; acknowledged writes may be lost member={}", REJOIN_FLAG,
+                Long.toHexString(self.id()));
     }
 
     /** The address of a host, or its name when it has none. Asks the system's resolver. */

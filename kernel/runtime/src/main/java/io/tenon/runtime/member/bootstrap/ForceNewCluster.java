@@ -19,6 +19,7 @@ import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
@@ -52,11 +53,21 @@ public final class ForceNewCluster {
      *
      * @param applied  the configuration that the state machines have, at {@code appliedIndex}
      * @param before   the recovered hard state of the log
+     * @param removed  the ids of the members that were removed up to that index
      * @return the hard state to start with
+     * @throws StartRefusedException this member was removed, or has no data; nothing was written
      */
-    public HardState begin(ConfState applied, long appliedIndex, HardState before) throws LogException {
-        Members members = new Members(applied);
+    public HardState begin(ConfState applied, Set<Long> removed, long appliedIndex, HardState before) throws LogException, StartRefusedException {
+        if (log.lastIndex() == 0) {
+            throw new StartRefusedException("--force-new-cluster needs the data of a member, but this one has joined and received none: "
+                    + "use the flag on another member, or restore a snapshot");
+        }
+        Members members = new Members(applied, removed);
         read(appliedIndex + 1, before.commit(), members::follow);
+        // A removed id cannot be added again, so the removal of the others would leave no voter.
+        if (members.removed.contains(self())) {
+            throw new StartRefusedException(new MembershipAdvice(config).removed(MembershipAdvice.REMOVED));
+        }
         List<Entry> entries = changes(members, before);
         if (entries.isEmpty()) {
             LOG.info("this member is alone already, --force-new-cluster has nothing to do");
@@ -144,9 +155,11 @@ public final class ForceNewCluster {
         private final TreeSet<Long> voters = new TreeSet<>(Long::compareUnsigned);
         /** Members only until the joint configuration is left. */
         private final TreeSet<Long> outgoing = new TreeSet<>(Long::compareUnsigned);
+        private final Set<Long> removed;
         private boolean joint;
 
-        Members(ConfState applied) {
+        Members(ConfState applied, Set<Long> removedBefore) {
+            removed = new TreeSet<>(removedBefore);
             voters.addAll(applied.voters());
             all.addAll(applied.voters());
             all.addAll(applied.learners());
@@ -184,7 +197,9 @@ public final class ForceNewCluster {
                 }
                 case ADD_LEARNER -> all.add(step.nodeId());
                 case REMOVE -> {
-                    all.remove(step.nodeId());
+                    if (all.remove(step.nodeId())) {
+                        removed.add(step.nodeId());
+                    }
                     voters.remove(step.nodeId());
                 }
                 case UPDATE -> { }

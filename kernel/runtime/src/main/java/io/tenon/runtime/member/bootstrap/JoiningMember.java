@@ -37,18 +37,65 @@ final class JoiningMember {
         this.addresses = addresses;
     }
 
-    /** The start data of a joining member. */
-    record JoinResult(LogBeginning beginning, List<ClusterMember> members) {
+    /**
+     * The start data of a joining member.
+     *
+     * @param published this member, if a peer says that it has run before
+     */
+    record JoinResult(LogBeginning beginning, List<ClusterMember> members, Optional<ClusterMember> published) {
+
+        long self() {
+            return beginning.identity().memberId();
+        }
     }
 
+    /**
+     * Asks all other members, since any of them may be stale. A stale one may still list the predecessor of this member under the same URLs, so
+     * an id that has not run is preferred.
+     */
     JoinResult join() throws StartRefusedException {
         List<URI> others = addressesOfOthers();
-        RemoteCluster cluster = ask(others).findFirst()
-                .orElseThrow(() -> new StartRefusedException("cannot fetch cluster info from peer urls: could not retrieve cluster "
-                        + "information from the given URLs " + others + "; check that --initial-cluster names running members"));
-        long self = ownId(cluster);
-        new VersionCompatibility(config.compat(), peerCalls).check(cluster.members().stream().filter(member -> member.id() != self).toList());
-        return new JoinResult(LogBeginning.empty(new LogIdentity(self, cluster.clusterId())), cluster.members());
+        List<BlockingPeerCalls.Response> responses = peerCalls.ask(others, RemoteCluster.PATH, LIMIT);
+        List<RemoteCluster> answers = responses.stream().map(RemoteCluster::of).flatMap(Optional::stream).toList();
+        if (answers.isEmpty()) {
+            throw new StartRefusedException("cannot fetch cluster info from peer urls: could not retrieve cluster "
+                    + "information from the given URLs " + others + "; check that --initial-cluster names running members");
+        }
+        List<JoinResult> fitting = new ArrayList<>();
+        List<StartRefusedException> mismatches = new ArrayList<>();
+        for (RemoteCluster cluster : answers) {
+            try {
+                long self = ownId(cluster);
+                JoinResult result = new JoinResult(LogBeginning.empty(new LogIdentity(self, cluster.clusterId())), cluster.members(),
+                        RemoteCluster.published(answers, self));
+                if (result.published().isEmpty()) {
+                    warnOfSilentQuorum(result, responses);
+                    return result;
+                }
+                fitting.add(result);
+            } catch (StartRefusedException mismatch) {
+                mismatches.add(mismatch);
+            }
+        }
+        if (fitting.isEmpty()) {
+            throw mismatches.getFirst();
+        }
+        return fitting.getFirst();
+    }
+
+    /**
+     * If this member and the voters that do not answer are a quorum, they may have committed entries of which no answer knows. The start goes on,
+     * because a member that is really new may be needed to restore the quorum (ADR 45).
+     */
+    private void warnOfSilentQuorum(JoinResult result, List<BlockingPeerCalls.Response> responses) {
+        Set<String> answered = addresses.resolve(responses.stream().map(BlockingPeerCalls.Response::base).toList());
+        List<ClusterMember> voters = result.members().stream().filter(member -> !member.learner()).toList();
+        List<String> silent = voters.stream().filter(voter -> addresses.resolveTexts(voter.peerUrls()).stream().noneMatch(answered::contains))
+                .map(voter -> Long.toHexString(voter.id())).toList();
+        if (silent.size() > voters.size() / 2 && silent.contains(Long.toHexString(result.self()))) {
+            LOG.warn("too few members answer to be sure that this member has never run; if it has lost its data, stop it and replace it "
+                    + "member={} without-answer={}", Long.toHexString(result.self()), silent);
+        }
     }
 
     private List<URI> addressesOfOthers() {
@@ -106,6 +153,11 @@ final class JoiningMember {
 
         /** The address of a host, or the name itself when it has none. */
         String of(String host);
+
+        /** Asks for addresses only if the texts differ. */
+        default boolean areSame(Collection<String> texts, Collection<URI> urls) {
+            return Set.copyOf(texts).equals(urls.stream().map(URI::toString).collect(Collectors.toSet())) || resolveTexts(texts).equals(resolve(urls));
+        }
 
         default Set<String> resolve(Collection<URI> urls) {
             return resolveTexts(urls.stream().map(URI::toString).toList());

@@ -38,4 +38,14 @@ record RemoteCluster(long clusterId, List<ClusterMember> members) {
     Optional<ClusterMember> member(long id) {
         return members.stream().filter(member -> member.id() == id).findFirst();
     }
+
+    /** True if the member has run. It publishes its client URLs through the log after each start, and has none before. */
+    static boolean hasRun(ClusterMember member) {
+        return !member.clientUrls().isEmpty();
+    }
+
+    /** The member as one of these answers describes it, if that answer says that it has run. Other answers may be stale, so one is enough. */
+    static Optional<ClusterMember> published(List<RemoteCluster> answers, long id) {
+        return answers.stream().flatMap(answer -> answer.member(id).stream()).filter(RemoteCluster::hasRun).findFirst();
+    }
 }

@@ -39,6 +39,8 @@ final class FirstStartTest {
     private static final String OTHERS = "{\"id\":5249817134729398576,\"peerURLs\":[\"" + M1 + "\"],\"name\":\"m1\",\"clientURLs\":[\"http://c1:1\"]},"
             + "{\"id\":15458292590237145789,\"peerURLs\":[\"" + M2 + "\"],\"name\":\"m2\",\"clientURLs\":[\"http://c2:1\"]}";
     private static final String MEMBERS = "[" + OTHERS + ",{\"id\":17819641999820805434,\"peerURLs\":[\"" + M0 + "\"]}]\n";
+    private static final String OWN_ID = "17819641999820805434";
+    private static final String PUBLISHED = ",\"name\":\"m0\",\"clientURLs\":[\"http://c0:1\"]";
     private static final String VERSION = "{\"etcdserver\":\"3.5.30\",\"etcdcluster\":\"3.5.0\"}";
 
     private final ScriptedPeerCalls calls = new ScriptedPeerCalls();
@@ -82,7 +84,92 @@ final class FirstStartTest {
         calls.answering(M2 + "/members", "[" + OTHERS + ",{\"id\":17819641999820805434,\"peerURLs\":[\"" + M0
                 + "\"],\"name\":\"m0\",\"clientURLs\":[\"http://c0:1\"]}]");
         var refused = assertThrows(StartRefusedException.class, () -> decide(Map.of()));
-        assertEquals("member f74c15fc7ff3553a has already been bootstrapped", refused.getMessage());
+        assertTrue(refused.getMessage().startsWith("member f74c15fc7ff3553a has already been bootstrapped"), refused.getMessage());
+    }
+
+    /** The other members, and one at the URL of this member. */
+    private static String membersWith(String id, String fields) {
+        return "[" + OTHERS + ",{\"id\":" + id + ",\"peerURLs\":[\"" + M0 + "\"]" + fields + "}]";
+    }
+
+    private String refusal(Map<String, String> more) {
+        return assertThrows(StartRefusedException.class, () -> decide(more)).getMessage();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"new", "existing"})
+    void lostDataIsRefusedAlthoughOnePeerIsStale(String state) {
+        calls.answering(M1 + "/members", MEMBERS).answering(M2 + "/members", membersWith(OWN_ID, PUBLISHED)).answering(M1 + "/version", VERSION);
+        String text = refusal(Map.of("initial-cluster-state", state, "wal-dir", "/logs"));
+        assertTrue(text.startsWith("member f74c15fc7ff3553a has already been bootstrapped, but /logs has no log"), text);
+        assertTrue(text.contains("etcdctl member remove f74c15fc7ff3553a; etcdctl member add m0 --peer-urls " + M0 + "; move m0.etcd and /logs away"), text);
+        assertEquals(List.of(), inBook());
+    }
+
+    @Test
+    void learnerThatLostItsDataIsAddedAgainAsLearner() {
+        calls.answering(M1 + "/members", membersWith(OWN_ID, ",\"isLearner\":true" + PUBLISHED));
+        String text = refusal(Map.of("initial-cluster-state", "existing"));
+        assertTrue(text.contains("etcdctl member add m0 --learner --peer-urls"), text);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"new", "existing"})
+    void rejoinFlagAllowsStartUnderOldId(String state) throws StartRefusedException {
+        calls.answering(M1 + "/members", membersWith(OWN_ID, PUBLISHED)).answering(M1 + "/version", VERSION);
+        assertEquals(0xf74c15fc7ff3553aL, decide(Map.of("initial-cluster-state", state, "tenon-unsafe-rejoin", "true")).identity().memberId());
+    }
+
+    @Test
+    void replacementJoinsAlthoughStalePeerListsOldId() throws StartRefusedException {
+        calls.answering(M1 + "/members", membersWith(OWN_ID, PUBLISHED)).answering(M2 + "/members", membersWith("77", "")).answering(M1 + "/version", VERSION);
+        assertEquals(77, join(Map.of()).identity().memberId());
+    }
+
+    @Test
+    void memberJoinsAlthoughStalePeerLacksIt() throws StartRefusedException {
+        calls.answering(M1 + "/members", "[" + OTHERS + "]").answering(M2 + "/members", membersWith("77", "")).answering(M1 + "/version", VERSION);
+        assertEquals(77, join(Map.of()).identity().memberId());
+    }
+
+    @Test
+    void firstMemberThatNeverRanMayJoin() throws StartRefusedException {
+        calls.answering(M1 + "/members", membersWith(OWN_ID, ",\"name\":\"m0\"")).answering(M1 + "/version", VERSION);
+        assertEquals(0xf74c15fc7ff3553aL, join(Map.of()).identity().memberId());
+    }
+
+    @Test
+    void removedMemberIsNotBootstrappedAgain() {
+        calls.answering(M1 + "/members", "[" + OTHERS + "]");
+        String text = refusal(Map.of());
+        assertTrue(text.contains("permanently removed from the cluster. Add it again: etcdctl member add m0"), text);
+    }
+
+    @Test
+    void replacementThatLostItsDataIsNotBootstrapped() {
+        calls.answering(M1 + "/members", membersWith("77", PUBLISHED));
+        String text = refusal(Map.of());
+        assertTrue(text.contains("etcdctl member remove 4d;"), text);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"tok-1", "other"})
+    void addedMemberWithStateNewIsRefused(String token) {
+        calls.answering(M1 + "/members", membersWith("77", ""));
+        String text = refusal(Map.of("initial-cluster-token", token));
+        assertTrue(text.endsWith("has added this member as 4d, but --initial-cluster-state is new: start with --initial-cluster-state existing"), text);
+    }
+
+    @Test
+    void newClusterStartsBesideMembersOfOldOne() throws StartRefusedException {
+        calls.answering(M1 + "/members", membersWith(OWN_ID, PUBLISHED));
+        assertEquals(3, decide(Map.of("initial-cluster-token", "other")).entries().size());
+    }
+
+    @Test
+    void newClusterStartsWhilePeerAppliesFirstEntries() throws StartRefusedException {
+        calls.answering(M1 + "/members", "[{\"id\":5249817134729398576,\"peerURLs\":[\"" + M1 + "\"],\"name\":\"m1\"}]");
+        assertEquals(3, decide(Map.of()).entries().size());
     }
 
     @Test

@@ -1,10 +1,11 @@
 package io.tenon.runtime.member.bootstrap;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import com.google.protobuf.ByteString;
-import io.tenon.api.config.BadFlagException;
 import io.tenon.api.config.Flags;
 import io.tenon.api.consensus.ConfState;
 import io.tenon.api.consensus.Entry;
@@ -22,6 +23,7 @@ import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** What is appended to the log of the one member that is left. */
@@ -61,8 +63,12 @@ class ForceNewClusterTest {
                 ConfChange.newBuilder().setId(9).setType(type).setNodeId(member).build().toByteString()));
     }
 
-    private HardState begin(ConfState applied, long commit) throws BadFlagException, LogException {
-        return new ForceNewCluster(Flags.parse(Map.of()), log()).begin(applied, 1, new HardState(3, SELF, commit));
+    private HardState begin(ConfState applied, long commit) throws LogException, StartRefusedException {
+        return begin(applied, Set.of(), commit);
+    }
+
+    private HardState begin(ConfState applied, Set<Long> removed, long commit) throws LogException, StartRefusedException {
+        return new ForceNewCluster(Flags.parse(Map.of("force-new-cluster", "true")), log()).begin(applied, removed, 1, new HardState(3, SELF, commit));
     }
 
     /** Describes an entry in one word. */
@@ -127,6 +133,28 @@ class ForceNewClusterTest {
         entries.add(new Entry(3, 2, EntryType.CONF_CHANGE_V2, ConfChangeV2.newBuilder().addChanges(removal).addChanges(addition).build().toByteString()));
         begin(BOTH, 2);
         assertEquals(List.of("leaves joint configuration", "ConfChangeRemoveNode 3"), written().subList(2, 4));
+    }
+
+    @Test
+    void appliedRemovalOfThisMemberIsRefused() {
+        logged("a");
+        String text = assertThrows(StartRefusedException.class, () -> begin(ConfState.ofVoters(List.of(OTHER)), Set.of(SELF), 1)).getMessage();
+        assertTrue(text.contains("permanently removed") && text.contains("tenon util snapshot save FILE --data-dir default.etcd"), text);
+        assertEquals(1, entries.size());
+    }
+
+    @Test
+    void committedRemovalOfThisMemberIsRefused() {
+        logged("a");
+        logged(ConfChangeType.ConfChangeRemoveNode, SELF);
+        assertThrows(StartRefusedException.class, () -> begin(BOTH, 2));
+        assertEquals(2, entries.size());
+    }
+
+    @Test
+    void memberWithoutEntriesIsRefused() {
+        assertThrows(StartRefusedException.class, () -> begin(ConfState.EMPTY, 0));
+        assertEquals(List.of(), entries);
     }
 
     @Test

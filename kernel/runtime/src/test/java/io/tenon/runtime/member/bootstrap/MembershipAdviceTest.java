@@ -1,0 +1,37 @@
+package io.tenon.runtime.member.bootstrap;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.tenon.api.cluster.ClusterMember;
+import io.tenon.api.config.Flags;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** The comparison of a member's flags with the peer URLs that its cluster has. */
+final class MembershipAdviceTest {
+    private static final ClusterMember SELF = ClusterMember.ofBootstrap(0xab, "m0", List.of("http://127.0.0.1:7001"));
+
+    private static Optional<String> warning(String flag, String url) {
+        return new MembershipAdvice(Flags.parse(Map.of(flag, url))).changedPeerUrls(SELF);
+    }
+
+    @Test
+    void changedUrlIsReportedWithTheCommand() {
+        String text = warning("initial-advertise-peer-urls", "http://127.0.0.1:7002").orElseThrow();
+        assertTrue(text.contains("http://127.0.0.1:7001") && text.endsWith("etcdctl member update ab --peer-urls http://127.0.0.1:7002"), text);
+    }
+
+    @Test
+    void otherNameOfSameAddressIsNoChange() {
+        assertEquals(Optional.empty(), warning("initial-advertise-peer-urls", "http://localhost:7001"));
+    }
+
+    @Test
+    void portsAreComparedWithoutAdvertisedUrl() {
+        assertEquals(Optional.empty(), warning("listen-peer-urls", "http://0.0.0.0:7001"));
+        assertTrue(warning("listen-peer-urls", "http://0.0.0.0:7002").orElseThrow().endsWith("--peer-urls URL"));
+    }
+}
