@@ -64,12 +64,14 @@ public final class WalStore implements LogStore, MetricSource {
         return open(location, loops);
     }
 
-    /** Under another name first, so that the log is complete or absent. */
+    /**
+     * The first segment gets its name when it is complete. The directory itself is never replaced: it may be a mount point, and have
+     * {@code lost+found}.
+     */
     private void createDirectory(Path directory, LogBeginning beginning) throws IOException {
-        Path unfinished = directory.resolveSibling(directory.getFileName() + ".tmp");
-        deleteAll(unfinished);
-        disk.createDirectories(unfinished);
-        try (DiskFile file = disk.create(new Segment(unfinished, 0, 0).path())) {
+        Path unfinished = directory.resolve("0.tmp");
+        disk.createDirectories(directory);
+        try (DiskFile file = disk.create(unfinished)) {
             RecordWriter records = new RecordWriter(file, 0, 0);
             records.anchor();
             records.message(RecordType.METADATA, RecordMessages.metadata(beginning.identity()));
@@ -83,18 +85,9 @@ public final class WalStore implements LogStore, MetricSource {
             records.flush();
             file.sync();
         }
-        disk.syncDirectory(unfinished);
-        deleteAll(directory);
-        disk.rename(unfinished, directory);
+        disk.rename(unfinished, new Segment(directory, 0, 0).path());
+        disk.syncDirectory(directory);
         disk.syncDirectory(directory.toAbsolutePath().getParent());
-    }
-
-    /** Deletes the leftovers of an interrupted creation; they hold no log. */
-    private void deleteAll(Path directory) throws IOException {
-        for (String name : disk.names(directory)) {
-            disk.delete(directory.resolve(name));
-        }
-        disk.delete(directory);
     }
 
     @Override

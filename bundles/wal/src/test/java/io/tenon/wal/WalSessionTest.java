@@ -43,6 +43,15 @@ class WalSessionTest {
     }
 
     @Test
+    void logIsCreatedBesideLostAndFound() throws IOException {
+        Path recovered = Files.createDirectories(walHarness.location.walDirectory().resolve("lost+found")).resolve("#12");
+        Files.writeString(recovered, "text");
+        walHarness.create().close();
+        assertEquals(Optional.of(WalHarness.IDENTITY), walHarness.store.identify(walHarness.location));
+        assertEquals("text", Files.readString(recovered));
+    }
+
+    @Test
     void newLogIsEmptyAndHasIdentity() throws LogException {
         assertEquals(Optional.empty(), walHarness.store.identify(walHarness.location));
         try (LogSession log = walHarness.create()) {
