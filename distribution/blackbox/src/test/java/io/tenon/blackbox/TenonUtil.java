@@ -19,10 +19,10 @@ public final class TenonUtil {
         return CommandResult.of(command);
     }
 
-    /** The output of a command that must succeed without warnings. */
+    /** The output of a command that must succeed without warnings; a restore reports on the standard error. */
     public static String ok(Object... arguments) {
         CommandResult result = run(arguments);
-        if (!result.err().isBlank()) {
+        if (!result.err().lines().allMatch(line -> line.isBlank() || line.startsWith("added member ") || line.startsWith("restored snapshot "))) {
             throw new AssertionError("the exit code is " + result.exitCode() + ": " + result.output());
         }
         return result.ok();

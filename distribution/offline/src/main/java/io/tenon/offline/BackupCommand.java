@@ -1,8 +1,6 @@
 package io.tenon.offline;
 
-import io.tenon.offline.SnapshotFile.HashCheck;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
@@ -38,19 +36,13 @@ final class BackupCommand implements Callable<Integer> {
         if (!withV3) {
             throw new CommandException("--with-v3=false is not available in this version of Tenon: only keys of the v3 API are copied");
         }
-        // Beside the backup, where there is enough space.
-        Path parent = Optional.ofNullable(backup.toAbsolutePath().getParent()).orElse(Path.of("/"));
-        PrivateFiles.create(parent);
-        Path folder = Files.createTempDirectory(parent, "tenon-backup");
-        try {
-            Path file = folder.resolve("snapshot.db");
-            SnapshotCommand.Save.saveStore(directory.folder(), file, command.commandLine().getErr());
-            String url = "http://localhost:2380";
-            new Restoration(new MemberFolder(backup, backupWal), Map.of("name", "default", "initial-cluster", "default=" + url,
-                    "initial-cluster-token", "etcd-cluster", "initial-advertise-peer-urls", url), ProgressLine.onTerminal())
-                    .run(SnapshotFile.of(file), HashCheck.REQUIRED, 0, Optional.empty());
-        } finally {
-            PrivateFiles.remove(folder);
+        String url = "http://localhost:2380";
+        ProgressLine progress = ProgressLine.onTerminal();
+        Restoration restoration = new Restoration(new MemberFolder(backup, backupWal), Map.of("name", "default", "initial-cluster", "default=" + url,
+                "initial-cluster-token", "etcd-cluster", "initial-advertise-peer-urls", url), progress);
+        try (MemberStore store = MemberStore.open(directory.folder())) {
+            restoration.run(Restoration.Content.of(directory.folder().root().toString(), store, progress), 0, Optional.empty());
+            SnapshotCommand.warnOfEntriesBehind(store, command.commandLine().getErr());
         }
         return 0;
     }

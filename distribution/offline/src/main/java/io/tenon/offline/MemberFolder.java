@@ -1,11 +1,8 @@
 package io.tenon.offline;
 
 import io.tenon.spi.log.LogLocation;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /**
@@ -38,19 +35,6 @@ record MemberFolder(Path root, Optional<Path> walElsewhere) {
 
     LogLocation log() {
         return LogLocation.of(wal(), snap());
-    }
-
-    /** Also true if there is no such folder. */
-    static boolean isEmpty(Path folder) throws IOException {
-        if (!Files.exists(folder)) {
-            return true;
-        }
-        if (!Files.isDirectory(folder)) {
-            return false;
-        }
-        try (Stream<Path> files = Files.list(folder)) {
-            return files.findAny().isEmpty();
-        }
     }
 
     /** The options that name the data directory of a stopped member. */

@@ -4,42 +4,49 @@ import io.tenon.api.cluster.ClusterMember;
 import io.tenon.api.cluster.MemberIds;
 import io.tenon.api.cluster.MemberJson;
 import io.tenon.api.config.BootstrapCheck;
+import io.tenon.api.config.Compat;
+import io.tenon.api.config.DataVersions;
 import io.tenon.api.config.Flags;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.consensus.ConfState;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.api.consensus.Snapshot;
+import io.tenon.cluster.EtcdDatabase;
 import io.tenon.cluster.SnapshotMessage;
 import io.tenon.offline.SnapshotFile.HashCheck;
 import io.tenon.runtime.member.bootstrap.FirstStart;
 import io.tenon.runtime.member.bootstrap.NewCluster;
 import io.tenon.runtime.member.folder.OfflineStore;
 import io.tenon.spi.log.LogBeginning;
+import io.tenon.spi.log.LogIdentity;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineCorruptException;
 import io.tenon.spi.storage.EngineSession;
 import io.tenon.spi.storage.EngineView;
 import io.tenon.spi.storage.StorageEngine;
+import io.tenon.spi.storage.export.ExportSource;
 import io.tenon.storage.bolt.BoltEngine;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.Set;
 
-/**
- * Makes a data directory from a snapshot: etcd's database with the members of a new cluster, and the log that this cluster begins with. It is created
- * under another name, so that it is complete or absent.
- */
+/** Makes a data directory from a snapshot: etcd's database with the members of a new cluster, and the log that this cluster begins with. */
 final class Restoration {
+    /** Among the flags, names the newest version of etcd that the directory is for. */
+    static final String VERSION_FLAG = "tenon-compat";
+
     private final MemberFolder target;
-    private final MemberFolder unfinished;
     private final NewCluster cluster;
+    private final Optional<Compat> askedVersion;
     private final ProgressLine progress;
 
     /**
@@ -49,10 +56,10 @@ final class Restoration {
     Restoration(MemberFolder target, Map<String, String> flags, ProgressLine progress) {
         this.target = target;
         this.progress = progress;
-        unfinished = new MemberFolder(target.root().resolve(OfflineStore.UNFINISHED_RESTORE), target.walElsewhere());
         NodeConfig config = Flags.parse(flags);
         BootstrapCheck.check(config, FirstStart::address);
         cluster = new NewCluster(config);
+        askedVersion = flags.containsKey(VERSION_FLAG) ? Optional.of(config.compat()) : Optional.empty();
     }
 
     /**
@@ -60,12 +67,24 @@ final class Restoration {
      *
      * @param name     of the source, for messages
      * @param database writes etcd's database
-     * @param entries  adds the requests that follow it
+     * @param entries  adds the requests that follow it; they need the version of their cluster, so only a content without them may get another one
      */
     record Content(String name, DatabaseWriter database, Entries entries) {
 
         static Content of(SnapshotFile snapshot, HashCheck check, ProgressLine progress) {
-            return new Content(snapshot.path().toString(), database -> snapshot.copyDatabase(database, progress, check), log -> { });
+            return new Content(snapshot.path().toString(), database -> snapshot.copyDatabase(database, progress, check), Entries.NONE);
+        }
+
+        /** The store of a stopped member, which must stay open until the content was written. */
+        static Content of(String name, MemberStore store, ProgressLine progress) {
+            return new Content(name, database -> {
+                progress.begin("copying the store");
+                try (EngineView view = store.session().view();
+                     FileChannel file = FileChannel.open(database, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), PrivateFiles.OWNER_FILE)) {
+                    new EtcdDatabase().file(ExportSource.of(view)).writeTo(Channels.newOutputStream(file));
+                    file.force(true);
+                }
+            }, Entries.NONE);
         }
     }
 
@@ -78,87 +97,49 @@ final class Restoration {
     /** Adds requests to a log. */
     @FunctionalInterface
     interface Entries {
+        Entries NONE = log -> { };
+
         void addTo(LogTail log) throws IOException;
     }
 
     /** Refuses folders that are not empty. */
     void requireEmpty() throws IOException {
-        if (Files.exists(unfinished.root())) {
-            throw new CommandException("data-dir \"" + target.root() + "\" has a restore that was interrupted or still runs; remove " + unfinished.root()
-                    + " and try again");
-        }
-        if (!MemberFolder.isEmpty(target.root()) && !hasScheduledSnapshotsOnly()) {
-            throw new CommandException("data-dir \"" + target.root() + "\" not empty or could not be read");
-        }
-        if (target.walElsewhere().isPresent() && !MemberFolder.isEmpty(target.wal())) {
-            throw new CommandException("wal-dir \"" + target.wal() + "\" not empty or could not be read");
-        }
+        RestoreTarget.requireEmpty(target);
     }
 
-    /** They may be what is restored, and an operator who is told to empty the directory would remove them. */
-    private boolean hasScheduledSnapshotsOnly() throws IOException {
-        Path snapshots = target.root().resolve("snapshots");
-        if (!Files.isDirectory(snapshots)) {
-            return false;
-        }
-        try (Stream<Path> entries = Files.list(target.root())) {
-            return entries.allMatch(snapshots::equals);
-        }
+    /** The members of the new cluster. */
+    List<ClusterMember> members() {
+        return cluster.members();
+    }
+
+    /** The ids of this member and of the new cluster. */
+    LogIdentity identity() {
+        return cluster.decide().identity();
     }
 
     /**
      * Durable on return. A failure leaves no files.
      *
-     * @param check  of the snapshot's hash
      * @param bump   by how much the latest revision grows; 0 leaves it
      * @param engine to keep the data in from the beginning; without one the first start decides
+     * @return the latest revision in the restored database
      */
-    void run(SnapshotFile snapshot, HashCheck check, long bump, Optional<StorageEngine> engine) throws IOException {
-        run(Content.of(snapshot, check, progress), bump, engine);
-    }
-
-    /** As {@link #run(SnapshotFile, HashCheck, long, Optional)}, from another source. */
-    void run(Content content, long bump, Optional<StorageEngine> engine) throws IOException {
-        requireEmpty();
-        boolean rootIsNew = !Files.exists(target.root());
-        boolean done = false;
-        PrivateFiles.create(unfinished.snap());
-        try {
+    long run(Content content, long bump, Optional<StorageEngine> engine) throws IOException {
+        try (RestoreTarget folders = RestoreTarget.claim(target)) {
+            MemberFolder unfinished = folders.unfinished();
             content.database.writeTo(unfinished.database());
-            changeRowsOf(content, bump);
-            writeLog(content, engine);
-            putInPlace();
-            done = true;
+            long revision = changeRowsOf(unfinished, content, bump);
+            writeLog(unfinished, content, engine);
+            folders.putInPlace();
+            return revision;
         } finally {
             progress.end();
-            PrivateFiles.remove(unfinished.root());
-            if (!done) {
-                undo(rootIsNew);
-            }
         }
     }
 
-    private void putInPlace() throws IOException {
-        PrivateFiles.sync(unfinished.snap());
-        PrivateFiles.sync(unfinished.member());
-        Files.move(unfinished.member(), target.member(), StandardCopyOption.ATOMIC_MOVE);
-        PrivateFiles.sync(target.root());
-        PrivateFiles.sync(target.root().toAbsolutePath().getParent());
-    }
-
-    /** Removes all files, which were all created here: the folders were empty before. */
-    private void undo(boolean rootIsNew) throws IOException {
-        if (target.walElsewhere().isPresent()) {
-            PrivateFiles.remove(target.wal());
-        }
-        if (rootIsNew) {
-            Files.deleteIfExists(target.root());
-        }
-    }
-
-    private void changeRowsOf(Content content, long bump) throws IOException {
+    private long changeRowsOf(MemberFolder unfinished, Content content, long bump) throws IOException {
         try {
-            changeRows(bump);
+            return changeRows(unfinished, content, bump);
         } catch (EngineCorruptException damage) {
             // The engine's message names the copy, and gives advice for a member.
             throw new IOException(content.name + ": " + (damage.getCause() == null ? damage : damage.getCause()).getMessage(), damage);
@@ -166,16 +147,21 @@ final class Restoration {
     }
 
     /** Removes the members of the snapshot's cluster, and its place in the log, which has no meaning in the new one. */
-    private void changeRows(long bump) throws IOException {
+    private long changeRows(MemberFolder unfinished, Content content, long bump) throws IOException {
         progress.begin("checking the database");
         Path companions = unfinished.root().resolve("companions");
         try (EngineSession session = new BoltEngine().openInUse(companions, unfinished.database(), Engines.OPTIONS)) {
             RowChanges changes = new RowChanges();
+            long revision;
             try (EngineView view = session.view()) {
                 deleteAll(changes, view, Bucket.MEMBERS);
                 deleteAll(changes, view, Bucket.MEMBERS_REMOVED);
+                revision = RevisionBump.newest(view);
                 if (bump > 0) {
-                    RevisionBump.add(changes, view, bump);
+                    RevisionBump.add(changes, revision, bump);
+                }
+                if (content.entries == Entries.NONE) {
+                    allowRollback(unfinished, changes, view);
                 }
             }
             for (ClusterMember member : cluster.members()) {
@@ -183,7 +169,28 @@ final class Restoration {
             }
             session.commit(changes, place());
             session.flush();
+            return Math.max(1, revision + Math.max(0, bump));
         }
+    }
+
+    /**
+     * Lets the new cluster decide on its version, so that an older version of etcd can start on the data; the rows are the same in all versions.
+     * Several members keep the snapshot's version unless an older one is asked for: the others may be restored by etcdutl, which keeps it, and a
+     * leader that has a version proposes none.
+     */
+    private void allowRollback(MemberFolder unfinished, RowChanges changes, EngineView view) throws IOException {
+        Compat saved = StoredVersion.ofClusterIfSupported(view).orElse(Compat.V3_5);
+        Compat version = askedVersion.filter(saved::atLeast).orElse(saved);
+        if (saved == Compat.V3_5 || version == saved && cluster.members().size() > 1) {
+            return;
+        }
+        StoredVersion.removeCluster(changes);
+        StoredVersion.putStorage(changes, version);
+        // A start without --tenon-compat follows this version.
+        PrivateFiles.create(unfinished.engines());
+        Files.writeString(DataVersions.file(unfinished.root()), new DataVersions(Optional.of(version.minorVersion()), Optional.empty(), Optional.empty()).text(),
+                StandardOpenOption.CREATE_NEW, StandardOpenOption.SYNC);
+        PrivateFiles.sync(unfinished.engines());
     }
 
     private static void deleteAll(RowChanges changes, EngineView view, Bucket bucket) {
@@ -203,7 +210,7 @@ final class Restoration {
         return new LogMark(beginning.hardState().term(), beginning.hardState().commit());
     }
 
-    private void writeLog(Content content, Optional<StorageEngine> engine) throws IOException {
+    private void writeLog(MemberFolder unfinished, Content content, Optional<StorageEngine> engine) throws IOException {
         List<Long> ids = cluster.members().stream().map(ClusterMember::id).toList();
         // No member has started, so none has published its name yet.
         List<ClusterMember> silent = cluster.members().stream().map(member -> member.withAttributes("", List.of())).toList();
@@ -215,11 +222,11 @@ final class Restoration {
             tail.write();
         }
         if (engine.isPresent()) {
-            takeOver(engine.get());
+            takeOver(unfinished, engine.get());
         }
     }
 
-    private void takeOver(StorageEngine engine) throws IOException {
+    private void takeOver(MemberFolder unfinished, StorageEngine engine) throws IOException {
         progress.begin("filling the storage engine");
         try (OfflineLog log = OfflineLog.open(unfinished.log()); OfflineStore member = MemberStore.takeOver(unfinished, log, engine)) {
             member.session().flush();
@@ -240,8 +247,7 @@ final class Restoration {
         }
 
         /** Adds the row and the mark that etcdutl leaves. */
-        static void add(RowChanges changes, EngineView view, long amount) throws CommandException {
-            long newest = newest(view);
+        static void add(RowChanges changes, long newest, long amount) throws CommandException {
             if (amount < 0 || newest + amount < newest) {
                 throw new CommandException("--bump-revision " + Long.toUnsignedString(amount) + " exceeds the highest possible revision");
             }
@@ -251,7 +257,7 @@ final class Restoration {
         }
 
         /** Found by bisection: a store is only read forwards. */
-        private static long newest(EngineView view) {
+        static long newest(EngineView view) {
             long low = 0;
             long high = Long.MAX_VALUE;
             while (low < high) {

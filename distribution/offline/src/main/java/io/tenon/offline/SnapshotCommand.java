@@ -1,7 +1,11 @@
 package io.tenon.offline;
 
+import io.tenon.api.cluster.ClusterMember;
+import io.tenon.api.cluster.MemberIds;
 import io.tenon.cluster.EtcdDatabase;
+import io.tenon.offline.Restoration.Content;
 import io.tenon.offline.SnapshotFile.HashCheck;
+import io.tenon.spi.log.LogIdentity;
 import io.tenon.spi.storage.EngineView;
 import io.tenon.spi.storage.StorageEngine;
 import io.tenon.spi.storage.export.DatabaseForm.DatabaseFile;
@@ -10,7 +14,9 @@ import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -24,6 +30,14 @@ import picocli.CommandLine.Spec;
 @Command(name = "snapshot", description = "Saves, checks and restores snapshots.",
         subcommands = {SnapshotCommand.Save.class, SnapshotCommand.Status.class, SnapshotCommand.Restore.class})
 final class SnapshotCommand extends CommandGroup {
+
+    /** Warns of entries that are only in the log of a store that was copied. */
+    static void warnOfEntriesBehind(MemberStore store, PrintWriter err) {
+        if (store.entriesBehind() > 0) {
+            err.println("Warning: " + store.entriesBehind() + " entries at the end of the log are not in the snapshot; "
+                    + "start the member once to have them applied");
+        }
+    }
 
     @Command(name = "status", description = "Prints hash, revision, total keys and total size of a snapshot, and checks that the file is complete.")
     static final class Status implements Callable<Integer> {
@@ -87,10 +101,7 @@ final class SnapshotCommand extends CommandGroup {
                 progress.begin("saving", database.sizeBytes());
                 snapshot.database(stream -> database.writeTo(new Counted(stream, progress)));
                 progress.end();
-                if (store.entriesBehind() > 0) {
-                    err.println("Warning: " + store.entriesBehind() + " entries at the end of the log are not in the snapshot; "
-                            + "start the member once to have them applied");
-                }
+                warnOfEntriesBehind(store, err);
             }
         }
 
@@ -115,7 +126,10 @@ final class SnapshotCommand extends CommandGroup {
         "Makes a data directory from a snapshot. Its member starts a new cluster, so restore every member of the cluster from the same snapshot, "
             + "each with its own --name and --initial-advertise-peer-urls."})
     static final class Restore implements Callable<Integer> {
-        @Parameters(paramLabel = "FILE", description = "The snapshot.")
+        @Spec
+        private CommandSpec command;
+
+        @Parameters(paramLabel = "FILE", description = "The snapshot, or DIR/member/snap/db of a stopped member.")
         private Path file;
 
         @Option(names = "--data-dir", required = true, paramLabel = "DIR", description = "The data directory to make; it must not exist, or be empty.")
@@ -153,6 +167,10 @@ final class SnapshotCommand extends CommandGroup {
                 + "etcd 3.5 and Tenon can both start on the directory; Tenon then converts it to its own --tenon-storage-engine.")
         private Optional<String> engine;
 
+        @Option(names = "--tenon-compat", paramLabel = "X.Y", defaultValue = "${env:TENON_ETCD_VERSION:-}",
+                description = "Version of etcd to roll back to, if it is older than the snapshot's (default: that of the container image).")
+        private String version;
+
         /** Accepted for scripts that were written for etcdutl: the database is not mapped into memory here. */
         @Option(names = "--initial-memory-map-size", hidden = true)
         void ignoreMapSize(long bytes) {
@@ -173,13 +191,42 @@ final class SnapshotCommand extends CommandGroup {
                 throw new CommandException("--initial-cluster and --initial-advertise-peer-urls must not be empty");
             }
             Optional<StorageEngine> filled = engine.isPresent() ? Optional.of(Engines.of(engine.get())) : Optional.empty();
-            Restoration restoration = new Restoration(new MemberFolder(dataDirectory, walDirectory), flags(), ProgressLine.onTerminal());
-            restoration.run(SnapshotFile.of(file), skipsHashCheck ? HashCheck.SKIPPED : HashCheck.REQUIRED, bump, filled);
+            MemberFolder target = new MemberFolder(dataDirectory, walDirectory);
+            ProgressLine progress = ProgressLine.onTerminal();
+            Restoration restoration = new Restoration(target, flags(), progress);
+            Optional<Path> member = SnapshotFile.memberWithOwnStore(file).filter(folder -> folder.endsWith("member") && Files.exists(folder.resolve("wal")));
+            if (member.isEmpty()) {
+                Content content = Content.of(SnapshotFile.of(file), skipsHashCheck ? HashCheck.SKIPPED : HashCheck.REQUIRED, progress);
+                report(restoration, content, target, restoration.run(content, bump, filled));
+                return 0;
+            }
+            // A runbook for etcd takes this path for the data of the member.
+            try (MemberStore store = MemberStore.open(new MemberFolder(member.get().getParent(), Optional.empty()))) {
+                Content content = Content.of(member.get().resolve("tenon").toString(), store, progress);
+                report(restoration, content, target, restoration.run(content, bump, filled));
+                warnOfEntriesBehind(store, command.commandLine().getErr());
+            }
             return 0;
         }
 
+        /** Prints to the standard error, where etcdutl logs. Scripts search for its texts "added member" and "restored snapshot". */
+        private void report(Restoration restoration, Content content, MemberFolder target, long revision) {
+            PrintWriter err = command.commandLine().getErr();
+            LogIdentity self = restoration.identity();
+            for (ClusterMember member : restoration.members()) {
+                err.println("added member name=" + member.name() + " id=" + MemberIds.hex(member.id()) + " peer-urls=" + String.join(",", member.peerUrls()));
+            }
+            err.println("restored snapshot path=" + content.name() + " revision=" + revision + " data-dir=" + target.root() + " wal-dir=" + target.wal()
+                    + " member=" + MemberIds.hex(self.memberId()) + " cluster=" + MemberIds.hex(self.clusterId()));
+        }
+
         private Map<String, String> flags() {
-            return Map.of("name", name, "initial-cluster", initialCluster, "initial-cluster-token", token, "initial-advertise-peer-urls", peerUrls);
+            Map<String, String> flags = new HashMap<>(Map.of("name", name, "initial-cluster", initialCluster, "initial-cluster-token", token,
+                    "initial-advertise-peer-urls", peerUrls));
+            if (!version.isEmpty()) {
+                flags.put(Restoration.VERSION_FLAG, version);
+            }
+            return flags;
         }
     }
 }

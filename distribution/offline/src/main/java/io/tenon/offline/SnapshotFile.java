@@ -13,6 +13,7 @@ import java.nio.file.StandardOpenOption;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -31,10 +32,28 @@ record SnapshotFile(Path path, long databaseBytes, boolean hashed) {
         if (Files.isDirectory(path)) {
             throw new CommandException("open " + path + ": is a directory");
         }
+        Optional<Path> member = memberWithOwnStore(path);
+        if (member.isPresent()) {
+            throw new CommandException(noDatabase(path, member.get()));
+        }
         requireUnused(path);
         long size = Files.size(path);
         boolean hashed = size % SECTOR_BYTES == HASH_BYTES;
         return new SnapshotFile(path, hashed ? size - HASH_BYTES : size, hashed);
+    }
+
+    /** The folder {@code member}, or a copy of it, if the path is its {@code snap/db}, which is absent because another engine keeps the data. */
+    static Optional<Path> memberWithOwnStore(Path path) {
+        Path file = path.toAbsolutePath().normalize();
+        return Optional.of(file).filter(_ -> file.endsWith(Path.of("snap", "db")) && Files.notExists(file)).map(_ -> file.getParent().getParent())
+                .filter(member -> Files.exists(member.resolve("tenon").resolve("MANIFEST")));
+    }
+
+    /** The message for such a path, with the command that makes a file from the store. */
+    static String noDatabase(Path path, Path member) {
+        String directory = member.endsWith("member") ? member.getParent().toString() : "DIR, after moving " + member + " to DIR/member";
+        return path + ": no such file, because the store of this member is in " + member.resolve("tenon") + ". To get a file, stop the member and run: "
+                + "tenon util snapshot save FILE --data-dir " + directory + " (with its --wal-dir, if it has one)";
     }
 
     /** A database that a member has open changes while it is read. */

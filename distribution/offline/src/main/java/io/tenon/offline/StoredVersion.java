@@ -38,6 +38,17 @@ final class StoredVersion {
         return read(view, Bucket.CLUSTER, CLUSTER);
     }
 
+    /** As {@link #ofCluster}, and empty for a version that is newer than this Tenon. */
+    static Optional<Compat> ofClusterIfSupported(EngineView view) {
+        return view.get(Bucket.CLUSTER, CLUSTER).map(value -> new String(value, StandardCharsets.UTF_8)).flatMap(Compat::ofCluster);
+    }
+
+    /** Leaves the cluster without a version, as a new one is until its leader has asked all members. */
+    static void removeCluster(RowChanges changes) {
+        changes.delete(Bucket.CLUSTER, CLUSTER);
+        changes.delete(Bucket.CLUSTER, DOWNGRADE);
+    }
+
     private static Optional<Compat> read(EngineView view, Bucket bucket, byte[] key) throws CommandException {
         Optional<String> text = view.get(bucket, key).map(value -> new String(value, StandardCharsets.UTF_8));
         if (text.isEmpty()) {

@@ -27,7 +27,7 @@ class DamagedSnapshotTest {
     private UtilResult call(Object... words) {
         UtilResult result = assertTimeoutPreemptively(LIMIT, () -> UtilResult.of(words));
         if (result.exit() == 0) {
-            assertEquals("", result.err());
+            result.ok();
         } else {
             assertTrue(result.err().startsWith("Error: ") && result.err().lines().count() == 1, result.err());
             assertFalse(result.err().contains("Exception"), result.err());

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.tenon.api.config.DataVersions;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.runtime.member.folder.OfflineStore;
 import io.tenon.spi.storage.Bucket;
@@ -85,11 +86,98 @@ class RestorationTest {
     }
 
     @Test
-    void interruptedRestoreIsDetected() throws IOException {
-        Files.createDirectories(data.resolve(OfflineStore.UNFINISHED_RESTORE));
-        UtilResult again = restore();
-        assertEquals(1, again.exit());
-        assertTrue(again.err().contains("has a restore that was interrupted"), again.err());
+    void restorePrintsItsSourceAndTarget() {
+        List<String> lines = restore("--bump-revision", 1000, "--mark-compacted").err().lines().toList();
+        assertEquals(4, lines.size());
+        assertTrue(lines.stream().anyMatch(line -> line.matches("added member name=m3 id=\\w{16} peer-urls=http://127.0.0.1:1003")), lines.toString());
+        assertTrue(lines.getLast().startsWith("restored snapshot path=" + snapshot + " revision=1301 data-dir=" + data + " wal-dir="), lines.getLast());
+    }
+
+    private static Path file(Path path) throws IOException {
+        Files.createDirectories(path.getParent());
+        return Files.writeString(path, "text");
+    }
+
+    @Test
+    void newVolumesKeepLostAndFound() throws IOException {
+        Path wal = folder.resolve("wal");
+        List<Path> recovered = List.of(file(data.resolve("lost+found/#1")), file(wal.resolve("lost+found/#2")));
+        assertEquals(1, restore("--wal-dir", wal, "--bump-revision", Long.MAX_VALUE, "--mark-compacted").exit());
+        restore("--wal-dir", wal).ok();
+        assertTrue(recovered.stream().allMatch(Files::exists));
+    }
+
+    @Test
+    void killedRestoreAndRefusedStartDoNotBlockRestore() throws IOException {
+        Path wal = folder.resolve("wal");
+        file(data.resolve("restore.unfinished/member/snap/db"));
+        file(wal.resolve("restore.unfinished"));
+        file(wal.resolve("0000000000000000-0000000000000000.wal"));
+        file(data.resolve("member/tenon/felix-0.lock"));
+        restore("--wal-dir", wal).ok();
+        assertFalse(Files.exists(data.resolve("restore.unfinished")) || Files.exists(wal.resolve("restore.unfinished")));
+        assertEquals("", UtilResult.of("defrag", "--data-dir", data, "--wal-dir", wal).err());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"wal/0000000000000000-0000000000000000.wal", "data/member/tenon/MANIFEST", "data/member/snap/db"})
+    void dataBesideKilledRestoreIsKept(String name) throws IOException {
+        file(data.resolve("restore.unfinished/member/snap/db"));
+        Path kept = file(folder.resolve(name));
+        assertTrue(restore("--wal-dir", folder.resolve("wal")).err().endsWith("not empty or could not be read"));
+        assertEquals("text", Files.readString(kept));
+    }
+
+    @Test
+    void runningRestoreIsNotDisturbed() throws IOException {
+        try (RestoreTarget running = RestoreTarget.claim(new MemberFolder(data, Optional.empty()))) {
+            Path copy = file(running.unfinished().database());
+            assertTrue(restore().err().endsWith("has a restore that still runs"));
+            assertTrue(Files.exists(copy));
+        }
+    }
+
+    @Test
+    void absentDatabaseStandsForTheStoreOfItsMember() throws IOException {
+        Path old = folder.resolve("old");
+        UtilResult.of("snapshot", "restore", snapshot, "--data-dir", old, "--engine", "mvstore").ok();
+        snapshot = old.resolve("member/snap/db");
+        assertTrue(UtilResult.of("snapshot", "status", snapshot).err().contains("tenon util snapshot save FILE --data-dir " + old));
+        restore("--skip-hash-check").ok();
+        assertEquals(3, keys(Bucket.MEMBERS).size());
+    }
+
+    private void saveWithVersion(String clusterVersion) throws IOException {
+        snapshot = TestSnapshots.snapshot(Files.createDirectory(folder.resolve(clusterVersion)), clusterVersion);
+    }
+
+    private DataVersions versions() throws IOException {
+        return DataVersions.of(Files.readString(DataVersions.file(data)));
+    }
+
+    @Test
+    void soleMemberDecidesOnItsVersionAgain() throws IOException {
+        saveWithVersion("3.7.0");
+        UtilResult.of("snapshot", "restore", snapshot, "--data-dir", data).ok();
+        assertEquals(new DataVersions(Optional.of("3.7"), Optional.empty(), Optional.empty()), versions());
+        try (MemberStore store = MemberStore.open(new MemberFolder(data, Optional.empty())); EngineView view = store.session().view()) {
+            assertEquals(Optional.empty(), StoredVersion.ofCluster(view));
+        }
+    }
+
+    @Test
+    void severalMembersKeepTheVersionOfTheSnapshot() throws IOException {
+        saveWithVersion("3.6.0");
+        restore("--tenon-compat", "3.7").ok();
+        assertEquals(List.of("clusterVersion"), keys(Bucket.CLUSTER));
+    }
+
+    @Test
+    void severalMembersAreRolledBackOnRequest() throws IOException {
+        saveWithVersion("3.7.0");
+        restore("--tenon-compat", "3.5").ok();
+        assertEquals(List.of(), keys(Bucket.CLUSTER));
+        assertEquals(Optional.of("3.5"), versions().played());
     }
 
     @Test

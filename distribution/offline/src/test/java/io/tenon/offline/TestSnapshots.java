@@ -25,6 +25,10 @@ final class TestSnapshots {
     }
 
     static Path snapshot(Path folder) throws IOException {
+        return snapshot(folder, "3.5.0");
+    }
+
+    static Path snapshot(Path folder, String clusterVersion) throws IOException {
         Path file = folder.resolve("snapshot.db");
         try (EngineSession session = new MemoryEngine().open(folder.resolve("store"), Engines.OPTIONS)) {
             RowChanges rows = new RowChanges();
@@ -44,7 +48,7 @@ final class TestSnapshots {
             }
             rows.put(Bucket.MEMBERS, utf8("abc"), utf8("{\"id\":2748,\"peerURLs\":[\"http://127.0.0.1:1\"],\"name\":\"gone\"}"));
             rows.put(Bucket.MEMBERS_REMOVED, utf8("def"), utf8("removed"));
-            rows.put(Bucket.CLUSTER, utf8("clusterVersion"), utf8("3.5.0"));
+            rows.put(Bucket.CLUSTER, utf8("clusterVersion"), utf8(clusterVersion));
             rows.put(Bucket.META, utf8("confState"), utf8("{\"voters\":[2748],\"auto_leave\":false}"));
             session.commit(rows, new LogMark(3, 400));
             try (EngineView view = session.view(); SnapshotWriter snapshot = SnapshotWriter.at(file)) {

@@ -19,9 +19,9 @@ record UtilResult(int exit, String out, String err) {
         return new UtilResult(exit, out.toString().strip(), err.toString().strip());
     }
 
-    /** Output of a command that must succeed. */
+    /** Output of a command that must succeed without warnings; a restore reports on the standard error. */
     String ok() {
-        if (exit != 0 || !err.isEmpty()) {
+        if (exit != 0 || !err.lines().allMatch(line -> line.startsWith("added member ") || line.startsWith("restored snapshot "))) {
             throw new AssertionError("ended with " + exit + ": " + err);
         }
         return out;

@@ -67,7 +67,8 @@ public final class CompatChoice {
         if (lowest.isPresent() && !asked.atLeast(lowest.get())) {
             throw new CompatException("--tenon-compat=" + asked.minorVersion() + " is older than the cluster, which has version "
                     + data.cluster().or(data::downgrade).orElseThrow() + ": leave the flag out or take a newer image, or downgrade the cluster first (etcdctl downgrade enable "
-                    + Compat.values()[lowest.get().ordinal() - 1].minorVersion() + ")");
+                    + Compat.values()[lowest.get().ordinal() - 1].minorVersion()
+                    + "). If all members are stopped, as after a restore, run for each: tenon util convert DATA-DIR --to " + asked.minorVersion());
         }
     }
 

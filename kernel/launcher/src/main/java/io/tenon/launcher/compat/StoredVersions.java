@@ -22,7 +22,7 @@ public final class StoredVersions {
         if (!Files.exists(database)) {
             return kept;
         }
-        DataVersions stored = ofDatabase(database);
+        DataVersions stored = ofDatabase(database, kept);
         // If the cluster's versions differ, etcd has used the database since: the version that Tenon followed before no longer counts.
         return stored.cluster().equals(kept.cluster()) ? new DataVersions(kept.played(), stored.cluster(), stored.downgrade()) : stored;
     }
@@ -35,9 +35,13 @@ public final class StoredVersions {
         }
     }
 
-    private static DataVersions ofDatabase(Path file) throws IOException {
+    private static DataVersions ofDatabase(Path file, DataVersions kept) throws IOException {
         try (BoltFile database = BoltFile.open(file)) {
             Optional<String> cluster = text(database, "cluster", "clusterVersion");
+            if (cluster.isEmpty() && kept.cluster().isEmpty() && kept.played().isPresent()) {
+                // A restore has left the version to the new cluster, so the storage version is no lower limit.
+                return DataVersions.NONE;
+            }
             Optional<JsonReader.Fields> downgrade = text(database, "cluster", "downgrade").map(JsonReader::object).filter(job -> job.flag("enabled"));
             return new DataVersions(Optional.empty(), cluster.isPresent() ? cluster : text(database, "meta", "storageVersion"),
                     downgrade.map(job -> job.text("target-version")));

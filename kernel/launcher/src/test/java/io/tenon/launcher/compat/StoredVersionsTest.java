@@ -58,6 +58,13 @@ class StoredVersionsTest {
     }
 
     @Test
+    void storageVersionDoesNotLimitRestoredCluster() throws IOException {
+        written(folder, Map.of(), Map.of("storageVersion", "3.6.0"));
+        keep(versions("3.6", "", ""));
+        assertEquals(versions("3.6", "", ""), StoredVersions.of(folder));
+    }
+
+    @Test
     void downgradeIsReadWhileItIsEnabled() throws IOException {
         written(folder, Map.of("clusterVersion", "3.7.0", "downgrade", "{\"target-version\":\"3.6.0\",\"enabled\":true}"),
                 Map.of("storageVersion", "3.7.0"));
