@@ -19,10 +19,12 @@ import io.tenon.wire.etcdserverpb.TxnRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -31,7 +33,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Refuses requests that would delete more keys than the limit, and ranges that would delete more than one key below a protected prefix. The shell's command
+ * Refuses requests that would delete more keys than the limit, or more than one key below a protected prefix. The shell's command
  * {@code allow} suspends both for a while. Thread-safe.
  */
 @Component(service = {DeleteCheck.class, DeleteLimit.class, MetricSource.class}, immediate = true)
@@ -79,34 +81,40 @@ public final class DeleteLimitCheck implements DeleteCheck, DeleteLimit, MetricS
             case TxnRequest txn -> txn;
             default -> throw new IllegalArgumentException("no delete: " + request.getClass());
         };
-        try {
-            long count = count(deletes, keys);
-            if (mostKeys.isEmpty() || count <= mostKeys.getAsLong()) {
-                return true;
+        Optional<String> violation = violation(deletes, keys);
+        violation.ifPresent(reason -> refuse(deletes, call, refuse, reason));
+        return violation.isEmpty();
+    }
+
+    /** Returns the reason to refuse a request. Both limits hold for the sum of all its operations. */
+    private Optional<String> violation(TxnRequest deletes, KeyCount keys) {
+        for (ProtectedPrefix prefix : prefixes) {
+            long below = count(deletes, delete -> prefix.count(delete, keys));
+            if (below > 1) {
+                return Optional.of(String.format(Locale.ROOT, "would delete %,d keys below %s, where this member allows single keys only", below,
+                        prefix.text()));
             }
-            refuse(deletes, call, refuse, String.format(Locale.ROOT, "would delete %,d keys, the limit of this member is %,d", count, mostKeys.getAsLong()));
-        } catch (ProtectedPrefix.ViolatedException violated) {
-            refuse(deletes, call, refuse, violated.getMessage());
         }
-        return false;
+        if (mostKeys.isEmpty()) {
+            return Optional.empty();
+        }
+        long all = count(deletes, delete -> keys.count(delete.getKey(), delete.getRangeEnd()));
+        return all <= mostKeys.getAsLong() ? Optional.empty()
+                : Optional.of(String.format(Locale.ROOT, "would delete %,d keys, the limit of this member is %,d", all, mostKeys.getAsLong()));
     }
 
     /** The keys that a transaction deletes at most: the branch that deletes more counts, since what is compared may change until the entry is applied. */
-    private long count(TxnRequest txn, KeyCount keys) throws ProtectedPrefix.ViolatedException {
+    private static long count(TxnRequest txn, ToLongFunction<DeleteRangeRequest> keys) {
         return Math.max(count(txn.getSuccessList(), keys), count(txn.getFailureList(), keys));
     }
 
-    private long count(List<RequestOp> operations, KeyCount keys) throws ProtectedPrefix.ViolatedException {
+    private static long count(List<RequestOp> operations, ToLongFunction<DeleteRangeRequest> keys) {
         long sum = 0;
         for (RequestOp operation : operations) {
             if (operation.hasRequestTxn()) {
                 sum += count(operation.getRequestTxn(), keys);
             } else if (operation.hasRequestDeleteRange()) {
-                DeleteRangeRequest delete = operation.getRequestDeleteRange();
-                for (ProtectedPrefix prefix : prefixes) {
-                    prefix.check(delete, keys);
-                }
-                sum += keys.count(delete.getKey(), delete.getRangeEnd());
+                sum += keys.applyAsLong(operation.getRequestDeleteRange());
             }
         }
         return sum;

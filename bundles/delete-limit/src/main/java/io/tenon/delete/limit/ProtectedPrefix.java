@@ -4,10 +4,9 @@ import com.google.protobuf.ByteString;
 import io.tenon.spi.kv.DeleteCheck.KeyCount;
 import io.tenon.wire.etcdserverpb.DeleteRangeRequest;
 import java.util.Comparator;
-import java.util.Locale;
 
 /**
- * Keys that are deleted one by one only.
+ * A prefix below which a request may delete one key at most.
  *
  * @param text  as the flag has it
  * @param first the smallest key below it
@@ -17,15 +16,6 @@ record ProtectedPrefix(String text, ByteString first, ByteString end) {
     private static final ByteString NO_BOUND = ByteString.copyFrom(new byte[1]);
     private static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
     private static final int LAST_BYTE = 0xff;
-
-    /** A range would delete more than one key below a protected prefix. */
-    static final class ViolatedException extends Exception {
-        private static final long serialVersionUID = 1L;
-
-        ViolatedException(String message) {
-            super(message, null, false, false);
-        }
-    }
 
     static ProtectedPrefix of(String text) {
         ByteString first = ByteString.copyFromUtf8(text);
@@ -37,17 +27,14 @@ record ProtectedPrefix(String text, ByteString first, ByteString end) {
         return new ProtectedPrefix(text, first, end);
     }
 
-    /** @throws ViolatedException the request may not be proposed */
-    void check(DeleteRangeRequest delete, KeyCount keys) throws ViolatedException {
+    /** Returns how many keys below this prefix an operation deletes. */
+    long count(DeleteRangeRequest delete, KeyCount keys) {
         if (delete.getRangeEnd().isEmpty()) {
-            return;
+            return delete.getKey().startsWith(first) ? keys.count(delete.getKey(), ByteString.EMPTY) : 0;
         }
         ByteString from = ORDER.compare(first, delete.getKey()) > 0 ? first : delete.getKey();
         ByteString to = isBefore(end, delete.getRangeEnd()) ? end : delete.getRangeEnd();
-        long count = isBefore(from, to) ? keys.count(from, to) : 0;
-        if (count > 1) {
-            throw new ViolatedException(String.format(Locale.ROOT, "would delete %,d keys below %s, where this member allows single keys only", count, text));
-        }
+        return isBefore(from, to) ? keys.count(from, to) : 0;
     }
 
     /** Whether the one bound, or key, is before the other bound. */

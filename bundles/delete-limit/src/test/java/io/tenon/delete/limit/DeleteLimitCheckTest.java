@@ -138,6 +138,17 @@ class DeleteLimitCheckTest {
     }
 
     @Test
+    void protectedKeysAreAddedUpOverATransaction() {
+        DeleteLimitCheck limit = limit(Map.of("tenon-protect", "a,b"));
+        TxnRequest.Builder inner = TxnRequest.newBuilder().addSuccess(op("a2", "")).addSuccess(op("a3", "a4"));
+        assertEquals("etcdserver: would delete 3 keys below a, where this member allows single keys only" + ADVICE,
+                ask(limit, TxnRequest.newBuilder().addSuccess(op("a1", "")).addSuccess(nested(inner)).build()));
+        assertEquals("", ask(limit, TxnRequest.newBuilder().addSuccess(op("a1", "")).addFailure(op("a2", "")).build()), "only one branch runs");
+        assertEquals("", ask(limit, TxnRequest.newBuilder().addSuccess(op("a1", "")).addSuccess(op("b1", "")).build()), "each prefix counts for itself");
+        assertEquals("", ask(limit, TxnRequest.newBuilder().addSuccess(op("a1", "")).addSuccess(op("a9", "")).build()), "a9 does not exist");
+    }
+
+    @Test
     void suspensionEndsByItself() {
         DeleteLimitCheck limit = limit(THREE);
         limit.allow(Duration.ofMinutes(5));

@@ -264,7 +264,7 @@ public final class FlagTable {
         served(Group.TENON, "profile", TEXT, "full", "which bundles to run: a section of conf/profiles.conf");
         served(Group.TENON, "tenon-cache-bytes", INT, "0", "page cache of the storage engine in bytes (0: the engine's default)");
         served(Group.TENON, "tenon-delete-limit", UINT, "0", "maximum keys that one request to this member may delete (0: no limit)");
-        served(Group.TENON, "tenon-protect", COMMA_LIST, "", "comma-separated prefixes below which this member deletes single keys only, no ranges");
+        served(Group.TENON, "tenon-protect", COMMA_LIST, "", "comma-separated prefixes below which a request may delete one key at most");
         served(Group.TENON, "tenon-compare-interval", DURATION, "1m0s", "how often this member compares its data with all others (0s: only on demand)");
         served(Group.TENON, "tenon-compare-alarm", BOOL, "false", "raise the alarm CORRUPT, which stops writes, if that comparison finds a difference");
         served(Group.TENON, "tenon-recycle-bin-bytes", INT, "0", "size of the values that are kept of deleted keys after compactions (0: 5 % of the quota)");
