@@ -17,18 +17,22 @@ import io.opentelemetry.api.trace.propagation.W3CTraceContextPropagator;
 import io.opentelemetry.context.Context;
 import io.opentelemetry.context.propagation.TextMapGetter;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Collectors;
 
 /**
  * Makes one span for each sampled call, named and described as etcd's are, as a child of the client's span. A span has no keys and no values. A call that is
  * not sampled passes unwrapped. Runs on the event loops of the client port.
  */
 final class CallTracer implements ServerInterceptor {
-    /** Of {@code tracestate} and of an error's text. The W3C asks that 512 characters of the former are passed on; a longer one is left out. */
+    /** Of {@code tracestate} and of an error's text. The W3C asks that 512 characters of the former are passed on. */
     static final int MOST_HEADER_CHARS = 512;
     /** By OpenTelemetry's conventions for gRPC, other codes are the client's fault and no error of the server. */
     private static final Set<Status.Code> SERVER_ERRORS = EnumSet.of(Status.Code.UNKNOWN, Status.Code.DEADLINE_EXCEEDED, Status.Code.UNIMPLEMENTED,
@@ -105,7 +109,10 @@ final class CallTracer implements ServerInterceptor {
     }
 
     /** The two headers of a W3C trace context. The SDK takes {@code null} for a header that is absent. */
-    private static final class TraceHeaders implements TextMapGetter<Metadata> {
+    static final class TraceHeaders implements TextMapGetter<Metadata> {
+        /** Limits of {@code tracestate} in W3C Trace Context. Long entries are the first to be removed from a list that is too long. */
+        private static final int MAX_STATE_ENTRIES = 32;
+        private static final int LONG_ENTRY_CHARS = 128;
         private static final Map<String, Metadata.Key<String>> KEYS = Map.of("traceparent", Metadata.Key.of("traceparent", Metadata.ASCII_STRING_MARSHALLER),
                 "tracestate", Metadata.Key.of("tracestate", Metadata.ASCII_STRING_MARSHALLER));
 
@@ -117,8 +124,31 @@ final class CallTracer implements ServerInterceptor {
 
         @Override
         public String get(Metadata headers, String name) {
+            if (name.equals("tracestate")) {
+                Iterable<String> values = headers.getAll(KEYS.get(name));
+                return values == null ? null : traceState(String.join(",", values));
+            }
             String value = headers.get(KEYS.get(name));
             return value == null || value.length() > MOST_HEADER_CHARS ? null : value;
+        }
+
+        /** Shortens a list by whole entries until it fits: first by the long entries, then from its end. */
+        private static String traceState(String list) {
+            List<String> entries = Arrays.stream(list.split(",")).map(String::strip).filter(entry -> !entry.isEmpty()).limit(MAX_STATE_ENTRIES)
+                    .collect(Collectors.toCollection(ArrayList::new));
+            for (int at = entries.size() - 1; at >= 0 && isTooLong(entries); at--) {
+                if (entries.get(at).length() > LONG_ENTRY_CHARS) {
+                    entries.remove(at);
+                }
+            }
+            while (isTooLong(entries)) {
+                entries.removeLast();
+            }
+            return String.join(",", entries);
+        }
+
+        private static boolean isTooLong(List<String> entries) {
+            return entries.stream().mapToInt(String::length).sum() + entries.size() - 1 > MOST_HEADER_CHARS;
         }
     }
 }
