@@ -109,6 +109,43 @@ class LockIT {
     }
 
     @Test
+    void waitingCandidateWithExpiredLeaseIsNotElected() throws Exception {
+        CampaignRequest.Builder candidacy = CampaignRequest.newBuilder().setName(bytes("job"));
+        long first = lease();
+        long second = lease();
+        CLIENT.ok(ELECTION + "Campaign", candidacy.setLease(first).build());
+        RawCalls.Pending expired = CLIENT.calls().begin(ELECTION + "Campaign", candidacy.setLease(second).build().toByteArray());
+        awaitInLine("job", 2);
+        RawCalls.Pending third = CLIENT.calls().begin(ELECTION + "Campaign", candidacy.setLease(lease()).build().toByteArray());
+        awaitInLine("job", 3);
+        CLIENT.ok("Lease/LeaseRevoke", LeaseRevokeRequest.newBuilder().setID(second).build());
+        CLIENT.ok("Lease/LeaseRevoke", LeaseRevokeRequest.newBuilder().setID(first).build());
+        assertEquals("election: session is expired", expired.end().getDescription());
+        assertTrue(third.end().isOk());
+    }
+
+    /** The client's first call has lost its key, and its second call waits behind another client with a key of the same name. */
+    @Test
+    void keyThatWasCreatedAgainDoesNotKeepItsOldPlace() throws Exception {
+        long holder = lease();
+        long twice = lease();
+        long between = lease();
+        CLIENT.ok(LOCK, lock("again", holder));
+        RawCalls.Pending firstCall = CLIENT.calls().begin(LOCK, lock("again", twice).toByteArray());
+        awaitInLine("again", 2);
+        RawCalls.Pending other = CLIENT.calls().begin(LOCK, lock("again", between).toByteArray());
+        awaitInLine("again", 3);
+        CLIENT.ok("v3lockpb.Lock/Unlock", UnlockRequest.newBuilder().setKey(bytes("again/" + Long.toHexString(twice))).build());
+        RawCalls.Pending secondCall = CLIENT.calls().begin(LOCK, lock("again", twice).toByteArray());
+        awaitInLine("again", 3);
+        CLIENT.ok("Lease/LeaseRevoke", LeaseRevokeRequest.newBuilder().setID(holder).build());
+        assertEquals("mutex: session is expired", firstCall.end().getDescription());
+        assertTrue(other.end().isOk());
+        CLIENT.ok("Lease/LeaseRevoke", LeaseRevokeRequest.newBuilder().setID(between).build());
+        assertTrue(secondCall.end().isOk());
+    }
+
+    @Test
     void leaseOfAWaitingClientIsNotRenewedForIt() throws Exception {
         CLIENT.ok(LOCK, lock("silent", lease()));
         long brief = LeaseGrantResponse.parseFrom(CLIENT.ok("Lease/LeaseGrant", LeaseGrantRequest.newBuilder().setTTL(4).build())).getID();

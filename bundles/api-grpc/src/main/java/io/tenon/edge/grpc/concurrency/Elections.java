@@ -60,7 +60,8 @@ final class Elections {
                         .setLease(session.lease()).build();
                 return update(node, leader, place, request.getValue())
                         .thenCompose(updated -> place.isFirst() ? node.unlessLeft(place)
-                                : session.during(lockQueue.awaitTurn(place.revision())).thenApply(turn -> place))
+                                : session.during(lockQueue.awaitTurn(leader.getKey(), leader.getRev(), "election: session is expired"))
+                                        .thenApply(turn -> place))
                         .whenComplete((first, failure) -> {
                             if (failure != null && place.isToBeGivenUp()) {
                                 delete(node, leader);

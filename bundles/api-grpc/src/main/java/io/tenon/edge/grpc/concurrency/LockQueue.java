@@ -1,13 +1,16 @@
 package io.tenon.edge.grpc.concurrency;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Status;
 import io.tenon.wire.etcdserverpb.Compare;
+import io.tenon.wire.etcdserverpb.DeleteRangeRequest;
 import io.tenon.wire.etcdserverpb.PutRequest;
 import io.tenon.wire.etcdserverpb.RangeRequest;
 import io.tenon.wire.etcdserverpb.RangeRequest.SortOrder;
 import io.tenon.wire.etcdserverpb.RangeRequest.SortTarget;
 import io.tenon.wire.etcdserverpb.RangeResponse;
 import io.tenon.wire.etcdserverpb.RequestOp;
+import io.tenon.wire.etcdserverpb.ResponseHeader;
 import io.tenon.wire.etcdserverpb.TxnRequest;
 import io.tenon.wire.etcdserverpb.TxnResponse;
 import io.tenon.wire.etcdserverpb.WatchCreateRequest;
@@ -89,15 +92,39 @@ record LockQueue(NodeClient node, ByteString prefix) {
         return node.call("KV/Range", everyone(SortOrder.ASCEND), RangeResponse.parser());
     }
 
-    /** Waits until this place is the first. Watches only the place before it, so that a released lock wakes a single client. */
-    CompletableFuture<Void> awaitTurn(long revision) {
+    /**
+     * Waits until a place is the first, and returns the header of the read that shows it. Fails if the place is gone by then, because its lease has ended or
+     * its key was deleted: the next client is first in that case. A key with the same name that was created later is another place.
+     *
+     * @param revision    at which the key was created
+     * @param expiredText the text of that failure
+     */
+    CompletableFuture<ResponseHeader> awaitTurn(ByteString key, long revision, String expiredText) {
+        return awaitPredecessors(revision)
+                .thenCompose(none -> node.call("KV/Range", RangeRequest.newBuilder().setKey(key).setKeysOnly(true).build(), RangeResponse.parser()))
+                .thenApply(found -> {
+                    if (found.getKvsCount() == 0 || found.getKvs(0).getCreateRevision() != revision) {
+                        throw Status.UNKNOWN.withDescription(expiredText).asRuntimeException();
+                    }
+                    return found.getHeader();
+                });
+    }
+
+    /** Deletes a key if it is still the one that was created at this revision. */
+    CompletableFuture<TxnResponse> leave(ByteString key, long revision) {
+        var delete = RequestOp.newBuilder().setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(key));
+        return node.call("KV/Txn", TxnRequest.newBuilder().addCompare(isCreatedAt(key, revision)).addSuccess(delete).build(), TxnResponse.parser());
+    }
+
+    /** Waits until all older keys are gone. Watches only the newest of them, so that a released lock wakes a single client. */
+    private CompletableFuture<Void> awaitPredecessors(long revision) {
         RangeRequest before = everyone(SortOrder.DESCEND).toBuilder().setMaxCreateRevision(revision - 1).setKeysOnly(true).build();
         return node.call("KV/Range", before, RangeResponse.parser()).thenCompose(found -> {
             if (found.getKvsCount() == 0) {
                 return CompletableFuture.completedFuture(null);
             }
             var watch = WatchCreateRequest.newBuilder().setKey(found.getKvs(0).getKey()).setStartRevision(found.getHeader().getRevision() + 1);
-            return node.watch(watch.build(), LockQueue::gone).thenCompose(gone -> awaitTurn(revision));
+            return node.watch(watch.build(), LockQueue::gone).thenCompose(gone -> awaitPredecessors(revision));
         });
     }
 

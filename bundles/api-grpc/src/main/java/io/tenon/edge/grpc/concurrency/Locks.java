@@ -2,13 +2,9 @@ package io.tenon.edge.grpc.concurrency;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
-import io.grpc.Status;
 import io.tenon.wire.etcdserverpb.DeleteRangeRequest;
 import io.tenon.wire.etcdserverpb.DeleteRangeResponse;
 import io.tenon.wire.etcdserverpb.PutRequest;
-import io.tenon.wire.etcdserverpb.RangeRequest;
-import io.tenon.wire.etcdserverpb.RangeResponse;
-import io.tenon.wire.etcdserverpb.ResponseHeader;
 import io.tenon.wire.v3lockpb.LockRequest;
 import io.tenon.wire.v3lockpb.LockResponse;
 import io.tenon.wire.v3lockpb.UnlockRequest;
@@ -36,31 +32,18 @@ final class Locks {
             ByteString key = lockQueue.key(session.lease());
             return lockQueue.enter(PutRequest.newBuilder().setKey(key).setLease(session.lease()).build())
                     .thenCompose(place -> (place.isFirst() ? node.unlessLeft(place.entered().getHeader())
-                            : session.during(lockQueue.awaitTurn(place.revision())).thenCompose(first -> stillThere(node, key)))
+                            : session.during(lockQueue.awaitTurn(key, place.revision(), "mutex: session is expired")))
                             .whenComplete((header, failure) -> {
                                 if (failure != null && place.isToBeGivenUp()) {
-                                    delete(node, key);
+                                    lockQueue.leave(key, place.revision());
                                 }
                             }))
                     .thenAccept(header -> answers.accept(LockResponse.newBuilder().setHeader(header).setKey(key).build()));
         });
     }
 
-    /** The lease may have expired while its client waited. */
-    private static CompletableFuture<ResponseHeader> stillThere(NodeClient node, ByteString key) {
-        return node.call("KV/Range", RangeRequest.newBuilder().setKey(key).build(), RangeResponse.parser()).thenApply(found -> {
-            if (found.getKvsCount() == 0) {
-                throw Status.UNKNOWN.withDescription("mutex: session is expired").asRuntimeException();
-            }
-            return found.getHeader();
-        });
-    }
-
-    private static CompletableFuture<DeleteRangeResponse> delete(NodeClient node, ByteString key) {
-        return node.call("KV/DeleteRange", DeleteRangeRequest.newBuilder().setKey(key).build(), DeleteRangeResponse.parser());
-    }
-
     private static CompletableFuture<?> unlock(NodeClient node, UnlockRequest request, Consumer<MessageLite> answers) {
-        return delete(node, request.getKey()).thenAccept(deleted -> answers.accept(UnlockResponse.newBuilder().setHeader(deleted.getHeader()).build()));
+        return node.call("KV/DeleteRange", DeleteRangeRequest.newBuilder().setKey(request.getKey()).build(), DeleteRangeResponse.parser())
+                .thenAccept(deleted -> answers.accept(UnlockResponse.newBuilder().setHeader(deleted.getHeader()).build()));
     }
 }
