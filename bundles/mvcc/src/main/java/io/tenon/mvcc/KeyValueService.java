@@ -111,7 +111,7 @@ abstract class KeyValueService implements KeyValues {
         counts.read(1);
         long at = view.readRevision(request.getRevision());
         Span span = Span.of(request);
-        ResponseHeader header = proposals.header(at);
+        ResponseHeader header = proposals.header(view.revision());
         if (request.getCountOnly()) {
             return new RangePageReader.Count(new RangePages.Page.End(List.of(), header, false, view.count(span, at)));
         }

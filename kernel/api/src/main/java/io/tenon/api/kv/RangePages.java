@@ -31,7 +31,7 @@ public interface RangePages extends AutoCloseable {
         /**
          * The last page, perhaps without a key.
          *
-         * @param header with the revision of all pages
+         * @param header with the store's revision when the read began, as for a range in one answer, even if the request names an older one
          * @param more   true when the limit cut the result
          * @param count  keys in the range, whatever the limit says
          */
