@@ -39,6 +39,9 @@ final class FeatureGates {
             Map.entry("SetMemberLocalAddr", Stage.ALPHA), Map.entry(STOP_ON_DEFRAG, Stage.ALPHA), Map.entry(SHARED_BUFFER, Stage.BETA));
     static final Set<String> SINCE_37 = Set.of("FastLeaseKeepAlive", "PriorityRequest");
 
+    /** Fixed gates that only affect latency, so that another value gets a warning and does not end the start. */
+    private static final Set<String> TUNING = Set.of("FastLeaseKeepAlive", "PriorityRequest");
+
     private record Fixed(boolean value, String reason) {
     }
 
@@ -64,6 +67,13 @@ final class FeatureGates {
                 || TWINS.entrySet().stream().anyMatch(twin -> twin.getValue().equals(gate) && FlagKind.isOn(flags, twin.getKey()));
     }
 
+    /** Warnings about the gates whose given value is ignored, in the order of their names. */
+    static List<String> warnings(Map<String, String> flags) {
+        Map<String, Boolean> gates = of(flags);
+        return TUNING.stream().sorted().filter(name -> gates.containsKey(name) && gates.get(name) != FIXED.get(name).value)
+                .map(name -> "feature gate " + name + " has no effect in Tenon: " + FIXED.get(name).reason).toList();
+    }
+
     /** The gate that is equivalent to a flag; empty text if there is none. */
     static String twinOf(String flag) {
         return TWINS.getOrDefault(flag, "");
@@ -80,7 +90,7 @@ final class FeatureGates {
             throw BadFlagException.refused("unrecognized feature gate: " + name);
         }
         boolean on = value(name, text.substring(equals + 1).strip());
-        if (fixed != null && on != fixed.value) {
+        if (fixed != null && on != fixed.value && !TUNING.contains(name)) {
             throw BadFlagException.refused("--feature-gates=" + text + " is not available in this version of Tenon: " + fixed.reason);
         }
         gates.put(name, on);

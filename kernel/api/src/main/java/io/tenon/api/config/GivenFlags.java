@@ -37,15 +37,38 @@ public record GivenFlags(Map<String, String> given, Compat compat) {
         }
     }
 
-    /** In the order of the flags. */
+    /**
+     * Returns the warnings, in the order of the flags and then of the feature gates.
+     *
+     * @throws BadFlagException the value of {@code --feature-gates} is invalid
+     */
     public List<Notice> notices() {
         var notices = new ArrayList<Notice>();
         Map<String, Flag> table = FlagTable.of(compat);
         given.forEach((name, value) -> Optional.ofNullable(table.get(name)).flatMap(flag -> notice(flag, value)).ifPresent(notices::add));
+        FeatureGates.warnings(given).forEach(text -> notices.add(new Notice(text, "feature-gates", "")));
         return notices;
     }
 
     private Optional<Notice> notice(Flag flag, String value) {
+        return deprecation(flag).map(text -> new Notice(text, flag.name(), "")).or(() -> noticeByStanding(flag, value));
+    }
+
+    /** The warnings of etcd about flags that are deprecated without a replacement. Scripts search the log for these words. */
+    private Optional<String> deprecation(Flag flag) {
+        if (!compat.atLeast(Compat.V3_6)) {
+            return flag.name().equals("enable-v2") && FlagKind.isOn(given, flag.name())
+                    ? Optional.of("Flag `enable-v2` is deprecated and will get removed in etcd 3.6.") : Optional.empty();
+        }
+        return switch (flag.name()) {
+            case "max-snapshots" -> Optional.of("--max-snapshots is deprecated in 3.6 and will be decommissioned in 3.8.");
+            case "v2-deprecation" -> Optional.of("--v2-deprecation is deprecated and scheduled for removal in v3.8. "
+                    + "The default value is enforced, ignoring user input.");
+            default -> Optional.empty();
+        };
+    }
+
+    private Optional<Notice> noticeByStanding(Flag flag, String value) {
         return switch (flag.standing()) {
             case LEGACY -> Optional.of(new Notice("flag is no longer supported and is ignored", flag.name(), ""));
             case NO_EFFECT -> value.equals(flag.defaultValue()) ? outdated(flag) : Optional.of(new Notice("flag has no effect in Tenon", flag.name(), ""));
@@ -57,7 +80,8 @@ public record GivenFlags(Map<String, String> given, Compat compat) {
     /** Experimental names are the old ones from 3.6 on, where they still exist. */
     private Optional<Notice> outdated(Flag flag) {
         if (compat.atLeast(Compat.V3_6) && !flag.newName().isEmpty()) {
-            return Optional.of(new Notice("flag is deprecated", flag.name(), flag.newName()));
+            String warning = "--" + flag.name() + " is deprecated in v3.6 and will be decommissioned in v3.7. Use '" + flag.newName() + "' instead.";
+            return Optional.of(new Notice(warning, flag.name(), flag.newName()));
         }
         String text = "flag was removed from etcd " + compat.minorVersion() + " and can be left out";
         return flag.versions().areBefore(compat) ? Optional.of(new Notice(text, flag.name(), "")) : Optional.empty();

@@ -113,8 +113,8 @@ class FlagErrorsTest {
     @Test
     void invalidFeatureGatesAreRefused() {
         assertRefusal(1, "unrecognized feature gate: X", "tenon-compat", "3.6", "feature-gates", "X=true");
-        assertRefusal(1, "--feature-gates=PriorityRequest=true is not available in this version of Tenon: no request goes before others", "tenon-compat", "3.6",
-                "feature-gates", "PriorityRequest=true");
+        assertRefusal(1, "--feature-gates=AllAlpha=true is not available in this version of Tenon: name each gate", "tenon-compat", "3.6",
+                "feature-gates", "AllAlpha=true");
     }
 
     @Test

@@ -88,8 +88,10 @@ class FlagsOfAllVersionsTest {
     @Test
     void deprecatedNamesAreNoticed() {
         assertEquals(List.of(), notices(Compat.V3_5, "experimental-memory-mlock", "true"));
-        assertEquals(List.of("flag is deprecated: --memory-mlock"), notices(Compat.V3_6, "experimental-memory-mlock", "true"));
-        assertEquals(List.of("flag is deprecated: --feature-gates=CompactHashCheck=true"),
+        assertEquals(List.of("--experimental-memory-mlock is deprecated in v3.6 and will be decommissioned in v3.7. Use '--memory-mlock' instead.: "
+                + "--memory-mlock"), notices(Compat.V3_6, "experimental-memory-mlock", "true"));
+        assertEquals(List.of("--experimental-compact-hash-check-enabled is deprecated in v3.6 and will be decommissioned in v3.7. "
+                + "Use '--feature-gates=CompactHashCheck=true' instead.: --feature-gates=CompactHashCheck=true"),
                 notices(Compat.V3_7, "experimental-compact-hash-check-enabled", "true"));
         assertEquals(List.of(), notices(Compat.V3_5, "memory-mlock", "true"));
         assertEquals(List.of("flag was removed from etcd 3.6 and can be left out: "), notices(Compat.V3_6, "experimental-enable-v2v3", ""));
@@ -98,6 +100,25 @@ class FlagsOfAllVersionsTest {
         assertEquals(List.of(), notices(Compat.V3_5, "proxy-read-timeout", "0"));
         assertEquals(List.of("flag has no effect in Tenon: "), notices(Compat.V3_5, "v2-deprecation", "gone"));
         assertEquals(List.of("flag is no longer supported and is ignored: "), notices(Compat.V3_7, "snapshot", "5"));
+    }
+
+    @Test
+    void flagsWithoutReplacementGetTheWarningsOfEtcd() {
+        assertEquals(List.of(), notices(Compat.V3_5, "max-snapshots", "5"));
+        assertEquals(List.of("--max-snapshots is deprecated in 3.6 and will be decommissioned in 3.8.: "), notices(Compat.V3_7, "max-snapshots", "5"));
+        assertEquals(List.of("--v2-deprecation is deprecated and scheduled for removal in v3.8. The default value is enforced, ignoring user input.: "),
+                notices(Compat.V3_6, "v2-deprecation", "write-only"));
+        assertEquals(List.of("Flag `enable-v2` is deprecated and will get removed in etcd 3.6.: "), notices(Compat.V3_5, "enable-v2", "true"));
+        assertEquals(List.of(), notices(Compat.V3_5, "enable-v2", "false"));
+    }
+
+    @Test
+    void gateThatOnlyAffectsLatencyIsIgnoredWithAWarning() {
+        String gates = "PriorityRequest=true,FastLeaseKeepAlive=false";
+        assertEquals(gatesThatAreOn("3.7", "feature-gates", ""), gatesThatAreOn("3.7", "feature-gates", gates));
+        assertEquals(List.of("feature gate FastLeaseKeepAlive has no effect in Tenon: the leader always answers for a lease that it knows without waiting: ",
+                "feature gate PriorityRequest has no effect in Tenon: no request goes before others: "), notices(Compat.V3_7, "feature-gates", gates));
+        assertEquals(List.of(), notices(Compat.V3_7, "feature-gates", "FastLeaseKeepAlive=true"));
     }
 
     @Test

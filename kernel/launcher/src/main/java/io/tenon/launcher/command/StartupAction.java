@@ -144,8 +144,8 @@ public sealed interface StartupAction {
         flags.put(CompatFlag.FLAG, compat.minorVersion());
         notices.addAll(fromEnvironment.notices());
         var asGiven = new GivenFlags(flags, compat);
-        asGiven.notices().forEach(notice -> notices.add(line(notice)));
         try {
+            asGiven.notices().forEach(notice -> notices.add(line(notice)));
             asGiven.check();
             return new Start(Flags.parse(flags), notices);
         } catch (BadFlagException e) {

@@ -111,7 +111,8 @@ class StartupActionTest {
     @Test
     void deprecatedFlagNamesWorkWithAWarning() {
         assertEquals(7, start(Map.of(), "--compaction-batch-limit=7").config().compaction().batchLimit());
-        assertEquals(List.of(new LogLine(Severity.WARN, "flag is deprecated").with("flag", "experimental-compaction-batch-limit")
+        assertEquals(List.of(new LogLine(Severity.WARN, "--experimental-compaction-batch-limit is deprecated in v3.6 and will be decommissioned in v3.7. "
+                + "Use '--compaction-batch-limit' instead.").with("flag", "experimental-compaction-batch-limit")
                 .with("use", "--compaction-batch-limit")),
                 start(Map.of(), "--experimental-compaction-batch-limit=7", "--tenon-compat=3.7").notices());
         assertTrue(error(refuse(Map.of("ETCD_FEATURE_GATES", "LeaseCheckpoint=true"), "--experimental-enable-lease-checkpoint"))
