@@ -85,7 +85,7 @@ prepare() {
         wait "$other" 2>/dev/null
     done
     members=" $third"
-    prepare_await "$work" 3 "$third" 'became LEADER'
+    prepare_await "$work" 3 "$third" 'became leader at term'
     # The last member has the longer log, so it leads this one.
     rm "$work/1.log"
     prepare_member "$work" 1 new

@@ -1,6 +1,7 @@
 package io.tenon.cluster;
 
 import io.tenon.api.Refusals;
+import io.tenon.api.cluster.MemberIds;
 import io.tenon.api.config.Compat;
 import io.tenon.spi.state.ApplyContext;
 import io.tenon.spi.storage.Bucket;
@@ -11,6 +12,8 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The active alarms, and which of them are in force. Changed by the apply loop, read by any thread: every put checks an alarm, so the check is one
@@ -20,6 +23,8 @@ import java.util.Set;
  * From 3.6 on all are; the cluster's version decides.
  */
 final class AlarmStore {
+    private static final Logger LOG = LoggerFactory.getLogger(AlarmStore.class);
+
     private volatile ActiveAlarms activeAlarms = ActiveAlarms.NONE;
 
     /** @param lifted types that are active but not in force up to 3.5 */
@@ -120,6 +125,7 @@ final class AlarmStore {
         }
         if (!activeAlarms.alarms.contains(alarm)) {
             context.put(Bucket.ALARM, alarm.toByteArray(), ClusterRow.EMPTY);
+            LOG.warn("alarm raised alarm={} from={}", type, MemberIds.hex(alarm.getMemberID()));
             boolean takesOver = !activeAlarms.has(type) && !allCount(release);
             change(context, with(alarm), takesOver ? activeAlarms.others(type) : activeAlarms.lifted);
         }
@@ -132,6 +138,7 @@ final class AlarmStore {
             return List.of();
         }
         context.delete(Bucket.ALARM, alarm.toByteArray());
+        LOG.warn("alarm disarmed alarm={} from={}", alarm.getAlarm(), MemberIds.hex(alarm.getMemberID()));
         boolean liftsAll = fewer.stream().noneMatch(other -> other.getAlarm() == alarm.getAlarm()) && !allCount(release);
         change(context, List.copyOf(fewer), liftsAll ? activeAlarms.others(alarm.getAlarm()) : activeAlarms.lifted);
         return List.of(alarm);

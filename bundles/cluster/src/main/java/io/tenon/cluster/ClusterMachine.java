@@ -106,7 +106,7 @@ public final class ClusterMachine extends MemberCalls implements StateMachine, A
                 RequestKind.DOWNGRADE_INFO_SET);
     }
 
-    /** Of the buckets {@code meta} and {@code tenon_v2} it writes one row each, and of {@code auth} one until the bundle that owns it exists. */
+    /** It also writes two rows of the bucket {@code meta} and one of {@code tenon_v2}, and one of {@code auth} until the bundle that owns it exists. */
     @Override
     public Set<Bucket> buckets() {
         return Set.of(Bucket.ALARM, Bucket.CLUSTER, Bucket.MEMBERS, Bucket.MEMBERS_REMOVED, Bucket.AUTH);

@@ -18,6 +18,7 @@ record ClusterRow(Bucket bucket, byte[] key, byte[] value) {
     /** The row that etcd's auth store writes into a new store: nothing was changed yet. */
     static final ClusterRow FIRST_AUTH_REVISION = new ClusterRow(Bucket.AUTH, utf8("authRevision"), new byte[] {0, 0, 0, 0, 0, 0, 0, 1});
     static final byte[] CONF_STATE_KEY = utf8("confState");
+    static final byte[] STORAGE_VERSION_KEY = utf8("storageVersion");
     static final String CLUSTER_VERSION = "clusterVersion";
     static final String DOWNGRADE = "downgrade";
     private static final String REMOVED = "removed";

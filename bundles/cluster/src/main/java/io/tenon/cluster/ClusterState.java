@@ -7,6 +7,7 @@ import io.tenon.api.Refusals;
 import io.tenon.api.cluster.ClusterMember;
 import io.tenon.api.cluster.MemberIds;
 import io.tenon.api.cluster.MemberJson;
+import io.tenon.api.config.Compat;
 import io.tenon.api.consensus.ConfChange;
 import io.tenon.api.consensus.ConfChange.Step;
 import io.tenon.api.consensus.ConfState;
@@ -90,9 +91,10 @@ final class ClusterState {
             case ClusterEntry.MemberAttributes attributes -> apply(context, attributes);
             case ClusterEntry.Version(ClusterVersion version) -> {
                 checkVersion(version);
-                LOG.info("cluster version decided from={} to={}",
-                        membership.clusterVersion().map(ClusterVersion::toString).orElse("none"), version);
+                membership.clusterVersion().ifPresentOrElse(before -> LOG.info("updated cluster version from={} to={}", before, version),
+                        () -> LOG.info("set initial cluster version cluster-version={}", version));
                 change(context, ClusterRow.of(version));
+                writeStorageVersion(context, version);
                 context.ports().v2().mirrored(context, 1);
             }
             case ClusterEntry.DowngradeSet(Membership.Downgrade downgrade) -> {
@@ -135,8 +137,12 @@ final class ClusterState {
             case REMOVE -> remove(context, step.nodeId());
         }
         context.ports().v2().mirrored(context, mirrored(step.kind()));
-        LOG.info("configuration change member={} kind={} promotion={} members={}", MemberIds.hex(step.nodeId()), step.kind(),
-                parsed.promotion(), membership.members().size());
+        String event = switch (step.kind()) {
+            case ADD_VOTER, ADD_LEARNER -> parsed.promotion() ? "promote member" : "added member";
+            case UPDATE -> "updated member";
+            case REMOVE -> "removed member";
+        };
+        LOG.info("{} member={} kind={} members={}", event, MemberIds.hex(step.nodeId()), step.kind(), membership.members().size());
     }
 
     /** etcd's v2 store removes the member's node and makes one for the removed id; the other kinds write one node. */
@@ -154,10 +160,21 @@ final class ClusterState {
         if (member.isPresent()) {
             LOG.info("member published member={} name={} client_urls={}", MemberIds.hex(attributes.memberId()), attributes.name(), attributes.clientUrls());
             change(context, ClusterRow.of(member.get().withAttributes(attributes.name(), attributes.clientUrls())));
+            // Every start logs such an entry, so a store that lacks the row gets it although its cluster version stays.
+            membership.clusterVersion().ifPresent(version -> writeStorageVersion(context, version));
             context.ports().v2().mirrored(context, 1);
         } else {
             LOG.warn("attributes ignored, the id is not a member id={} removed={}", MemberIds.hex(attributes.memberId()),
                     membership.removed().contains(attributes.memberId()));
+        }
+    }
+
+    /** As in etcd, the row follows the cluster version and is absent up to 3.5. The tools and servers of etcd read it from snapshots. */
+    private static void writeStorageVersion(ApplyContext context, ClusterVersion version) {
+        if (version.release().atLeast(Compat.V3_6)) {
+            context.put(Bucket.META, ClusterRow.STORAGE_VERSION_KEY, ClusterRow.utf8(version.ofCluster().toString()));
+        } else {
+            context.delete(Bucket.META, ClusterRow.STORAGE_VERSION_KEY);
         }
     }
 

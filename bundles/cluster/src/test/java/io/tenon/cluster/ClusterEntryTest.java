@@ -65,6 +65,24 @@ class ClusterEntryTest {
     }
 
     @Test
+    void storageVersionRowFollowsTheClusterVersion() {
+        ClusterFixture newest = ClusterFixture.bootstrapped(Compat.V3_7);
+        for (String version : List.of("3.5.0", "3.6.0", "3.7.0", "3.6.0", "3.5.0")) {
+            newest.node.apply(InternalRaftRequest.newBuilder().setClusterVersionSet(ClusterVersionSetRequest.newBuilder().setVer(version)).build());
+            assertEquals(version.equals("3.5.0") ? Optional.empty() : Optional.of(version), newest.row(Bucket.META, "storageVersion"));
+        }
+    }
+
+    @Test
+    void storeWithoutStorageVersionGetsItAtTheNextStart() {
+        MemoryTables rows = fixture.node.saved();
+        rows.put(Bucket.CLUSTER, ClusterRow.utf8("clusterVersion"), ClusterRow.utf8("3.6.0"));
+        ClusterFixture restarted = new ClusterFixture(Compat.V3_6, rows);
+        restarted.node.apply(InternalRaftRequest.newBuilder().setClusterMemberAttrSet(attrSet(StateNode.MEMBER_ID)).build());
+        assertEquals(Optional.of("3.6.0"), restarted.row(Bucket.META, "storageVersion"));
+    }
+
+    @Test
     void unreadableEntryHasNoEffect() {
         MemoryTables before = fixture.node.saved();
         for (Request request : List.of(v2("DELETE", "/0/version", ""), v2("SYNC", "", ""), v2("PUT", "/0/members/1", "x"), v2("PUT", "/0/version", "x"),

@@ -43,23 +43,29 @@ final class CompactionCheck extends LeaderCheckLoop {
 
     @Override
     void begin() {
+        LOG.info("starting compact hash check");
         compareFrom(0, hashes.get().stream().filter(hash -> hash.revision() > agreedRevision)
                 .sorted(Comparator.comparingLong(CompactionHash::revision).reversed()).toList());
     }
 
     private void compareFrom(int index, List<CompactionHash> newestFirst) {
         if (index == newestFirst.size()) {
-            over();
+            finish(index);
             return;
         }
         CompactionHash hash = newestFirst.get(index);
         hashRequests.others(hash.revision(), limit, peerHashes -> {
             if (isSettled(hash, peerHashes)) {
-                over();
+                finish(index + 1);
             } else {
                 compareFrom(index + 1, newestFirst);
             }
         });
+    }
+
+    private void finish(int checkedCount) {
+        LOG.info("finished compaction hash check number-of-hashes-checked={}", checkedCount);
+        over();
     }
 
     /** True if all members agree, or are known to differ. */
@@ -84,7 +90,8 @@ final class CompactionCheck extends LeaderCheckLoop {
             return false;
         }
         agreedRevision = own.revision();
-        LOG.info("members agree on a compaction revision={} compact-revision={} members={}", own.revision(), own.compactRevision(), compared + 1);
+        LOG.info("successfully checked hash on whole cluster revision={} compact-revision={} number-of-peers-checked={}", own.revision(),
+                own.compactRevision(), compared);
         return true;
     }
 

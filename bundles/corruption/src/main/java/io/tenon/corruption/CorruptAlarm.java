@@ -60,7 +60,7 @@ final class CorruptAlarm {
         AlarmRequest alarm = AlarmRequest.newBuilder().setAction(AlarmRequest.AlarmAction.ACTIVATE).setMemberID(member)
                 .setAlarm(AlarmType.CORRUPT).build();
         proposals.propose(InternalRaftRequest.newBuilder().setAlarm(alarm).build(), Reply.of(
-                raised -> LOG.warn("alarm raised member={} alarm=CORRUPT", MemberIds.hex(member)),
+                raised -> { }, // Every member logs the alarm when it applies the entry.
                 refusal -> LOG.warn("alarm not raised, the next round tries again member={} reason=\"{}\"", MemberIds.hex(member), refusal.text())));
     }
 }

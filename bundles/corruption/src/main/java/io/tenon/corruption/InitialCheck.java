@@ -50,7 +50,7 @@ final class InitialCheck implements Loop {
         int done = hashRequests.work();
         if (begun && !asked) {
             asked = true;
-            LOG.info("comparing this member with the others before it serves member={}", name());
+            LOG.info("starting initial corruption check member={}", name());
             hashRequests.own(own -> hashRequests.others(own.revision(), limit, peerHashes -> compare(own, peerHashes)), this::cannotHash);
             done++;
         }
@@ -76,8 +76,8 @@ final class InitialCheck implements Loop {
             fail.accept(name() + " found data inconsistency with peers");
             return;
         }
-        LOG.info("no member differs revision={} compact-revision={} compared={} others={}", own.revision(), own.compactRevision(),
-                peerHashes.hashes().size(), peerHashes.asked());
+        LOG.info("initial corruption checking passed; no corruption revision={} compact-revision={} compared={} others={}", own.revision(),
+                own.compactRevision(), peerHashes.hashes().size(), peerHashes.asked());
         passed = true;
     }
 

@@ -46,7 +46,8 @@ final class PeriodicCheck extends LeaderCheckLoop {
                 suspect(member, "its hash at revision " + first.revision() + " is " + peer.hash() + ", the leader's " + first.hash());
             }
         });
-        LOG.info("members compared revision={} compact-revision={} members={}", first.revision(), first.compactRevision(), peers.size());
+        LOG.info("finished peer corruption check revision={} compact-revision={} number-of-peers-checked={}", first.revision(), first.compactRevision(),
+                peers.size());
         over();
     }
 

@@ -28,14 +28,17 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * The open client ports: one gRPC server that shares each of them with HTTP/1.1. Owns its threads, but not the listening sockets; services and
+ * The open client ports: a gRPC server that shares each of them with HTTP/1.1. Owns its threads, but not the listening sockets; services and
  * handlers come and go while it serves.
  */
 public final class ClientPorts implements AutoCloseable {
@@ -64,6 +67,10 @@ public final class ClientPorts implements AutoCloseable {
     private final Optional<ClientTls> tls;
     private final List<KeptPortChannel> served = new CopyOnWriteArrayList<>();
     private final Server server;
+    /** The server of {@code --listen-metrics-urls}, if there are any. It is separate because it may start before the other one. */
+    private final Optional<Server> probeServer;
+    /** Used only by the thread that opens the ports. */
+    private boolean probesOpen;
 
     /** The services and handlers that the ports serve, and their sockets. */
     record Parts(ServiceRegistry services, HttpHandlers http, KeptPorts sockets, Optional<ClientTls> tls) {
@@ -105,12 +112,19 @@ public final class ClientPorts implements AutoCloseable {
         this.metadata = new MetadataBudget(Runtime.getRuntime().maxMemory(), settings.eventLoopThreads());
         this.protocols = new SharedPortNegotiator(http, new MessageSizeGuard.Budget(settings.maxMessageBytes(), messages), services.calls(), metadata);
         this.loops = EventLoops.start(settings.eventLoopThreads());
-        this.server = server();
+        Map<Boolean, List<SocketAddress>> byProbes = settings.listen().stream().collect(Collectors.partitioningBy(
+                one -> one.services() == ListenAddress.Services.PROBES, Collectors.mapping(ListenAddress::address, Collectors.toList())));
+        this.server = server(byProbes.get(false));
+        this.probeServer = Optional.of(byProbes.get(true)).filter(addresses -> !addresses.isEmpty()).map(this::server);
     }
 
-    private Server server() {
-        var builder = NettyServerBuilder.forAddress(settings.addresses().getFirst(), InternalNettyServerCredentials.create(protocols));
-        settings.addresses().stream().skip(1).forEach(builder::addListenAddress);
+    private Stream<Server> servers() {
+        return Stream.concat(Stream.of(server), probeServer.stream());
+    }
+
+    private Server server(List<SocketAddress> addresses) {
+        var builder = NettyServerBuilder.forAddress(addresses.getFirst(), InternalNettyServerCredentials.create(protocols));
+        addresses.stream().skip(1).forEach(builder::addListenAddress);
         var limits = settings.limits();
         return builder.bossEventLoopGroup(loops.group())
                 .workerEventLoopGroup(loops.group())
@@ -150,8 +164,25 @@ public final class ClientPorts implements AutoCloseable {
      * @throws ClientPortException with etcd's text if one of them cannot be opened; none is open then
      */
     public void open() throws ClientPortException {
+        start(server);
+        openProbes();
+    }
+
+    /**
+     * As {@link #open()}, for the addresses of {@code --listen-metrics-urls} alone. Idempotent.
+     *
+     * @throws ClientPortException with etcd's text if one of them cannot be opened; no port is open then
+     */
+    void openProbes() throws ClientPortException {
+        if (probeServer.isPresent() && !probesOpen) {
+            start(probeServer.get());
+            probesOpen = true;
+        }
+    }
+
+    private void start(Server one) throws ClientPortException {
         try {
-            server.start();
+            one.start();
         } catch (IOException e) {
             served.forEach(KeptPortChannel::closeSocket);
             throw ClientPortException.of(e, settings.addresses());
@@ -160,7 +191,8 @@ public final class ClientPorts implements AutoCloseable {
 
     /** Returns the network addresses that are served, with the ports that the system chose. */
     public List<InetSocketAddress> addresses() {
-        return server.getListenSockets().stream().filter(InetSocketAddress.class::isInstance).map(InetSocketAddress.class::cast).toList();
+        return servers().flatMap(one -> one.getListenSockets().stream()).filter(InetSocketAddress.class::isInstance).map(InetSocketAddress.class::cast)
+                .toList();
     }
 
     /** Serves the methods of a service. If its name is taken, it waits until the other service is removed. Thread-safe. */
@@ -218,23 +250,35 @@ public final class ClientPorts implements AutoCloseable {
 
     /** Ends calls with "unavailable", so that etcd's clients try another member; a call that is merely cut off looks cancelled to them. */
     private void end() {
-        server.shutdown();
+        servers().forEach(Server::shutdown);
         services.endWaiting(STOPPED);
         services.endStreams(STOPPED);
         http.close();
         try {
-            if (!server.awaitTermination(DRAIN_MILLIS, TimeUnit.MILLISECONDS)) {
+            if (!awaitTermination(DRAIN_MILLIS)) {
                 services.endCalls(STOPPED);
-                if (!server.awaitTermination(GOODBYE_MILLIS, TimeUnit.MILLISECONDS)) {
-                    server.shutdownNow().awaitTermination(GOODBYE_MILLIS, TimeUnit.MILLISECONDS);
+                if (!awaitTermination(GOODBYE_MILLIS)) {
+                    servers().forEach(Server::shutdownNow);
+                    awaitTermination(GOODBYE_MILLIS);
                 }
             }
         } catch (InterruptedException e) {
-            server.shutdownNow();
+            servers().forEach(Server::shutdownNow);
             Thread.currentThread().interrupt();
         }
         loops.close();
         tls.ifPresent(ClientTls::close);
+    }
+
+    /** Returns whether all servers have ended within this time. */
+    private boolean awaitTermination(long timeoutMillis) throws InterruptedException {
+        long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+        for (Server one : servers().toList()) {
+            if (!one.awaitTermination(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** The threads that serve the client ports. Their creator closes them. */

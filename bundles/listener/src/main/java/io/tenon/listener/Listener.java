@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.eclipse.jetty.server.Handler;
@@ -51,7 +52,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The client ports as a component. A thread prepares them while the node boots. It opens them when the kernel publishes this node's identity, after the node
- * has applied its committed entries. The sockets belong to the library and stay when this component goes.
+ * has applied its committed entries; the ports of {@code --listen-metrics-urls} do not wait for that.
+ * The sockets belong to the library and stay when this component goes.
  */
 @Component(service = {}, immediate = true)
 public final class Listener {
@@ -59,6 +61,8 @@ public final class Listener {
     static final String THREADS = "tenon.listener.threads";
     /** Service property of an HTTP handler: an exact path, or a prefix that ends in a slash and a star. */
     static final String HTTP_PATH = "tenon.http.path";
+    /** Time for the bundles with HTTP handlers to start, before the ports for probes open on a node that is not ready. */
+    private static final long PROBES_DELAY_MILLIS = 1000;
     private static final Logger LOG = LoggerFactory.getLogger(Listener.class);
 
     private final BundleContext context;
@@ -104,7 +108,11 @@ public final class Listener {
         try {
             PortSettings settings = PortSettings.of(config, threads());
             ports = new ClientPorts(settings, new ClientPorts.Parts(services, http, sockets, tls(settings)), requests);
-            served.await();
+            if (!served.await(PROBES_DELAY_MILLIS, TimeUnit.MILLISECONDS)) {
+                // The node may be waiting for a quorum. Liveness probes and scrapes are answered meanwhile, as in etcd.
+                ports.openProbes();
+                served.await();
+            }
             if (!stopping) {
                 ports.open();
                 serving = Optional.of(context.registerService(ClientAddresses.class, new ClientAddresses(ports.addresses()), new Hashtable<>()));

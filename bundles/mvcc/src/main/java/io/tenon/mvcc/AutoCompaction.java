@@ -76,13 +76,15 @@ final class AutoCompaction {
     }
 
     private void propose(long target) {
-        LOG.info("starting auto compaction revision={}", target);
+        String kind = mode instanceof Periodic ? "periodic" : "revision";
+        LOG.info("starting auto {} compaction revision={}", kind, target);
         outcome.set(Outcome.ASKED);
         last = target;
         proposals.propose(InternalRaftRequest.newBuilder()
                 .setCompaction(CompactionRequest.newBuilder().setRevision(target)).build(), new Reply<CompactionResponse>() {
                     @Override
                     public void accept(CompactionResponse answer) {
+                        LOG.info("completed auto {} compaction revision={}", kind, target);
                         outcome.set(Outcome.DONE);
                     }
 
@@ -90,7 +92,7 @@ final class AutoCompaction {
                     public void refuse(Refusal refusal) {
                         boolean alreadyDone = refusal.equals(Refusals.COMPACTED);
                         if (!alreadyDone) {
-                            LOG.warn("failed auto compaction revision={} error={}", target, refusal.text());
+                            LOG.warn("failed auto {} compaction revision={} error=\"{}\"", kind, target, refusal.text());
                         }
                         outcome.set(alreadyDone ? Outcome.DONE : Outcome.FAILED);
                     }

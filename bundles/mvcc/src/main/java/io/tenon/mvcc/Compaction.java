@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.PriorityQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -196,8 +197,9 @@ final class Compaction {
         hash = new HashStep.None();
         keyspace.compactionFinished(revision);
         context.put(Bucket.META, Restore.FINISHED, RowKeys.first(revision));
-        results.counts.compacted(System.nanoTime() - startNanos);
-        LOG.info("finished compaction revision={}", revision);
+        long tookNanos = System.nanoTime() - startNanos;
+        results.counts.compacted(tookNanos);
+        LOG.info("finished scheduled compaction compact-revision={} took={}ms", revision, TimeUnit.NANOSECONDS.toMillis(tookNanos));
         while (!waiters.isEmpty() && waiters.peek().revision <= revision) {
             Waiter waiter = waiters.poll();
             waiter.reply.accept(waiter.answer);

@@ -106,6 +106,8 @@ class MetricsIT {
             user.ok("Maintenance/Alarm", AlarmRequest.newBuilder().setAction(AlarmRequest.AlarmAction.ACTIVATE).setAlarm(AlarmType.NOSPACE).build());
             MetricsScrape now = MetricsScrape.of("http://" + later.endpoint());
             assertEquals(String.join("\n", expected), names.stream().map(name -> shape(now, name)).collect(Collectors.joining("\n")));
+            String self = now.find("etcd_server_id").getFirst().labels().get("server_id");
+            assertEquals(1, now.value("etcd_network_known_peers{Local=\"" + self + "\",Remote=\"" + self + "\"}"));
             assertEquals(1, now.value("etcd_server_feature_enabled{name=\"CompactHashCheck\",stage=\"ALPHA\"}"));
             assertEquals(0, now.value("etcd_server_feature_enabled{name=\"InitialCorruptCheck\",stage=\"ALPHA\"}"));
             assertEquals(1, now.value("etcd_server_request_duration_seconds_count{type=\"Put\",success=\"true\"}"));

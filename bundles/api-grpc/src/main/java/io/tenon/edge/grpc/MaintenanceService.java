@@ -46,7 +46,7 @@ public final class MaintenanceService implements BindableService {
         this.maintenance = maintenance;
         this.keyValues = keyValues;
         Compat compat = calls.config().compat();
-        snapshots = new SnapshotCall.Dependencies(calls, maintenance, host, compat.atLeast(Compat.V3_6) ? compat.clusterVersion() : "");
+        snapshots = new SnapshotCall.Dependencies(calls, maintenance, host, () -> compat.storageVersion(cluster.clusterVersion()));
     }
 
     private void defragment(CallContext context, Reply<DefragmentResponse> reply) {

@@ -18,6 +18,7 @@ import io.tenon.wire.etcdserverpb.SnapshotRequest;
 import io.tenon.wire.etcdserverpb.SnapshotResponse;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,15 +37,15 @@ final class SnapshotCall extends StreamCall<SnapshotRequest> implements Reply<Da
     /**
      * Shared by all calls.
      *
-     * @param version of the storage, for responses from 3.6 on; empty before
+     * @param storageVersion gives the current storage version from 3.6 on, and empty text before
      */
-    record Dependencies(CallServices calls, Maintenance maintenance, LoopHost host, String version) {
+    record Dependencies(CallServices calls, Maintenance maintenance, LoopHost host, Supplier<String> storageVersion) {
     }
 
     SnapshotCall(Dependencies parts, ServerCall<InputStream, ResponseWriter> call, Metadata headers) {
         super(parts.calls, SnapshotRequest.parser(), call, headers);
         this.parts = parts;
-        pieces = new SnapshotPieces(parts.version, this::send);
+        pieces = new SnapshotPieces(parts.storageVersion.get(), this::send);
         call.request(1);
     }
 
@@ -81,9 +82,12 @@ final class SnapshotCall extends StreamCall<SnapshotRequest> implements Reply<Da
     /** Sends the whole snapshot, on a thread of its own. */
     private void send(DatabaseSnapshot snapshot) {
         try (snapshot) {
-            pieces.begin(snapshot.sizeBytes());
+            long sizeBytes = snapshot.sizeBytes();
+            LOG.info("sending database snapshot to client total-bytes={}", sizeBytes);
+            pieces.begin(sizeBytes);
             snapshot.writeTo(pieces);
             pieces.end();
+            LOG.info("successfully sent database snapshot to client total-bytes={}", sizeBytes);
             loopQueue.execute(() -> end(Status.OK));
         } catch (IOException failure) {
             if (!pieces.isCancelled()) {

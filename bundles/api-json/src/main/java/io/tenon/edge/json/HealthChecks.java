@@ -2,17 +2,17 @@ package io.tenon.edge.json;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.CallContext;
+import io.tenon.api.ClientAddresses;
 import io.tenon.api.Refusal;
 import io.tenon.api.Refusals;
 import io.tenon.api.Reply;
 import io.tenon.api.Slot;
 import io.tenon.api.consensus.LeaderView;
 import io.tenon.api.kv.KeyValues;
-import io.tenon.api.maintenance.Maintenance;
+import io.tenon.api.maintenance.LocalAlarms;
 import io.tenon.api.metrics.MetricSink;
 import io.tenon.api.metrics.MetricSource;
 import io.tenon.wire.etcdserverpb.AlarmMember;
-import io.tenon.wire.etcdserverpb.AlarmRequest;
 import io.tenon.wire.etcdserverpb.AlarmType;
 import io.tenon.wire.etcdserverpb.RangeRequest;
 import java.util.Comparator;
@@ -27,8 +27,13 @@ import java.util.concurrent.atomic.LongAdder;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
 
-/** The health checks of a node. Only for this bundle's endpoints. */
+/**
+ * The health checks of a node, for this bundle's endpoints. No check writes a log entry, and only the linearizable read needs another member: a liveness
+ * probe that failed without a quorum would get healthy members restarted during a partition.
+ */
 @Component(service = {HealthChecks.class, MetricSource.class})
 public final class HealthChecks implements MetricSource {
 
@@ -36,20 +41,33 @@ public final class HealthChecks implements MetricSource {
     enum Read { LINEARIZABLE, SERIALIZABLE }
 
     private static final ByteString HEALTH_KEY = ByteString.copyFromUtf8("health");
+    private static final String NOT_SERVING = "etcdserver: not ready to serve client requests";
 
-    private final Maintenance maintenance;
+    private final LocalAlarms alarms;
     private final KeyValues keyValues;
     private final LeaderView leader;
     private final Outcomes health = new Outcomes();
     /** The outcomes since this bundle started, by endpoint and name, such as {@code readyz} and {@code data_corruption}. */
     private final Map<Key, Outcomes> checks = new ConcurrentSkipListMap<>(Comparator.comparing(Key::type).thenComparing(Key::name));
+    /** Whether the client ports have opened. The ports of {@code --listen-metrics-urls} may open before them. */
+    private volatile boolean serving;
 
     @Activate
-    public HealthChecks(@Reference(target = Slot.TARGET) Maintenance maintenance, @Reference(target = Slot.TARGET) KeyValues keyValues,
+    public HealthChecks(@Reference(target = Slot.TARGET) LocalAlarms alarms, @Reference(target = Slot.TARGET) KeyValues keyValues,
                   @Reference(target = Slot.TARGET) LeaderView leader) {
-        this.maintenance = maintenance;
+        this.alarms = alarms;
         this.keyValues = keyValues;
         this.leader = leader;
+    }
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    void bindClientAddresses(ClientAddresses addresses) {
+        serving = true;
+    }
+
+    @SuppressWarnings("unused") // Declarative Services calls it.
+    void unbindClientAddresses(ClientAddresses addresses) {
+        // The sockets stay open while the listener is updated, so the member still serves.
     }
 
     private record Key(String type, String name) {
@@ -103,17 +121,16 @@ public final class HealthChecks implements MetricSource {
         return leader.isLearner();
     }
 
-    /** Returns all alarms of the cluster. */
-    CompletableFuture<List<AlarmMember>> alarms(Executor executor) {
-        var alarms = new CompletableFuture<List<AlarmMember>>();
-        maintenance.alarm(AlarmRequest.getDefaultInstance(), new CallContext(executor, ""),
-                Reply.of(executor, answer -> alarms.complete(answer.getAlarmsList()),
-                        refusal -> alarms.completeExceptionally(refusal.asException())));
-        return alarms;
+    /** Returns the alarms of the cluster that this member has applied. */
+    List<AlarmMember> alarms() {
+        return alarms.activeAlarms();
     }
 
     /** Reads a key, as a client would, and returns the text of an error. If the client lacks permissions, the node is still healthy. */
     CompletableFuture<Optional<String>> read(Read kind, Executor executor) {
+        if (kind == Read.LINEARIZABLE && !serving) {
+            return CompletableFuture.completedFuture(Optional.of(NOT_SERVING));
+        }
         var error = new CompletableFuture<Optional<String>>();
         var request = RangeRequest.newBuilder().setKey(HEALTH_KEY).setLimit(1).setSerializable(kind == Read.SERIALIZABLE).build();
         keyValues.range(request, new CallContext(executor, ""), Reply.of(executor, answer -> error.complete(Optional.empty()),
@@ -126,8 +143,8 @@ public final class HealthChecks implements MetricSource {
     }
 
     /** The error if a member has found that its data differs. */
-    static Optional<String> corruption(List<AlarmMember> alarms) {
-        return alarms.stream().anyMatch(alarm -> alarm.getAlarm() == AlarmType.CORRUPT)
+    Optional<String> corruption() {
+        return alarms().stream().anyMatch(alarm -> alarm.getAlarm() == AlarmType.CORRUPT)
                 ? Optional.of("alarm activated: CORRUPT") : Optional.empty();
     }
 

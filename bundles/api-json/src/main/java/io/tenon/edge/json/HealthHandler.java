@@ -5,7 +5,6 @@ import io.tenon.http.RequestExecutor;
 import io.tenon.http.HttpResponses;
 import io.tenon.wire.etcdserverpb.AlarmMember;
 import io.tenon.wire.etcdserverpb.AlarmType;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -38,8 +37,7 @@ public final class HealthHandler extends GetHandler {
         var excluded = Set.copyOf(parameters.getValuesOrEmpty("exclude"));
         var read = "true".equals(parameters.getValue("serializable")) ? HealthChecks.Read.SERIALIZABLE : HealthChecks.Read.LINEARIZABLE;
         Executor executor = RequestExecutor.of(request);
-        checks.alarms(executor)
-                .thenCompose(alarms -> reason(alarms, excluded, read, executor))
+        reason(excluded, read, executor)
                 .exceptionally(failure -> Optional.of(HealthChecks.text(failure)))
                 .thenAccept(reason -> {
                     checks.countHealth(reason.isEmpty());
@@ -47,8 +45,8 @@ public final class HealthHandler extends GetHandler {
                 });
     }
 
-    private CompletableFuture<Optional<String>> reason(List<AlarmMember> alarms, Set<String> excluded, HealthChecks.Read read, Executor executor) {
-        Optional<String> alarm = alarms.stream().map(AlarmMember::getAlarm).filter(type -> !excluded.contains(type.name()))
+    private CompletableFuture<Optional<String>> reason(Set<String> excluded, HealthChecks.Read read, Executor executor) {
+        Optional<String> alarm = checks.alarms().stream().map(AlarmMember::getAlarm).filter(type -> !excluded.contains(type.name()))
                 .findFirst().map(HealthHandler::text);
         if (alarm.isPresent()) {
             return CompletableFuture.completedFuture(alarm);

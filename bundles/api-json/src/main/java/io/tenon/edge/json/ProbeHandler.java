@@ -109,7 +109,7 @@ abstract class ProbeHandler extends GetHandler {
         @Activate
         public ReadyzHandler(@Reference HealthChecks checks) {
             super("/readyz", Map.of(
-                    "data_corruption", executor -> checks.alarms(executor).thenApply(HealthChecks::corruption),
+                    "data_corruption", executor -> CompletableFuture.completedFuture(checks.corruption()),
                     "serializable_read", reading(checks, HealthChecks.Read.SERIALIZABLE),
                     "linearizable_read", reading(checks, HealthChecks.Read.LINEARIZABLE),
                     "non_learner", executor -> CompletableFuture.completedFuture(

@@ -8,9 +8,8 @@ import io.tenon.api.config.Flags;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.consensus.LeaderView;
 import io.tenon.api.kv.RangeResult;
+import io.tenon.api.maintenance.LocalAlarms;
 import io.tenon.wire.etcdserverpb.AlarmMember;
-import io.tenon.wire.etcdserverpb.AlarmRequest;
-import io.tenon.wire.etcdserverpb.AlarmResponse;
 import io.tenon.wire.etcdserverpb.AlarmType;
 import io.tenon.wire.etcdserverpb.RangeRequest;
 import io.tenon.wire.etcdserverpb.ResponseHeader;
@@ -21,7 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** A node whose health the test decides; tests do not change its data. */
-public final class FakeHealthNode implements LeaderView {
+public final class FakeHealthNode implements LeaderView, LocalAlarms {
     volatile Optional<String> version = Optional.of("3.5.0");
     volatile List<AlarmType> alarms = List.of();
     volatile boolean leaderKnown = true;
@@ -62,10 +61,9 @@ public final class FakeHealthNode implements LeaderView {
         answer(reply, StatusResponse.newBuilder().setStorageVersion("3.6.0").build());
     }
 
-    public void alarm(AlarmRequest request, CallContext context, Reply<AlarmResponse> reply) {
-        var answer = AlarmResponse.newBuilder();
-        alarms.forEach(type -> answer.addAlarms(AlarmMember.newBuilder().setMemberID(5).setAlarm(type)));
-        reply.accept(answer.build());
+    @Override
+    public List<AlarmMember> activeAlarms() {
+        return alarms.stream().map(type -> AlarmMember.newBuilder().setMemberID(5).setAlarm(type).build()).toList();
     }
 
     public void range(RangeRequest request, CallContext context, Reply<RangeResult> reply) {

@@ -2,6 +2,7 @@ package io.tenon.edge.json;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.tenon.api.ClientAddresses;
 import io.tenon.api.Refusals;
 import io.tenon.api.cluster.Cluster;
 import io.tenon.api.config.Compat;
@@ -32,7 +33,8 @@ class HealthHandlersTest {
     @BeforeEach
     void open() throws Exception {
         ports = new ClientPorts(PortSettings.of(FakeHealthNode.config(Compat.V3_5), 1));
-        var checks = new HealthChecks(node.as(Maintenance.class), node.as(KeyValues.class), node);
+        var checks = new HealthChecks(node, node.as(KeyValues.class), node);
+        checks.bindClientAddresses(new ClientAddresses(List.of()));
         ports.http().addHandler("/version", () -> new VersionHandler(FakeHealthNode.config(Compat.V3_5), node.as(Cluster.class), node.as(Maintenance.class)));
         ports.http().addHandler("/health", () -> new HealthHandler(checks));
         for (String below : List.of("", "/*")) {
@@ -92,6 +94,14 @@ class HealthHandlersTest {
         assertEquals("503 text/plain; charset=utf-8 {\"health\":\"false\",\"reason\":\"RAFT NO LEADER\"}\n", get("/health?exclude=NOSPACE"));
         assertEquals("503 text/plain; charset=utf-8 {\"health\":\"false\",\"reason\":\"RANGE ERROR:etcdserver: request timed out\"}\n",
                 get("/health?exclude=CORRUPT&exclude=NOSPACE&serializable=true"));
+    }
+
+    @Test
+    void nodeIsLiveButNotHealthyBeforeItServesClients() throws Exception {
+        ports.http().addHandler("/health", () -> new HealthHandler(new HealthChecks(node, node.as(KeyValues.class), node)));
+        assertEquals(OK + "{\"health\":\"true\",\"reason\":\"\"}", get("/health?serializable=true"));
+        assertEquals("503 text/plain; charset=utf-8 {\"health\":\"false\",\"reason\":\"RANGE ERROR:etcdserver: not ready to serve client requests\"}\n",
+                get("/health"));
     }
 
     @Test

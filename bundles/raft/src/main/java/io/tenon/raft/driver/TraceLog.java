@@ -2,6 +2,7 @@ package io.tenon.raft.driver;
 
 import io.tenon.api.consensus.ConsensusStatus;
 import io.tenon.raft.core.TraceEvent;
+import java.util.Locale;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,8 +23,8 @@ final class TraceLog {
 
     void write(TraceEvent event) {
         switch (event) {
-            case TraceEvent.RoleChanged e ->
-                    LOG.info("member={} term={} became {} leader={}", member, e.term(), e.role(), Long.toHexString(e.leader()));
+            case TraceEvent.RoleChanged e -> LOG.info("{} became {} at term {} leader={}", member, // in the words of etcd
+                    e.role().name().toLowerCase(Locale.ROOT).replace('_', '-'), e.term(), Long.toHexString(e.leader()));
             case TraceEvent.ConfigurationChanged e -> LOG.info("member={} configuration {}", member, e.configuration());
             case TraceEvent.ConfChangeIgnored e -> LOG.warn("member={} index={} configuration change ignored: {}", member, e.index(), e.reason());
             case TraceEvent.Resigned e -> LOG.warn("member={} term={} stepped down: no response from a quorum", member, e.term());

@@ -36,6 +36,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
@@ -188,7 +189,12 @@ public final class HttpTransport implements PeerTransport, MetricSource, AutoClo
 
     @Override
     public void report(MetricSink sink) {
-        peerRegistry.members().forEach(peer -> peer.report(sink, parts.identity().hex()));
+        String self = parts.identity().hex();
+        List<Peer> others = peerRegistry.members();
+        // As in etcd, the member counts itself, so that a cluster of one has the metric too.
+        Stream.concat(Stream.of(self), others.stream().map(peer -> Identity.hex(peer.id()))).forEach(member ->
+                sink.gauge("etcd_network_known_peers", "1 for each known member, this one included.", 1, "Local", self, "Remote", member));
+        others.forEach(peer -> peer.report(sink, self));
         sink.counter("tenon_appends_sent_total", "Messages with log entries to other members.", sentAppends.sum());
         sink.counter("tenon_appends_received_total", "Messages with log entries from the leader.", parts.messageReceiver().receivedAppends().sum());
         parts.memory().report(sink, "tenon_peer_");

@@ -88,6 +88,7 @@ final class IncomingStream {
     private void failed(URI url, IOException failure) {
         from.urls().failed(url);
         from.traffic().receiveFailed();
+        String event = lost ? "lost TCP streaming connection with remote peer" : "stream from peer is down";
         if (lost && failure instanceof ConnectException) {
             // Its process has ended, unless it only replaces its transport: then it is heard again soon.
             parts.inbox().unreachable(from.id());
@@ -96,7 +97,7 @@ final class IncomingStream {
         String reason = String.valueOf(failure.getMessage());
         if (!isClosed() && !reason.equals(lastFailure)) {
             lastFailure = reason;
-            LOG.info("stream from peer is down stream={} url={} reason=\"{}\"", name, url, reason);
+            LOG.info("{} stream={} url={} reason=\"{}\"", event, name, url, reason);
         }
     }
 
@@ -141,7 +142,7 @@ final class IncomingStream {
         upSinceNanos = OptionalLong.of(System.nanoTime());
         lost = true;
         lastFailure = "";
-        LOG.info("stream from peer is up stream={}", name);
+        LOG.info("established TCP streaming connection with remote peer stream={}", name);
         while (!isClosed()) {
             long before = in.readBytes();
             Optional<Message> message = codec.decode(in);

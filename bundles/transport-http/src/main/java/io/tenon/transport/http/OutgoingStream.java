@@ -116,12 +116,12 @@ final class OutgoingStream {
         try {
             writeHead();
             hooks.before().run();
-            LOG.info("stream to peer is up stream={}", name);
+            LOG.info("established TCP streaming connection with remote peer stream={}", name);
             up = true;
             writeMessages();
         } catch (IOException broken) {
             if (!closed) {
-                LOG.info("stream to peer is down stream={} reason=\"{}\"", name, broken.getMessage());
+                LOG.info("lost TCP streaming connection with remote peer stream={} reason=\"{}\"", name, broken.getMessage());
             }
         } finally {
             boolean unsent = end();

@@ -107,7 +107,6 @@ final class Peer {
     /** @param self the id of this member, in hex */
     void report(MetricSink sink, String self) {
         String peer = target.hex();
-        sink.gauge("etcd_network_known_peers", "1 for each other member that is known.", 1, "Local", self, "Remote", peer);
         sink.gauge("etcd_network_active_peers", "1 for each other member that is connected.", isConnected() ? 1 : 0, "Local", self, "Remote", peer);
         sink.gauge("tenon_peer_waiting_bytes", "Bytes of messages to another member that are not sent yet.", appends.waitingBytes() + others.waitingBytes(),
                 "To", peer);

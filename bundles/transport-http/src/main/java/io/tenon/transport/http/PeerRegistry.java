@@ -67,7 +67,7 @@ final class PeerRegistry {
         } else {
             known.ifPresent(remote -> drop(remote, gone));
             peers.put(member.id(), Peer.member(member.id(), member.urls(), parts));
-            LOG.info("peer added member={} peer={} urls={}", parts.identity().hex(), Identity.hex(member.id()), member.urls());
+            LOG.info("added remote peer member={} peer={} urls={}", parts.identity().hex(), Identity.hex(member.id()), member.urls());
         }
     }
 
@@ -77,7 +77,7 @@ final class PeerRegistry {
             boolean named = page.member(peer.id()).filter(member -> !member.urls().isEmpty()).isPresent();
             if (page.removed().contains(peer.id()) || peer.isMember() && !named) {
                 drop(peer, gone);
-                LOG.info("peer removed member={} peer={}", parts.identity().hex(), Identity.hex(peer.id()));
+                LOG.info("removed remote peer member={} peer={}", parts.identity().hex(), Identity.hex(peer.id()));
             }
         }
     }

@@ -63,7 +63,7 @@ final class Prober {
         peer.traffic().probed(roundTrip);
         Duration difference = Duration.between(remote, Instant.now()).minus(Duration.ofNanos(roundTrip.toNanos() / 2));
         if (isSure(difference, roundTrip) && mayWarn(peer.id())) {
-            LOG.warn("clocks differ peer={} difference={} round-trip={}", Identity.hex(peer.id()), difference, roundTrip);
+            LOG.warn("prober found high clock drift peer={} difference={} round-trip={}", Identity.hex(peer.id()), difference, roundTrip);
         }
     }
 

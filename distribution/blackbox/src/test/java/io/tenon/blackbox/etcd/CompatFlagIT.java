@@ -4,13 +4,20 @@ import static io.tenon.blackbox.EtcdClient.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.gson.JsonParser;
+import io.grpc.MethodDescriptor.MethodType;
 import io.tenon.blackbox.EtcdClient;
+import io.tenon.blackbox.GatewayClient;
 import io.tenon.blackbox.InitialCluster;
 import io.tenon.blackbox.TenonServer;
 import io.tenon.harness.FileTree;
 import io.tenon.harness.OperatorShell;
 import io.tenon.wire.etcdserverpb.DowngradeRequest;
 import io.tenon.wire.etcdserverpb.MemberAddRequest;
+import io.tenon.wire.etcdserverpb.SnapshotRequest;
+import io.tenon.wire.etcdserverpb.SnapshotResponse;
+import io.tenon.wire.etcdserverpb.StatusRequest;
+import io.tenon.wire.etcdserverpb.StatusResponse;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,6 +45,15 @@ class CompatFlagIT {
     private static void awaitStatus(TenonServer server, String version, String clusterVersion) {
         server.shell().awaitStatus(status -> OperatorShell.line(status, "version").startsWith(version + ".")
                 && OperatorShell.line(status, "cluster version").equals(clusterVersion + ".0"));
+    }
+
+    private static void assertStorageVersion(TenonServer server, String expected) throws Exception {
+        try (EtcdClient client = new EtcdClient(server); GatewayClient http = new GatewayClient(server)) {
+            assertEquals(expected, StatusResponse.parseFrom(client.ok("Maintenance/Status", StatusRequest.getDefaultInstance())).getStorageVersion());
+            byte[] piece = client.calls().call(MethodType.SERVER_STREAMING, "Maintenance/Snapshot", SnapshotRequest.getDefaultInstance(), "").first();
+            assertEquals(expected, SnapshotResponse.parseFrom(piece).getVersion());
+            assertEquals(expected, JsonParser.parseString(http.get("/version").body()).getAsJsonObject().get("storage").getAsString());
+        }
     }
 
     private void makeNode(String version, String... flags) throws Exception {
@@ -101,7 +117,10 @@ class CompatFlagIT {
     void downgradedClusterVersionIsAdoptedAtRestart() throws Exception {
         makeNode("3.7");
         try (TenonServer server = TenonServer.start(data()); EtcdClient client = new EtcdClient(server)) {
+            assertStorageVersion(server, "3.7.0");
             client.ok("Maintenance/Downgrade", DowngradeRequest.newBuilder().setAction(DowngradeRequest.DowngradeAction.ENABLE).setVersion("3.6").build());
+            awaitStatus(server, "3.7", "3.6");
+            assertStorageVersion(server, "3.6.0");
             server.stop();
             server.start();
             assertEquals(List.of("3.6"), played(server));

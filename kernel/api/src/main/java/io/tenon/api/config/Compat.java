@@ -29,6 +29,17 @@ public enum Compat {
         return clusterVersion;
     }
 
+    /**
+     * The storage version in {@code Status}, {@code Snapshot} and {@code /version}. As in etcd it follows the cluster version, so it changes when an upgrade
+     * or a downgrade of the cluster takes effect.
+     *
+     * @param currentClusterVersion empty until the cluster has decided on one
+     * @return empty text up to 3.5, which reports none, and without a cluster version
+     */
+    public String storageVersion(Optional<String> currentClusterVersion) {
+        return atLeast(V3_6) ? currentClusterVersion.orElse("") : "";
+    }
+
     /** Major and minor, as {@code --tenon-compat} has them. */
     public String minorVersion() {
         return clusterVersion.substring(0, clusterVersion.lastIndexOf('.'));

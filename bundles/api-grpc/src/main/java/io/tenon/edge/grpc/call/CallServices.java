@@ -209,11 +209,14 @@ public final class CallServices implements MetricSource, RequestParser.Memory {
         return Status.fromCodeValue(code.number()).withDescription(refusal.text());
     }
 
-    /** Logs a call that took too long, from the request to the answer. Thread-safe. */
-    void answered(String method, long tookNanos) {
+    /** Logs a call that took too long from the request to the answer, with the message and the field names of etcd. Thread-safe. */
+    void answered(ServerCall<?, ?> call, long tookNanos) {
         if (tookNanos > warnNanos) {
-            pace.pass(System.nanoTime()).ifPresent(leftOut -> LOG.warn("call took too long method={} took={}ms expected-duration={}ms left-out={}", method,
-                    TimeUnit.NANOSECONDS.toMillis(tookNanos), TimeUnit.NANOSECONDS.toMillis(warnNanos), leftOut));
+            pace.pass(System.nanoTime()).ifPresent(leftOut -> LOG.atWarn()
+                    .addKeyValue("time spent", TimeUnit.NANOSECONDS.toMillis(tookNanos) + "ms")
+                    .addKeyValue("response type", "/" + call.getMethodDescriptor().getFullMethodName())
+                    .addKeyValue("expected-duration", TimeUnit.NANOSECONDS.toMillis(warnNanos) + "ms")
+                    .addKeyValue("left-out", leftOut).log("request stats"));
         }
     }
 

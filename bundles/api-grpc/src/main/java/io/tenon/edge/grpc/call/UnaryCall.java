@@ -236,7 +236,7 @@ final class UnaryCall<Q extends MessageLite, A> extends ServerCall.Listener<Inpu
     @Override
     public void run() {
         long tookNanos = System.nanoTime() - askedNanos;
-        calls.answered(method.name(), tookNanos);
+        calls.answered(call, tookNanos);
         calls.times().answered(method.name(), Optional.ofNullable(refusal), tookNanos);
         forgetRequest();
         if (answer instanceof RangePages pages) {

@@ -357,11 +357,23 @@ public final class ApplyLoop implements Loop, CommitSink {
         mustRun(() -> onSnapshot.accept(snapshot));
     }
 
+    /** Logs a new or a lost leader in the words of etcd, which alerts search for. */
+    private void logLeaderChange(ConsensusStatus status) {
+        if (status.leader() == leader) {
+            return;
+        }
+        String change = leader == 0 ? "elected leader " + Long.toHexString(status.leader())
+                : status.leader() == 0 ? "lost leader " + Long.toHexString(leader)
+                : "changed leader from " + Long.toHexString(leader) + " to " + Long.toHexString(status.leader());
+        LOG.info("raft.node: {} {} at term {}", Long.toHexString(status.id()), change, status.term());
+    }
+
     @Override
     public void statusChanged(ConsensusStatus status) {
         mustRun(() -> {
             LOG.info("consensus status id={} role={} term={} leader={}", Long.toHexString(status.id()), status.role(), status.term(),
                     Long.toHexString(status.leader()));
+            logLeaderChange(status);
             ledTerm = status.isLeader() ? OptionalLong.of(status.term()) : OptionalLong.empty();
             if (status.leader() != 0 && status.leader() != leader) {
                 leaderChanges.increment();

@@ -63,7 +63,7 @@ public final class LeadershipHandover {
         boolean begun = parts.applyLoop().run(() -> {
             Set<Long> voters = otherVoters();
             consensus.progress(progress -> successor(voters, progress).ifPresentOrElse(id -> {
-                LOG.info("hands leadership over before the stop to={}", Long.toHexString(id));
+                LOG.info("leadership transfer starting to={}", Long.toHexString(id));
                 consensus.transferLeadership(id);
             }, () -> noSuccessor.complete(null)));
         });

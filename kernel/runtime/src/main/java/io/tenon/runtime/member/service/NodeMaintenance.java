@@ -12,6 +12,7 @@ import io.tenon.api.consensus.Consensus;
 import io.tenon.api.consensus.ConsensusStatus;
 import io.tenon.api.loop.WorkerPool;
 import io.tenon.api.maintenance.DatabaseSnapshot;
+import io.tenon.api.maintenance.LocalAlarms;
 import io.tenon.api.maintenance.Maintenance;
 import io.tenon.runtime.member.NodeParts;
 import io.tenon.runtime.member.leader.MoveLeaderCalls;
@@ -30,13 +31,14 @@ import io.tenon.wire.etcdserverpb.HashResponse;
 import io.tenon.wire.etcdserverpb.MoveLeaderRequest;
 import io.tenon.wire.etcdserverpb.MoveLeaderResponse;
 import io.tenon.wire.etcdserverpb.StatusResponse;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** etcd's Maintenance service for this node. */
-public final class NodeMaintenance implements Maintenance {
+public final class NodeMaintenance implements Maintenance, LocalAlarms {
     private static final Logger LOG = LoggerFactory.getLogger(NodeMaintenance.class);
     /** What etcd shows without a quota. */
     private static final long NO_QUOTA = -1;
@@ -114,7 +116,8 @@ public final class NodeMaintenance implements Maintenance {
         }
         if (config.compat().atLeast(Compat.V3_6)) {
             long quota = config.storage().quotaBytes();
-            status.setDbSizeQuota(quota == Long.MAX_VALUE ? NO_QUOTA : quota).setDowngradeInfo(cluster.downgradeInfo());
+            status.setDbSizeQuota(quota == Long.MAX_VALUE ? NO_QUOTA : quota).setDowngradeInfo(cluster.downgradeInfo())
+                    .setStorageVersion(config.compat().storageVersion(cluster.clusterVersion()));
         }
         return status.build();
     }
@@ -132,6 +135,11 @@ public final class NodeMaintenance implements Maintenance {
         }
         withNode(reply, parts -> parts.pipeline().propose(context.entry().setAlarm(request).build(),
                 Reply.<Object>of(answer -> reply.accept((AlarmResponse) answer), reply::refuse)));
+    }
+
+    @Override
+    public List<AlarmMember> activeAlarms() {
+        return node.map(parts -> parts.machines().alarms().alarms()).orElse(List.of());
     }
 
     @Override
@@ -179,15 +187,19 @@ public final class NodeMaintenance implements Maintenance {
 
     @Override
     public void defragment(CallContext context, Reply<DefragmentResponse> reply) {
-        withNode(reply, parts -> withEngine(parts, reply, () -> parts.storage().defragment(parts.applyLoop().applied(),
-                parts.host().nowNanos(), new StorageCoordinator.Outcome<>(failure -> defragmented(failure, reply), () -> reply.refuse(NO_ENGINE)))));
+        withNode(reply, parts -> withEngine(parts, reply, () -> {
+            LOG.info("starting defragment");
+            parts.storage().defragment(parts.applyLoop().applied(), parts.host().nowNanos(),
+                    new StorageCoordinator.Outcome<>(failure -> defragmented(failure, reply), () -> reply.refuse(NO_ENGINE)));
+        }));
     }
 
     private static void defragmented(Optional<EngineException> failure, Reply<DefragmentResponse> reply) {
         if (failure.isPresent()) {
-            LOG.warn("the store was not defragmented error=\"{}\"", failure.get().getMessage());
+            LOG.warn("failed to defragment error=\"{}\"", failure.get().getMessage());
             reply.refuse(Refusal.unknown(failure.get().getMessage()));
         } else {
+            LOG.info("finished defragment");
             reply.accept(DefragmentResponse.getDefaultInstance());
         }
     }
