@@ -34,7 +34,7 @@ import org.osgi.service.component.annotations.ReferencePolicy;
  * The health checks of a node, for this bundle's endpoints. No check writes a log entry, and only the linearizable read needs another member: a liveness
  * probe that failed without a quorum would get healthy members restarted during a partition.
  */
-@Component(service = {HealthChecks.class, MetricSource.class})
+@Component(service = {HealthChecks.class, MetricSource.class}, immediate = true) // Keeps its state while the listener is updated.
 public final class HealthChecks implements MetricSource {
 
     /** How to read a key. */
