@@ -15,7 +15,8 @@ import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.tenon.api.config.DiscoveryChoice;
 import io.tenon.api.config.DiscoveryChoice.Endpoint;
 import io.tenon.spi.discovery.DiscoveryException;
-import io.tenon.tls.Pem;
+import io.tenon.tls.Tls;
+import io.tenon.tls.TlsSettings;
 import io.tenon.wire.etcdserverpb.AuthenticateRequest;
 import io.tenon.wire.etcdserverpb.AuthenticateResponse;
 import io.tenon.wire.etcdserverpb.PutRequest;
@@ -24,7 +25,6 @@ import io.tenon.wire.etcdserverpb.RangeRequest;
 import io.tenon.wire.etcdserverpb.RangeResponse;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -193,11 +193,11 @@ final class EtcdRegistry implements DiscoveryRegistry, AutoCloseable {
                 SslContextBuilder builder = GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK);
                 if (choice.insecureSkipVerify()) {
                     builder.trustManager(InsecureTrustManagerFactory.INSTANCE);
-                } else if (!choice.caFile().isEmpty()) {
-                    builder.trustManager(Pem.certificates(Path.of(choice.caFile())));
+                } else {
+                    builder.trustManager(Tls.trustManager(Optional.of(choice.caFile()).filter(file -> !file.isEmpty()).map(Path::of)));
                 }
                 if (!choice.certFile().isEmpty()) {
-                    builder.keyManager(Pem.privateKey(Path.of(choice.keyFile())), Pem.certificates(Path.of(choice.certFile())).toArray(X509Certificate[]::new));
+                    builder.keyManager(Tls.keyManager(new TlsSettings.Files(Path.of(choice.certFile()), Path.of(choice.keyFile()))));
                 }
                 return builder.build();
             } catch (IOException | IllegalArgumentException unusable) {

@@ -21,6 +21,13 @@ final class CertificateVerifier extends X509ExtendedTrustManager {
     private final Optional<TrustedAuthorities> authorities;
     private final TlsSettings.Access access;
 
+    static {
+        // Every handshake has a verifier. Members without TLS have none, and do not spend the time to load the JDK's security providers.
+        if (!Tls.isInApplication()) {
+            CertificateParser.install();
+        }
+    }
+
     private CertificateVerifier(Optional<TrustedAuthorities> authorities, TlsSettings.Access access) {
         this.authorities = authorities;
         this.access = access;
@@ -36,7 +43,15 @@ final class CertificateVerifier extends X509ExtendedTrustManager {
     }
 
     private void verify(X509Certificate[] shown, Purpose purpose, SSLSession session) throws CertificateException {
-        List<X509Certificate> chain = List.of(shown);
+        try {
+            verifyChain(List.of(shown), purpose, session);
+        } catch (RuntimeException | StackOverflowError unexpected) {
+            // After an error in a trust manager, the JDK continues the handshake with the next message. Only this exception refuses the certificate at once.
+            throw new CertificateException("certificate cannot be verified: " + unexpected, unexpected);
+        }
+    }
+
+    private void verifyChain(List<X509Certificate> chain, Purpose purpose, SSLSession session) throws CertificateException {
         CertificateNames names = CertificateNames.of(chain.getFirst());
         if (authorities.isPresent()) {
             authorities.get().verify(chain, purpose);
@@ -89,6 +104,6 @@ final class CertificateVerifier extends X509ExtendedTrustManager {
 
     @Override
     public X509Certificate[] getAcceptedIssuers() {
-        return authorities.map(TrustedAuthorities::all).orElse(List.of()).toArray(X509Certificate[]::new);
+        return authorities.map(TrustedAuthorities::announced).orElse(List.of()).toArray(X509Certificate[]::new);
     }
 }

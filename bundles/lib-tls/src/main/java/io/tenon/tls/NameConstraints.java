@@ -36,13 +36,17 @@ record NameConstraints(List<Der.Value> permitted, List<Der.Value> excluded) {
     private static final int ADDRESS = Der.IMPLICIT | 7;
     private static final int IPV4_BYTES = 4;
     private static final int IPV6_BYTES = 16;
-    /** Any visible characters: what is no host name equals none. The percent sign could encode others. */
-    private static final String LABEL = "[!-~&&[^.%]]+";
-    private static final Pattern DOMAIN = Pattern.compile("(" + LABEL + "(\\." + LABEL + ")*)?");
-    private static final Pattern TREE = Pattern.compile("\\.?" + LABEL + "(\\." + LABEL + ")*|");
+    /**
+     * Any visible characters: what is no host name equals none. The percent sign could encode others. All repetitions here are possessive: the JDK matches a
+     * greedy group by recursion, so a name with thousands of labels would overflow the stack.
+     */
+    private static final String LABEL = "[!-~&&[^.%]]++";
+    private static final String LABELS = LABEL + "(?:\\." + LABEL + ")*+";
+    private static final Pattern DOMAIN = Pattern.compile(LABELS + "|");
+    private static final Pattern TREE = Pattern.compile("\\.?" + LABELS + "|");
     /** Without quotation marks, which would allow to write one address in several ways. */
-    private static final String ATOM = "[!-~&&[^.@\"(),:;<>\\[\\]\\\\]]+";
-    private static final Pattern MAILBOX = Pattern.compile("(" + ATOM + "(?:\\." + ATOM + ")*)@(.*)");
+    private static final String ATOM = "[!-~&&[^.@\"(),:;<>\\[\\]\\\\]]++";
+    private static final Pattern MAILBOX = Pattern.compile("(" + ATOM + "(?:\\." + ATOM + ")*+)@(.*)");
 
     /**
      * Empty if the certificate has none.
@@ -136,8 +140,15 @@ record NameConstraints(List<Der.Value> permitted, List<Der.Value> excluded) {
         if (inside.isEmpty() && outside.isEmpty()) {
             return true;
         }
-        return isComparable(name) && outside.stream().noneMatch(root -> contains(root, name))
+        return isComparable(name) && outside.stream().noneMatch(root -> contains(root, name) || isWildcardFor(root, name))
                 && (inside.isEmpty() || inside.stream().anyMatch(root -> contains(root, name)));
+    }
+
+    /** A name {@code *.example.com} is valid for {@code db.example.com}, so it is excluded together with that host (CVE-2025-61727). */
+    private static boolean isWildcardFor(Der.Value root, Der.Value name) {
+        String host = text(root);
+        int dot = host.indexOf('.');
+        return name.tag() == HOST && dot > 0 && text(name).equalsIgnoreCase("*" + host.substring(dot));
     }
 
     private static boolean isReadable(Der.Value name) {

@@ -22,9 +22,12 @@ import java.util.Base64;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Certificates, keys and revocation lists out of PEM files, keys in each of the forms that Go reads. */
 public final class Pem {
+    private static final Logger LOG = LoggerFactory.getLogger(Pem.class);
     private static final Pattern BLOCK = Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----([^-]*)-----END \\1-----");
     private static final int MOST_BYTES = 64 << 20;
     private static final byte[] RSA = Der.sequence(Der.oid("1.2.840.113549.1.1.1"), Der.value(0x05));
@@ -41,10 +44,9 @@ public final class Pem {
     public static List<X509Certificate> certificates(Path file) throws IOException {
         List<X509Certificate> all = new ArrayList<>();
         try {
-            CertificateFactory factory = CertificateFactory.getInstance("X.509");
             for (Block block : blocks(text(file))) {
                 if (block.label().equals("CERTIFICATE")) {
-                    all.add((X509Certificate) factory.generateCertificate(new ByteArrayInputStream(block.der())));
+                    all.add(CertificateParser.parse(block.der()));
                 }
             }
         } catch (CertificateException e) {
@@ -54,6 +56,21 @@ public final class Pem {
             throw new TlsException("tls: failed to find any PEM data in certificate input (" + file + ")");
         }
         return all;
+    }
+
+    /** The certificates of a file that may have none, without those that are malformed. */
+    static List<X509Certificate> readableCertificates(Path file) throws IOException {
+        List<X509Certificate> readable = new ArrayList<>();
+        for (Matcher block = BLOCK.matcher(text(file)); block.find();) {
+            try {
+                if (block.group(1).equals("CERTIFICATE")) {
+                    readable.add(CertificateParser.parse(Base64.getMimeDecoder().decode(block.group(2))));
+                }
+            } catch (CertificateException | IllegalArgumentException malformed) {
+                LOG.warn("skipped a malformed certificate file={} error=\"{}\"", file, malformed.getMessage());
+            }
+        }
+        return readable;
     }
 
     /** The first key of a file. */

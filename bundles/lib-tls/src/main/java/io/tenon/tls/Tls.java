@@ -2,6 +2,7 @@ package io.tenon.tls;
 
 import java.io.IOException;
 import java.net.Socket;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -51,11 +52,46 @@ public final class Tls {
      * and reads it before its first handshake as a server. In the JVM of an application the property would change the application's servers, too.
      */
     private static void disableExtensions() {
-        if ("tenon-embedded".equals(Tls.class.getClassLoader().getName())) {
+        if (isInApplication()) {
             return;
         }
         String others = System.getProperty(DISABLED, "");
         System.setProperty(DISABLED, (others.isEmpty() ? "" : others + ",") + "server_name,session_ticket");
+    }
+
+    /** True in the JVM of an application that embeds members, where settings of the whole JVM must not change. */
+    static boolean isInApplication() {
+        return "tenon-embedded".equals(Tls.class.getClassLoader().getName());
+    }
+
+    /**
+     * TLS for a program that only connects.
+     *
+     * @param trusted the file of trusted certificate authorities; without it those of the system
+     * @param own     certificate and key to show if the server asks
+     * @throws IOException a file is missing or wrong
+     */
+    public static Tls ofClient(Optional<Path> trusted, Optional<TlsSettings.Files> own) throws IOException {
+        return of(new TlsSettings(Optional.empty(), own, trusted, TlsSettings.Access.ANY, Optional.empty(), Protocols.DEFAULT));
+    }
+
+    /**
+     * Verifies the authority and the host name of servers, for a library that makes its own context.
+     *
+     * @param trusted the file of trusted certificate authorities; without it those of the system
+     * @throws IOException the file is missing or wrong
+     */
+    public static TrustManager trustManager(Optional<Path> trusted) throws IOException {
+        return CertificateVerifier.of(TrustedAuthorities.of(trusted), TlsSettings.Access.ANY);
+    }
+
+    /**
+     * Shows the certificate in these files, for a library that makes its own context.
+     *
+     * @throws IOException a file is missing or wrong, or the key is not that of the certificate
+     */
+    public static KeyManager keyManager(TlsSettings.Files own) throws IOException {
+        return new ReloadingKeyManager(own);
     }
 
     /** Without any flag: this side has no certificate to serve with, and trusts the servers that the system trusts. */
@@ -78,9 +114,7 @@ public final class Tls {
                     + quoted(access.hostnames()) + ")");
         }
         Optional<TlsSettings.Files> own = isSelfMade(settings) ? Optional.of(SelfSignedCertificate.in(settings.selfMade().orElseThrow())) : settings.own();
-        TrustedAuthorities authorities = settings.trusted().isPresent() ? TrustedAuthorities.inFile(settings.trusted().get())
-                : TrustedAuthorities.ofSystem();
-        CertificateVerifier verifier = CertificateVerifier.of(authorities, access);
+        CertificateVerifier verifier = CertificateVerifier.of(TrustedAuthorities.of(settings.trusted()), access);
         Optional<TlsSettings.Files> shown = settings.asClient().isPresent() ? settings.asClient() : own;
         return new Tls(own.isPresent() ? Optional.of(context(keys(own), verifier)) : Optional.empty(),
                 Optional.of(context(keys(shown), isSelfMade(settings) ? CertificateVerifier.ofAny(access) : verifier)), settings);

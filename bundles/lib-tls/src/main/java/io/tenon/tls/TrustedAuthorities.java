@@ -5,17 +5,20 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.AlgorithmParameters;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.cert.CertPathValidator;
+import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.CertificateParsingException;
+import java.security.cert.PKIXCertPathChecker;
 import java.security.cert.PKIXParameters;
 import java.security.cert.TrustAnchor;
 import java.security.cert.X509Certificate;
 import java.security.spec.PSSParameterSpec;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Date;
 import java.util.HashSet;
 import java.util.List;
@@ -25,15 +28,16 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import javax.net.ssl.TrustManagerFactory;
-import javax.net.ssl.X509TrustManager;
+import javax.security.auth.x500.X500Principal;
 
 /** The trusted certificate authorities at the time of each handshake. Thread-safe. */
 final class TrustedAuthorities {
     private final Supplier<List<X509Certificate>> trusted;
+    private final Supplier<List<X509Certificate>> announced;
 
-    private TrustedAuthorities(Supplier<List<X509Certificate>> trusted) {
+    private TrustedAuthorities(Supplier<List<X509Certificate>> trusted, Supplier<List<X509Certificate>> announced) {
         this.trusted = trusted;
+        this.announced = announced;
     }
 
     /** What a certificate is shown for. */
@@ -56,31 +60,26 @@ final class TrustedAuthorities {
     /** The authorities in a file. */
     static TrustedAuthorities inFile(Path file) throws IOException {
         ReloadingValue<List<X509Certificate>> certificates = new ReloadingValue<>(List.of(file), () -> Pem.certificates(file));
-        return new TrustedAuthorities(certificates::get);
+        return new TrustedAuthorities(certificates::get, certificates::get);
     }
 
     /** The authorities of the system. They are a hundred, and members without TLS never need them, so they are read for the first handshake. */
     static TrustedAuthorities ofSystem() {
-        return new TrustedAuthorities(() -> SystemCertificates.ALL);
+        return new TrustedAuthorities(() -> SystemCertificates.ALL, List::of);
+    }
+
+    /** The authorities in a file, or without one those of the system. */
+    static TrustedAuthorities of(Optional<Path> file) throws IOException {
+        return file.isPresent() ? inFile(file.get()) : ofSystem();
     }
 
     private static final class SystemCertificates {
-        static final List<X509Certificate> ALL = read();
-
-        private static List<X509Certificate> read() {
-            try {
-                TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
-                factory.init((KeyStore) null);
-                return Stream.of(factory.getTrustManagers()).filter(X509TrustManager.class::isInstance).map(X509TrustManager.class::cast)
-                        .flatMap(manager -> Stream.of(manager.getAcceptedIssuers())).toList();
-            } catch (GeneralSecurityException e) {
-                throw new IllegalStateException("the certificate authorities of this Java cannot be read", e);
-            }
-        }
+        static final List<X509Certificate> ALL = SystemAuthorities.ofProcess();
     }
 
-    List<X509Certificate> all() {
-        return trusted.get();
+    /** The authorities that a server names when it asks for a certificate. As in etcd, those of the system are left out: they may not fit the message. */
+    List<X509Certificate> announced() {
+        return announced.get();
     }
 
     /**
@@ -106,12 +105,13 @@ final class TrustedAuthorities {
         private static final String PSS = "RSASSA-PSS";
         private static final String KEY_USAGE = "2.5.29.15";
         private static final String POLICY_CONSTRAINTS = "2.5.29.36";
+        private static final String DISTRIBUTION_POINTS = "2.5.29.31";
         /**
          * Those that are obeyed here: key usage, alternative names, basic and name constraints, extended key usage; and by the JDK: policies, their mappings
-         * and constraints, the prohibition of any policy.
+         * and constraints, the prohibition of any policy. Distribution points of revocation lists are accepted as in etcd, which does not fetch them either.
          */
         private static final Set<String> KNOWN_EXTENSIONS = Set.of(KEY_USAGE, "2.5.29.17", "2.5.29.19", NameConstraints.OID, "2.5.29.37", "2.5.29.32",
-                "2.5.29.33", POLICY_CONSTRAINTS, "2.5.29.54");
+                "2.5.29.33", POLICY_CONSTRAINTS, "2.5.29.54", DISTRIBUTION_POINTS);
         private static final int VERSION_WITH_CONSTRAINTS = 3;
         /** Position in {@link X509Certificate#getKeyUsage}. */
         private static final int SIGNS_CERTIFICATES = 5;
@@ -249,12 +249,42 @@ final class TrustedAuthorities {
          */
         private void validate(List<X509Certificate> path, X509Certificate issuer) throws CertificateException {
             try {
-                var parameters = new PKIXParameters(Set.of(new TrustAnchor(issuer.getSubjectX500Principal(), issuer.getPublicKey(), null)));
+                X500Principal name = EmptyNameCertificate.nameForValidator(issuer.getSubjectX500Principal());
+                var parameters = new PKIXParameters(Set.of(new TrustAnchor(name, issuer.getPublicKey(), null)));
                 parameters.setRevocationEnabled(false);
+                parameters.setPolicyQualifiersRejected(false);
+                parameters.addCertPathChecker(new DistributionPointsChecker());
                 parameters.setDate(Date.from(now));
-                CertPathValidator.getInstance("PKIX").validate(CertificateFactory.getInstance("X.509").generateCertPath(path), parameters);
+                List<X509Certificate> readable = new ArrayList<>();
+                for (X509Certificate one : path) {
+                    readable.add(EmptyNameCertificate.forValidator(one));
+                }
+                CertPathValidator.getInstance("PKIX").validate(CertificateFactory.getInstance("X.509").generateCertPath(readable), parameters);
             } catch (GeneralSecurityException refused) {
                 throw new CertificateException("certificate " + name(path.getFirst()) + " cannot be verified: " + refused.getMessage(), refused);
+            }
+        }
+
+        /** Keeps the JDK from refusing critical distribution points as an unknown extension. */
+        private static final class DistributionPointsChecker extends PKIXCertPathChecker {
+            @Override
+            public void init(boolean forward) {
+                // This checker has no state.
+            }
+
+            @Override
+            public boolean isForwardCheckingSupported() {
+                return true;
+            }
+
+            @Override
+            public Set<String> getSupportedExtensions() {
+                return Set.of(DISTRIBUTION_POINTS);
+            }
+
+            @Override
+            public void check(Certificate certificate, Collection<String> unresolvedCriticalExtensions) {
+                unresolvedCriticalExtensions.remove(DISTRIBUTION_POINTS);
             }
         }
 
@@ -275,7 +305,8 @@ final class TrustedAuthorities {
         }
 
         private static String name(X509Certificate certificate) {
-            return "\"" + certificate.getSubjectX500Principal() + "\"";
+            String subject = certificate.getSubjectX500Principal().toString();
+            return subject.isEmpty() ? "with serial " + certificate.getSerialNumber().toString(16) : "\"" + subject + "\"";
         }
     }
 }

@@ -61,7 +61,7 @@ class NameConstraintsTest {
     @CsvSource({
             "+dns:a.test, dns:a.test dns:A.Test dns:b.a.test dns:*.a.test dns:m_1.a.test, dns:ba.test dns:test dns:*.test dns:localhost",
             "+dns:.a.test, dns:b.a.test dns:*.a.test, dns:a.test dns:ba.test",
-            "-dns:a.test, dns:ba.test dns:test dns:*.test mail:x@a.test uri:https://a.test, dns:a.test dns:A.Test dns:b.a.test dns:*.a.test",
+            "-dns:a.test, dns:ba.test dns:test mail:x@a.test uri:https://a.test, dns:a.test dns:A.Test dns:b.a.test dns:*.a.test",
             "+dns:, dns:a.test, ''",
             "-dns:, mail:x@a.test, dns:a.test",
             "+dns:test -dns:a.test, dns:b.test, dns:b.a.test dns:localhost",
@@ -81,6 +81,23 @@ class NameConstraintsTest {
         for (String name : refused.isEmpty() ? new String[0] : refused.split(" ")) {
             assertEquals(REFUSED, judge(constraints(constraints), alternatives(name)), name);
         }
+    }
+
+    /** Go refuses these names since 1.24.11 and 1.25.5 (CVE-2025-61727). */
+    @Test
+    void wildcardForAnExcludedHostIsRefused() throws Exception {
+        assertEquals(REFUSED, judge(constraints("-dns:db.a.test"), alternatives("dns:*.A.test")));
+        assertEquals(REFUSED, judge(constraints("+dns:a.test -dns:db.a.test"), alternatives("dns:*.a.test")));
+        assertEquals("", judge(constraints("-dns:db.a.test"), alternatives("dns:*.test dns:*.b.test dns:*.b.a.test dns:web.a.test")));
+        assertEquals("", judge(constraints("-dns:.db.a.test -dns:localhost"), alternatives("dns:*.a.test")));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"dns:LABELS", "mail:LABELS@a.test", "mail:x@LABELS"})
+    void nameWithThousandsOfLabelsIsCompared(String form) throws Exception {
+        String name = form.replace("LABELS", "a.".repeat(50_000) + "test");
+        assertEquals("", judge(constraints("+" + name), alternatives(name)));
+        assertEquals(REFUSED, judge(constraints("-" + name), alternatives(name)));
     }
 
     /** Etcd ignores constraints on these kinds, unless they are critical. Then both refuse the authority. */

@@ -1,13 +1,11 @@
 package io.tenon.tls;
 
-import java.io.ByteArrayInputStream;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.Signature;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -80,8 +78,7 @@ record TestCertificate(X509Certificate certificate, KeyPair keys, byte[] subject
         signing.signature().initSign(keys.getPrivate());
         signing.signature().update(signed);
         byte[] whole = Der.sequence(signed, signing.algorithm(), Der.bits(signing.signature().sign()));
-        return new TestCertificate((X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(whole)), newKeys,
-                name);
+        return new TestCertificate(CertificateParser.parse(whole), newKeys, name);
     }
 
     private static byte[] time(Instant instant) {

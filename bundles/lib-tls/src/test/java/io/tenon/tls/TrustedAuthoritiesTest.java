@@ -244,6 +244,18 @@ class TrustedAuthoritiesTest {
     }
 
     @Test
+    void criticalQualifiersAndDistributionPointsAreAccepted() throws Exception {
+        byte[] practices = Der.sequence(Der.oid("1.3.6.1.5.5.7.2.1"), Der.text(0x16, "https://ca.test/cps"));
+        byte[] policy = Der.critical("2.5.29.32", Der.sequence(Der.sequence(Der.oid("2.5.29.32.0"), Der.sequence(practices))));
+        byte[] place = Der.value(Der.EXPLICIT, Der.value(Der.EXPLICIT, Der.text(Der.IMPLICIT | 6, "https://ca.test/crl")));
+        TestCertificate root = TestCertificate.authority("root");
+        for (byte[] extension : List.of(policy, Der.critical("2.5.29.31", Der.sequence(Der.sequence(place))))) {
+            TestCertificate issuer = root.issue("issuer", TestCertificate.AUTHORITY, extension);
+            verify(root, issuer.issue("alice", extension), issuer);
+        }
+    }
+
+    @Test
     void signaturesOfManyEqualNamesAreNotAllVerified() throws Exception {
         TestCertificate root = TestCertificate.authority("root");
         TestCertificate alice = root.issue("alice");

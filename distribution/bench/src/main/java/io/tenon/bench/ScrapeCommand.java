@@ -1,5 +1,6 @@
 package io.tenon.bench;
 
+import io.tenon.tls.Tls;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -7,6 +8,7 @@ import java.net.URI;
 import java.net.URLConnection;
 import java.util.List;
 import java.util.concurrent.Callable;
+import javax.net.ssl.HttpsURLConnection;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -23,6 +25,9 @@ final class ScrapeCommand implements Callable<Integer> {
         for (URI url : urls) {
             long fromNanos = System.nanoTime();
             URLConnection connection = url.toURL().openConnection();
+            if (connection instanceof HttpsURLConnection secured) {
+                secured.setSSLSocketFactory(Tls.none().clientContext().getSocketFactory());
+            }
             connection.setConnectTimeout(PATIENCE_MILLIS);
             connection.setReadTimeout(PATIENCE_MILLIS);
             connection.setRequestProperty("Accept-Encoding", "gzip");

@@ -4,23 +4,18 @@ import io.grpc.netty.GrpcSslContexts;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
-import io.tenon.tls.Pem;
+import io.tenon.tls.Tls;
+import io.tenon.tls.TlsSettings;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.X509Certificate;
 import java.util.Optional;
-import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 import picocli.CommandLine.Option;
 
 /** The options for TLS and login at a server. Their defaults are etcdctl's variables. */
 final class ConnectionOptions {
-    private static final char[] NO_PASSWORD = {};
-
-    @Option(names = "--cacert", paramLabel = "FILE", defaultValue = "${env:ETCDCTL_CACERT}", description = "Trusted CA certificates of the server.")
+    @Option(names = "--cacert", paramLabel = "FILE", defaultValue = "${env:ETCDCTL_CACERT}",
+            description = "Trusted CA certificates of the server (default: those of the system).")
     private Optional<Path> authorities;
 
     @Option(names = "--cert", paramLabel = "FILE", defaultValue = "${env:ETCDCTL_CERT}", description = "Client certificate.")
@@ -60,42 +55,11 @@ final class ConnectionOptions {
 
     /** For HTTP; empty for an unencrypted connection. */
     Optional<SSLContext> secured(Endpoint endpoint) throws IOException {
-        if (!isSecured(endpoint)) {
-            return Optional.empty();
-        }
-        try {
-            SSLContext context = SSLContext.getInstance("TLS");
-            KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-            keys.init(own(), NO_PASSWORD);
-            TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            trust.init(authorities.isPresent() ? trusted() : null);
-            context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
-            return Optional.of(context);
-        } catch (GeneralSecurityException unusable) {
-            throw new IOException("the certificates cannot be used: " + unusable.getMessage(), unusable);
-        }
+        return isSecured(endpoint) ? Optional.of(Tls.ofClient(authorities, own()).clientContext()) : Optional.empty();
     }
 
-    private KeyStore own() throws IOException, GeneralSecurityException {
-        KeyStore store = emptyStore();
-        if (certificate.isPresent()) {
-            store.setKeyEntry("own", Pem.privateKey(key.orElseThrow()), NO_PASSWORD, Pem.certificates(certificate.get()).toArray(X509Certificate[]::new));
-        }
-        return store;
-    }
-
-    private KeyStore trusted() throws IOException, GeneralSecurityException {
-        KeyStore store = emptyStore();
-        for (X509Certificate authority : Pem.certificates(authorities.orElseThrow())) {
-            store.setCertificateEntry("authority " + store.size(), authority);
-        }
-        return store;
-    }
-
-    private static KeyStore emptyStore() throws IOException, GeneralSecurityException {
-        KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-        store.load(null, NO_PASSWORD);
-        return store;
+    private Optional<TlsSettings.Files> own() {
+        return certificate.map(file -> new TlsSettings.Files(file, key.orElseThrow()));
     }
 
     /** Empty for an unencrypted connection. */
@@ -105,11 +69,9 @@ final class ConnectionOptions {
         }
         try {
             SslContextBuilder builder = GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK);
-            if (authorities.isPresent()) {
-                builder.trustManager(Pem.certificates(authorities.get()));
-            }
+            builder.trustManager(Tls.trustManager(authorities));
             if (certificate.isPresent()) {
-                builder.keyManager(Pem.privateKey(key.orElseThrow()), Pem.certificates(certificate.get()).toArray(X509Certificate[]::new));
+                builder.keyManager(Tls.keyManager(own().orElseThrow()));
             }
             return Optional.of(builder.build());
         } catch (IllegalArgumentException unusable) {

@@ -33,6 +33,8 @@ record CertificateCase(int number, String description, List<IssuedCertificate> s
             CertificateProperties::otherExtension, CertificateProperties::version);
     private static final List<Deviation> OF_NAMES = List.of(SubjectNames::change, SubjectNames::change, SubjectAltNames::change, SubjectAltNames::change,
             SubjectAltNames::remove);
+    /** The test of peers gives consecutive cases to servers with this many different settings, and each should get every unusual certificate. */
+    private static final int PEER_SETTINGS = 3;
     private static final int MOST_CHANGES = 3;
     private static final List<Deviation> OF_NAMES_BELOW = List.of(SubjectAltNames::change, SubjectAltNames::change, SubjectAltNames::change,
             SubjectAltNames::remove);
@@ -43,6 +45,9 @@ record CertificateCase(int number, String description, List<IssuedCertificate> s
     }
 
     static CertificateCase of(long seed, int number, CertificateAuthorities authorities) {
+        if (number < UnusualCertificate.values().length * PEER_SETTINGS) {
+            return UnusualCertificate.values()[number / PEER_SETTINGS].asCase(number, authorities);
+        }
         RandomGenerator random = new SplittableRandom(seed * GOLDEN + number);
         List<String> notes = new ArrayList<>();
         Authority root = random.nextInt(3) > 0 ? authorities.all().getFirst() : any(authorities.all(), random);
@@ -74,9 +79,6 @@ record CertificateCase(int number, String description, List<IssuedCertificate> s
         }
         for (int changes = random.nextInt(isAboutConstraints ? 2 : MOST_CHANGES + 1); changes > 0; changes--) {
             any(random.nextBoolean() ? OF_ALL : OF_NAMES, random).apply(leaf, random);
-        }
-        if (leaf.subject.getRDNs().length == 0) {
-            leaf.makeReadableWithoutSubject();
         }
         notes.add("certificate: " + leaf.notes());
         IssuedCertificate own = switch (random.nextInt(100)) {

@@ -2,10 +2,14 @@ package io.tenon.blackbox.certificate;
 
 import static io.tenon.blackbox.certificate.CertificateProperties.any;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.blackbox.EtcdPrograms;
+import io.tenon.blackbox.Etcdctl;
 import io.tenon.blackbox.certificate.CertificateDraft.IssuedCertificate;
 import io.tenon.blackbox.certificate.CertificateDraft.KeyKind;
+import io.tenon.harness.CommandResult;
 import io.tenon.harness.ServerKind;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -24,6 +28,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -80,6 +85,40 @@ class CertificateDifferenceIT {
             VerdictComparison comparison = new VerdictComparison("CertificateDifferenceIT#clients*", authorities);
             comparison.run(_ -> true, (product, shown) -> new TlsClientPort(pair.addresses().get(product).clientPort()).judge(shown));
             comparison.end();
+        }
+    }
+
+    /** The servers have no flag for authorities. At the end they serve a certificate with an empty subject, which this JVM cannot read. */
+    @Test
+    void authoritiesOfTheEnvironmentJudgeUnusualCertificates() throws Exception {
+        Path directory = Files.createDirectory(folder.resolve("certs"));
+        IssuedCertificate ofDirectory = CertificateDraft.authority(SubjectNames.of("in a directory"), BigInteger.ONE, authorities.now()).selfSigned();
+        Files.writeString(directory.resolve("authority.crt"), ofDirectory.pem());
+        IssuedCertificate unknown = CertificateDraft.authority(SubjectNames.of("unknown"), BigInteger.ONE, authorities.now()).selfSigned();
+        CertificateDraft client = CertificateDraft.leaf(SubjectNames.of("alice"), BigInteger.ONE, authorities.now());
+        List<IssuedCertificate> unnamed = UnusualCertificate.EMPTY_SUBJECT.asCase(0, authorities).shown();
+        Path served = Files.writeString(folder.resolve("served.pem"), unnamed.getFirst().pem() + unnamed.getLast().pem());
+        Map<String, String> variables = Map.of("SSL_CERT_FILE", trusted, "SSL_CERT_DIR", directory.toString());
+        try (ServerPair pair = ServerPair.launch(folder.resolve("system"), names, variables,
+                (_, addresses) -> ServerPair.securedClients(addresses, certificate, key, "--client-cert-auth")).awaitClients()) {
+            for (ServerKind product : ServerKind.values()) {
+                HttpsPort port = HttpsPort.ofClients(pair.addresses().get(product).clientPort());
+                Predicate<PresentedCertificates> isAccepted = shown -> port.judge(shown.context(), "TLSv1.3", LOCAL).isAccepted();
+                assertTrue(isAccepted.test(new PresentedCertificates(List.of(client.signedBy(ofDirectory)))), product.name());
+                assertFalse(isAccepted.test(new PresentedCertificates(List.of(client.signedBy(unknown)))), product.name());
+                for (UnusualCertificate unusual : UnusualCertificate.values()) {
+                    assertTrue(isAccepted.test(new PresentedCertificates(unusual.asCase(0, authorities).shown())), product + " " + unusual);
+                }
+                assertFalse(product == ServerKind.TENON && isAccepted.test(UnusualCertificate.wildcardForExcludedHost(authorities)));
+            }
+            Files.copy(served, certificate, StandardCopyOption.REPLACE_EXISTING);
+            for (ServerKind product : ServerKind.values()) {
+                String url = "https://localhost:" + pair.addresses().get(product).clientPort();
+                new Etcdctl(url, "--cacert=" + trusted, "--cert=" + served, "--key=" + key).run("put", "a", "b").ok();
+            }
+            CommandResult.of("env", "SSL_CERT_FILE=" + trusted, ServerKind.TENON.requireProgram().toString(), "util", "snapshot", "save",
+                    folder.resolve("saved.db").toString(), "--cert=" + served, "--key=" + key,
+                    "--endpoints=https://localhost:" + pair.addresses().get(ServerKind.TENON).clientPort()).ok();
         }
     }
 

@@ -93,25 +93,6 @@ final class CertificateDraft {
         extensions.remove(type);
     }
 
-    /** Changes whether an extension is critical, if there is one. */
-    void setCritical(ASN1ObjectIdentifier type, boolean isCritical) {
-        extensions.computeIfPresent(type, (_, old) -> new Extension(type, isCritical, old.getExtnValue().getOctets()));
-    }
-
-    /**
-     * An exception from what is compared: Java's TLS reads no certificate with an empty subject whose alternative names are not critical, which RFC
-     * 5280 (4.2.1.6) demands. Go does, so such a client reaches etcd and not Tenon.
-     */
-    void makeReadableWithoutSubject() {
-        if (isVersion1 || !extensions.containsKey(Extension.subjectAlternativeName)) {
-            subject = SubjectNames.of("");
-            note("subject is an empty common name");
-        } else {
-            setCritical(Extension.subjectAlternativeName, true);
-            note("alternative names are critical");
-        }
-    }
-
     void note(String change) {
         notes.add(change);
     }

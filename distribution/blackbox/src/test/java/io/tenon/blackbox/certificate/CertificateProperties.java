@@ -150,10 +150,6 @@ final class CertificateProperties {
                 + (others == null ? "" : (isPermission ? ", exclude " : ", permit ") + other));
     }
 
-    /**
-     * An exception from what is compared: critical distribution points of revocation lists are left out. Neither product reads these lists, so Tenon
-     * refuses the certificate, as RFC 5280 (4.2) demands, while Go takes the extension for one that it has obeyed.
-     */
     static void otherExtension(CertificateDraft draft, RandomGenerator random) {
         boolean isCritical = random.nextBoolean();
         String kind = any(List.of("policy", "own key id", "issuer's key id", "netscape", "unknown"), random);

@@ -23,13 +23,18 @@ record ServerPair(Map<ServerKind, ServerProcess> servers, Map<ServerKind, Server
      * @param flags of a server, besides those for its folder
      */
     static ServerPair launch(Path folder, HostsFile names, BiFunction<ServerKind, ServerAddresses, List<String>> flags) {
+        return launch(folder, names, Map.of(), flags);
+    }
+
+    /** As {@link #launch(Path, HostsFile, BiFunction)}, with more environment variables. */
+    static ServerPair launch(Path folder, HostsFile names, Map<String, String> variables, BiFunction<ServerKind, ServerAddresses, List<String>> flags) {
         ServerPair pair = new ServerPair(new EnumMap<>(ServerKind.class), new EnumMap<>(ServerKind.class));
         for (ServerKind kind : ServerKind.values()) {
             Path own = folder.resolve(kind.name());
             ServerAddresses addresses = ServerAddresses.loopback();
             List<String> command = new ArrayList<>(List.of(kind.requireProgram().toString(), "--data-dir=" + own.resolve("data"), "--unsafe-no-fsync"));
             command.addAll(flags.apply(kind, addresses));
-            ServerProcess server = new ServerProcess(names.around(command), Map.of(), own.resolve("log"));
+            ServerProcess server = new ServerProcess(names.around(command), variables, own.resolve("log"));
             server.launch();
             pair.addresses.put(kind, addresses);
             pair.servers.put(kind, server);

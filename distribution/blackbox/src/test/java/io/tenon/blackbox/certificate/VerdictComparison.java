@@ -12,6 +12,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntPredicate;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /** Presents cases to both products and collects the differences. */
@@ -24,6 +25,8 @@ final class VerdictComparison {
     private static final int AT_ONCE = 4;
     private static final int REPETITIONS = 2;
     private static final long LIMIT_HOURS = 3;
+    /** Tenon refuses it, and the answer of etcd depends on the version of Go that built it (CVE-2025-61727). */
+    private static final Pattern WILDCARD_FOR_EXCLUDED_HOST = Pattern.compile("exclude 2: (?i:cluster\\.test).*dns:'\\*\\.test'");
     private static final String REPEAT = """
             mvn -o -B -q -pl distribution/blackbox -am verify -Dtest=NONE -Dsurefire.failIfNoSpecifiedTests=false \\
               -Dfailsafe.failIfNoSpecifiedTests=false -Dit.test='%s' -Dtenon.certificates.seed=%d -Dtenon.certificates.case=%d""";
@@ -78,6 +81,9 @@ final class VerdictComparison {
 
     /** A busy machine makes handshakes time out, so only a difference that stays is one. */
     private void compare(CertificateCase shown, Judge judge) {
+        if (WILDCARD_FOR_EXCLUDED_HOST.matcher(shown.description()).find()) {
+            return;
+        }
         CertificateVerdict etcd = judge.judge(ServerKind.ETCD, shown);
         CertificateVerdict tenon = judge.judge(ServerKind.TENON, shown);
         for (int again = 0; again < REPETITIONS && !etcd.decision().equals(tenon.decision()); again++) {
