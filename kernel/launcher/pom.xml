@@ -37,6 +37,10 @@
       <artifactId>tenon-lib-bolt</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.tenon</groupId>
+      <artifactId>tenon-lib-tls</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.apache.felix</groupId>
       <artifactId>org.apache.felix.framework</artifactId>
     </dependency>

@@ -48,15 +48,18 @@ public final class GatewayCommand {
      */
     public static int run(List<String> arguments, Runnable ready) {
         String command = arguments.getFirst();
-        if (arguments.size() == 1 || arguments.contains("--help") || arguments.contains("-h")) {
-            System.out.print(HELP);
-            return 0;
-        }
         try {
-            if (!arguments.get(1).equals("start")) {
-                throw new IllegalArgumentException("unknown command \"" + arguments.get(1) + "\" for \"tenon " + command + "\"");
+            GatewayArguments given = GatewayArguments.parse(arguments.subList(1, arguments.size()));
+            if (given.asksForHelp()) {
+                System.out.print(HELP);
+                return 0;
             }
-            serve(command, GatewayOptions.parse(command, arguments.subList(2, arguments.size())), ready);
+            GatewayOptions options = GatewayOptions.of(command, given);
+            if (given.words().size() > 1) {
+                log(new LogLine(Severity.WARN, "ignored arguments that are no flags")
+                        .with("arguments", String.join(" ", given.words().subList(1, given.words().size()))));
+            }
+            serve(command, options, ready);
         } catch (IllegalArgumentException misuse) {
             System.err.println("Error: " + misuse.getMessage() + "\nSee \"tenon " + command + " --help\".");
         } catch (IOException failure) {

@@ -1,14 +1,11 @@
 package io.tenon.launcher.gateway;
 
-import io.tenon.api.config.BadFlagException;
 import io.tenon.api.config.Flags;
 import io.tenon.api.config.UrlAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,12 +14,16 @@ import java.util.Set;
 /**
  * The flags of {@code gateway start}, and those of {@code grpc-proxy start} that only ask for forwarding.
  *
- * @param endpoints those of the flag; discovery replaces them
+ * @param endpoints those of the flag; empty with discovery, which replaces them
  * @param flags     the others that were given, by name
  */
 record GatewayOptions(UrlAddress listen, List<UrlAddress> endpoints, Duration retryDelay, Map<String, String> flags) {
-    private static final Set<String> OF_BOTH = Set.of("listen-addr", "endpoints");
+    private static final Set<String> OF_BOTH = Set.of("listen-addr", "endpoints", "help", "h");
     private static final Set<String> OF_GATEWAY = Set.of("retry-delay", "discovery-srv", "discovery-srv-name", "insecure-discovery", "trusted-ca-file");
+    /** Flags of grpc-proxy that ask for nothing when their value is empty, as in a template without TLS. */
+    private static final Set<String> OFF_WHEN_EMPTY = Set.of("advertise-client-url", "cacert", "cert", "cert-file", "client-crl-file", "data-dir",
+            "discovery-srv", "discovery-srv-name", "experimental-leasing-prefix", "key", "key-file", "listen-cipher-suites", "metrics-addr", "namespace",
+            "resolver-prefix", "trusted-ca-file");
     private static final String OWN_PROXY = "etcd's own grpc-proxy works in front of Tenon";
     private static final String TLS = "Tenon does not terminate TLS: \"tenon gateway start\" passes it through to the members, and " + OWN_PROXY;
     /** Alternatives by a word in the name of a flag of grpc-proxy, in the order in which they are tried. */
@@ -33,33 +34,32 @@ record GatewayOptions(UrlAddress listen, List<UrlAddress> endpoints, Duration re
             Map.entry("cert", TLS), Map.entry("key", TLS), Map.entry("tls", TLS), Map.entry("-file", TLS), Map.entry("cipher", TLS));
 
     /**
-     * @param command   {@code gateway} or {@code grpc-proxy}
-     * @param arguments those behind {@code start}
+     * @param command {@code gateway} or {@code grpc-proxy}
      * @throws IllegalArgumentException with a message for the operator
      */
-    static GatewayOptions parse(String command, List<String> arguments) {
+    static GatewayOptions of(String command, GatewayArguments arguments) {
         boolean isProxy = command.equals(GatewayCommand.GRPC_PROXY);
-        Map<String, String> flags = new HashMap<>();
-        for (Iterator<String> rest = arguments.iterator(); rest.hasNext();) {
-            String argument = rest.next();
-            String[] parts = argument.replaceFirst("^--?", "").split("=", 2);
-            String name = parts[0];
-            if (!argument.startsWith("-") || !OF_BOTH.contains(name) && (isProxy || !OF_GATEWAY.contains(name))) {
-                throw new IllegalArgumentException(isProxy && argument.startsWith("-") ? notServed(name) : "unknown flag: " + argument);
+        Map<String, String> flags = arguments.flags();
+        flags.forEach((name, value) -> {
+            boolean isOff = GatewayArguments.BOOLEAN_FLAGS.contains(name) ? value.equals("false") : OFF_WHEN_EMPTY.contains(name) && value.isEmpty();
+            if (!OF_BOTH.contains(name) && !(isProxy ? isOff : OF_GATEWAY.contains(name))) {
+                throw new IllegalArgumentException(isProxy ? notServed(name) : "unknown flag: --" + name);
             }
-            if (parts.length == 1 && !name.equals("insecure-discovery") && !rest.hasNext()) {
-                throw new IllegalArgumentException("flag needs an argument: --" + name);
-            }
-            String value = parts.length == 2 ? parts[1] : name.equals("insecure-discovery") ? "true" : rest.next();
-            flags.merge(name, value, (before, next) -> name.equals("endpoints") ? before + "," + next : next);
+        });
+        if (arguments.words().isEmpty()) {
+            throw new IllegalArgumentException("the command is missing: tenon " + command + " start");
+        }
+        if (!arguments.words().getFirst().equals("start")) {
+            throw new IllegalArgumentException("unknown command \"" + arguments.words().getFirst() + "\" for \"tenon " + command + "\"");
         }
         String endpoints = flags.getOrDefault("endpoints", "127.0.0.1:2379");
         if (isProxy && endpoints.contains("https://")) {
             throw new IllegalArgumentException("grpc-proxy with https endpoints is not served: " + TLS);
         }
         String listen = flags.getOrDefault("listen-addr", "127.0.0.1:23790");
-        return new GatewayOptions(address("listen-addr", listen.startsWith(":") ? "0.0.0.0" + listen : listen), endpoints(endpoints),
-                duration(flags.getOrDefault("retry-delay", "1m")), Map.copyOf(flags));
+        boolean isDiscovered = !flags.getOrDefault("discovery-srv", "").isEmpty();
+        return new GatewayOptions(address("listen-addr", listen.startsWith(":") ? "0.0.0.0" + listen : listen), isDiscovered ? List.of() : endpoints(endpoints),
+                Flags.duration(flags.getOrDefault("retry-delay", "1m")), Map.copyOf(flags));
     }
 
     private static String notServed(String flag) {
@@ -69,7 +69,8 @@ record GatewayOptions(UrlAddress listen, List<UrlAddress> endpoints, Duration re
 
     private static List<UrlAddress> endpoints(String list) {
         List<UrlAddress> endpoints = new ArrayList<>();
-        for (String endpoint : list.split(",")) {
+        // etcd reads the list as a line of CSV, whose fields may have quotation marks.
+        for (String endpoint : list.replace("\"", "").split(",")) {
             if (!endpoint.isBlank()) {
                 endpoints.add(address("endpoints", endpoint.strip()));
             }
@@ -90,20 +91,12 @@ record GatewayOptions(UrlAddress listen, List<UrlAddress> endpoints, Duration re
         return address.orElseThrow(() -> new IllegalArgumentException("--" + flag + " takes HOST:PORT, not \"" + text + "\""));
     }
 
-    private static Duration duration(String text) {
-        try {
-            return Flags.duration(text);
-        } catch (BadFlagException malformed) {
-            throw new IllegalArgumentException("--retry-delay takes a duration such as 30s, not \"" + text + "\"", malformed);
-        }
-    }
-
     /** The value of a flag; empty text if it was not given. */
     String text(String flag) {
         return flags.getOrDefault(flag, "");
     }
 
     boolean isDiscoveryInsecure() {
-        return text("insecure-discovery").matches("(?i)1|t|true");
+        return Boolean.parseBoolean(text("insecure-discovery"));
     }
 }

@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import jdk.net.ExtendedSocketOptions;
 
 /**
  * Forwards each connection to the next member that can be reached, byte for byte, so TLS ends at the member. Each direction has a virtual thread and one
@@ -32,6 +33,9 @@ final class TcpGateway implements AutoCloseable {
     private static final int BACKLOG = 1024;
     /** Shorter than the five seconds after which clients give up, so that the next member gets its turn. */
     private static final int CONNECT_MILLIS = 2_000;
+    /** The idle time before the first TCP keep-alive probe, and between probes, as in etcd's gateway. */
+    private static final int KEEPALIVE_SECONDS = 15;
+    private static final int KEEPALIVE_PROBES = 9;
     private static final Duration ACCEPT_PAUSE = Duration.ofSeconds(1);
     private static final Duration BETWEEN_WARNINGS = Duration.ofMinutes(1);
 
@@ -152,9 +156,19 @@ final class TcpGateway implements AutoCloseable {
         }
     }
 
+    /** Without keep-alive times of its own, a socket notices only after two hours that the other side has vanished, and keeps its place that long. */
+    static void configure(Socket socket) throws IOException {
+        socket.setTcpNoDelay(true);
+        socket.setKeepAlive(true);
+        if (socket.supportedOptions().contains(ExtendedSocketOptions.TCP_KEEPIDLE)) {
+            socket.setOption(ExtendedSocketOptions.TCP_KEEPIDLE, KEEPALIVE_SECONDS);
+            socket.setOption(ExtendedSocketOptions.TCP_KEEPINTERVAL, KEEPALIVE_SECONDS);
+            socket.setOption(ExtendedSocketOptions.TCP_KEEPCOUNT, KEEPALIVE_PROBES);
+        }
+    }
+
     private static void copy(Socket from, Socket to) throws IOException {
-        to.setTcpNoDelay(true);
-        to.setKeepAlive(true);
+        configure(to);
         InputStream source = from.getInputStream();
         OutputStream target = to.getOutputStream();
         byte[] buffer = new byte[BUFFER_BYTES];

@@ -31,8 +31,10 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
+import jdk.net.ExtendedSocketOptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -129,8 +131,27 @@ class TcpGatewayTest {
     }
 
     @Test
+    void idleConnectionsAreProbedEveryFifteenSeconds() throws IOException {
+        try (var socket = new Socket()) {
+            TcpGateway.configure(socket);
+            assertEquals(List.of(true, 15, 15), List.of(socket.getKeepAlive(), socket.getOption(ExtendedSocketOptions.TCP_KEEPIDLE),
+                    socket.getOption(ExtendedSocketOptions.TCP_KEEPINTERVAL)));
+        }
+    }
+
+    private static GatewayOptions start(String command, List<String> flags) {
+        return GatewayOptions.of(command, GatewayArguments.parse(Stream.concat(Stream.of("start"), flags.stream()).toList()));
+    }
+
+    @Test
+    void grpcProxyTakesFlagsBeforeStartAndFlagsThatAreOff() {
+        var arguments = GatewayArguments.parse(List.of("--endpoints", "a:1", "--namespace=a", "--cert", "", "start", "--debug=false", "--namespace="));
+        assertEquals(List.of(new UrlAddress("a", 1)), GatewayOptions.of("grpc-proxy", arguments).endpoints());
+    }
+
+    @Test
     void endpointsAreAddressesOrUrlsInSeveralFlags() {
-        var options = GatewayOptions.parse("gateway", List.of("--endpoints", "a_1:1, https://b:2/", "--endpoints=[::1]:3", "--listen-addr=:4"));
+        var options = start("gateway", List.of("--endpoints", "a_1:1, https://b:2/", "--endpoints=[::1]:3", "--listen-addr=:4"));
         assertEquals(List.of(new UrlAddress("a_1", 1), new UrlAddress("b", 2), new UrlAddress("::1", 3)), options.endpoints());
         assertEquals(new UrlAddress("0.0.0.0", 4), options.listen());
     }
@@ -142,6 +163,8 @@ class TcpGatewayTest {
             gateway    | --retry-delay=5            | takes a duration
             gateway    | --listen-addr              | flag needs an argument
             gateway    | --namespace=a              | unknown flag
+            gateway    | --insecure-discovery=yes   | takes true or false
+            grpc-proxy | --auto-tls                 | does not terminate TLS
             grpc-proxy | --namespace=a              | clients can add the prefix
             grpc-proxy | --trusted-ca-file=a        | does not terminate TLS
             grpc-proxy | --endpoints=https://a:1    | does not terminate TLS
@@ -149,7 +172,7 @@ class TcpGatewayTest {
             grpc-proxy | --resolver-prefix=a        | own grpc-proxy works
             """)
     void unusableFlagIsRefusedWithAReason(String command, String flag, String reason) {
-        String message = assertThrows(IllegalArgumentException.class, () -> GatewayOptions.parse(command, List.of(flag))).getMessage();
+        String message = assertThrows(IllegalArgumentException.class, () -> start(command, List.of(flag))).getMessage();
         assertTrue(message.contains(reason), message);
     }
 
@@ -157,7 +180,7 @@ class TcpGatewayTest {
         byte[] host = FakeDnsServer.name("localhost");
         byte[] record = ByteBuffer.allocate(3 * Short.BYTES + host.length).putInt(0).putShort((short) port).put(host).array();
         try (var dns = new FakeDnsServer(SRV, name -> name.equals(service + "._tcp.example.com") ? List.of(record) : List.of())) {
-            return new EndpointDiscovery(SrvResolver.of("127.0.0.1", dns.port()), GatewayOptions.parse("gateway", List.of(flags))).discover();
+            return new EndpointDiscovery(SrvResolver.of("127.0.0.1", dns.port()), start("gateway", List.of(flags))).discover();
         }
     }
 
@@ -169,9 +192,9 @@ class TcpGatewayTest {
                 .contains("need --insecure-discovery"));
     }
 
-    /** A member that completes TLS handshakes with a certificate for this name. */
-    private static ServerSocket secureMember(TestAuthority authority, String name) throws Exception {
-        TestAuthority.Issued issued = authority.issue(name, "dns:" + name);
+    /** A member that completes TLS handshakes with a certificate of this common name. */
+    private static ServerSocket secureMember(TestAuthority authority, String name, String... alternatives) throws Exception {
+        TestAuthority.Issued issued = authority.issue(name, alternatives);
         byte[] key = Base64.getMimeDecoder().decode(Files.readString(issued.key()).replaceAll("-----[A-Z ]+-----", ""));
         KeyStore store = KeyStore.getInstance("JKS");
         store.load(null, null);
@@ -198,10 +221,19 @@ class TcpGatewayTest {
     void discoveredMemberNeedsACertificateOfTheDomain(@TempDir Path folder) throws Exception {
         TestAuthority authority = TestAuthority.in(folder);
         String[] flags = {"--discovery-srv=example.com", "--trusted-ca-file=" + authority.certificate()};
-        try (var genuine = secureMember(authority, "example.com"); var other = secureMember(authority, "localhost")) {
+        try (var genuine = secureMember(authority, "a", "dns:example.com"); var other = secureMember(authority, "b", "dns:localhost")) {
             assertEquals(List.of(new UrlAddress("localhost", genuine.getLocalPort())), discover("_etcd-client-ssl", genuine.getLocalPort(), flags));
             assertTrue(assertThrows(IOException.class, () -> discover("_etcd-client-ssl", other.getLocalPort(), flags)).getMessage()
-                    .contains("matching example.com"));
+                    .contains("not example.com"));
+        }
+    }
+
+    @Test
+    void commonNameDoesNotProveTheDomain(@TempDir Path folder) throws Exception {
+        TestAuthority authority = TestAuthority.in(folder);
+        try (var member = secureMember(authority, "example.com")) {
+            assertTrue(assertThrows(IOException.class, () -> discover("_etcd-client-ssl", member.getLocalPort(), "--discovery-srv=example.com",
+                    "--trusted-ca-file=" + authority.certificate())).getMessage().contains("not example.com"));
         }
     }
 }
