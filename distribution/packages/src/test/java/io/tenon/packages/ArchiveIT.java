@@ -76,6 +76,13 @@ class ArchiveIT {
     }
 
     @Test
+    void runtimeHasNoTrustStoreOfTheBuildMachine() throws IOException {
+        try (Stream<Path> files = Files.list(home.resolve("runtime/lib/security"))) {
+            assertEquals(List.of(), files.filter(file -> file.endsWith("cacerts")).toList());
+        }
+    }
+
+    @Test
     void checksumsMatch() {
         String said = CommandResult.of("env", "--chdir", Packages.TARGET.toString(), "sha256sum", "--check", Packages.ofArchive(".sha256").toString()).ok();
         assertEquals(2, said.lines().count(), said);

@@ -100,6 +100,14 @@ class ContainerImageIT {
         }
     }
 
+    @Test
+    void imageTrustsTheAuthoritiesOfDebianAlone() {
+        String ofDebian = CommandResult.of("sh", "-c", "awk 1 /usr/share/ca-certificates/mozilla/*.crt").ok();
+        String ofImage = podman("run", "--rm", "--pull=never", FILES, PROCESSES, "--network=none", "localhost/tenon:v3.5.33", "cat",
+                "/etc/ssl/certs/ca-certificates.crt").ok();
+        assertEquals(ofDebian.strip().lines().sorted().toList(), ofImage.strip().lines().sorted().toList());
+    }
+
     /** Volumes and keys are for their owner alone: root, unless the pod names a user. */
     private static Path makeVolumes(Pod pod, Path volumes) throws IOException {
         Files.createDirectories(volumes);
