@@ -97,14 +97,15 @@ class DebianPackageIT {
         Path certificates = Files.createDirectory(folder.resolve("root/etc/etcd"));
         Files.copy(authority.certificate(), certificates.resolve("ca.crt"));
         Files.copy(issued.certificate(), certificates.resolve("server.crt"));
-        Files.copy(issued.key(), certificates.resolve("server.key"));
+        Files.copy(issued.key(), certificates.resolve("server key"));
         machine.ok("chown -R etcd:etcd /etc/etcd; chmod -R go= /etc/etcd");
         startEtcd("""
                 # The name is that of the machine.
                 ETCD_LISTEN_CLIENT_URLS="https://127.0.0.1:12379"
                 ETCD_ADVERTISE_CLIENT_URLS=https://127.0.0.1:12379
                 ETCD_CERT_FILE='/etc/etcd/server.crt'
-                DAEMON_ARGS="--key-file /etc/etcd/server.key --quota-backend-bytes=100000000"
+                DAEMON_ARGS="--key-file '/etc/etcd/server key' \\
+                    --quota-backend-bytes=100000000"
                 """);
         String client = "export ETCDCTL_ENDPOINTS=https://127.0.0.1:12379 ETCDCTL_CACERT=/etc/etcd/ca.crt; ";
         String members = machine.ok(client + "etcdctl put k v >&2; etcdctl member list");
@@ -135,6 +136,24 @@ class DebianPackageIT {
                 DPKG_ADMINDIR=/opt/dpkg tenon take-over-etcd --yes
                 """, "this is etcd 3.4.23-4");
         assertRefused("tenon take-over-etcd --yes", "the service does not start");
+    }
+
+    @Test
+    void takeOverFollowsNoLinkThatEtcdMakesDuringTheQuestion() {
+        startEtcd("");
+        machine.ok("systemctl stop etcd; " + INSTALL + "; install -d -m 700 /opt/private; echo mine >/opt/private/file");
+        assertRefused(changedDuringQuestion("mkdir member/tenon; ln -s /opt/private/file member/tenon/TAKEN-OVER"), "is a symbolic link");
+        machine.ok("rm -r /var/lib/etcd/default/member/tenon");
+        assertRefused(changedDuringQuestion("mv member old; ln -s /opt/private member"), "Permission denied");
+        assertEquals("mine", machine.ok("test ! -e /var/lib/tenon/member -a ! -e /var/lib/tenon/member.copy/file; cat /opt/private/file"));
+        assertRefused("echo ETCD_CONFIG_FILE=/opt/private/file >/etc/default/etcd; tenon take-over-etcd --yes", "the user etcd cannot read");
+        assertRefused("trap 'chown root /etc/default' EXIT; chown etcd /etc/default; tenon take-over-etcd --yes", "users other than root can replace");
+    }
+
+    /** A take-over whose operator agrees after the user etcd has run these commands in its data directory. */
+    private static String changedDuringQuestion(String commands) {
+        return "rm -f /opt/plan; { timeout 100 sh -c 'until grep -qs \"enable and start\" /opt/plan; do sleep 0.1; done'; cd /var/lib/etcd/default; "
+                + "setpriv --reuid etcd --regid etcd --clear-groups sh -ec '" + commands + "'; echo y; } | tenon take-over-etcd >/opt/plan";
     }
 
     private void assertRefused(String script, String reason) {

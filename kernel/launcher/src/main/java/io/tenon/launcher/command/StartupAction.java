@@ -85,7 +85,8 @@ public sealed interface StartupAction {
         }
     }
 
-    private static Optional<String> configFile(Map<String, String> given, Map<String, String> environment) {
+    /** The configuration file that the flags of the command line or the variables name. */
+    static Optional<String> configFile(Map<String, String> given, Map<String, String> environment) {
         return Optional.of(given.getOrDefault(CONFIG_FILE, "")).filter(file -> !file.isEmpty())
                 .or(() -> Optional.ofNullable(environment.get(EnvironmentFlags.variable(CONFIG_FILE))).filter(file -> !file.isEmpty()));
     }

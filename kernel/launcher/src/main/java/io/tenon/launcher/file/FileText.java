@@ -32,11 +32,7 @@ final class FileText {
     /** @param file as it was given; messages name it so */
     static String read(String file) throws ConfigFileException {
         try (InputStream in = Files.newInputStream(Path.of(file))) {
-            byte[] bytes = in.readNBytes(BYTES_MAX + 1);
-            if (bytes.length > BYTES_MAX) {
-                throw new ConfigFileException(file + ": has more than " + (BYTES_MAX >> 20) + " MiB, so it is not a configuration file");
-            }
-            return decode(file, bytes);
+            return decode(file, in.readNBytes(BYTES_MAX + 1));
         } catch (NoSuchFileException e) {
             throw new ConfigFileException("open " + file + ": no such file or directory");
         } catch (AccessDeniedException e) {
@@ -49,6 +45,9 @@ final class FileText {
     }
 
     static String decode(String file, byte[] bytes) throws ConfigFileException {
+        if (bytes.length > BYTES_MAX) {
+            throw new ConfigFileException(file + ": has more than " + (BYTES_MAX >> 20) + " MiB, so it is not a configuration file");
+        }
         Charset charset = charset(bytes);
         ByteBuffer in = ByteBuffer.wrap(bytes);
         CharBuffer out = CharBuffer.allocate(bytes.length + 1);
