@@ -2,6 +2,7 @@ package io.tenon.backup;
 
 import io.tenon.api.maintenance.DatabaseSnapshot;
 import io.tenon.bolt.BoltFile;
+import io.tenon.spi.storage.session.DiskSpace;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -88,7 +89,7 @@ final class SnapshotFolder {
         Path part = folder.resolve(prefix + "next" + ENDING + ".part");
         Files.deleteIfExists(part);
         long sizeBytes = snapshot.sizeBytes();
-        long freeBytes = Files.getFileStore(folder).getUsableSpace();
+        long freeBytes = DiskSpace.of(folder).usableBytes();
         long spareBytes = SPARE_BYTES + 2 * sizeBytes;
         if (freeBytes - spareBytes < sizeBytes) {
             throw new IOException(folder + " has " + freeBytes + " bytes free; the snapshot needs " + sizeBytes + " and leaves " + spareBytes + " free");

@@ -102,7 +102,7 @@ class SnapshotFolderTest {
 
     @Test
     void snapshotThatWouldFillTheDiskIsNotBegun() throws IOException {
-        var large = new FakeSnapshot(Files.getFileStore(path).getTotalSpace(), new byte[0]);
+        var large = new FakeSnapshot(path.toFile().getTotalSpace(), new byte[0]);
         assertTrue(assertThrows(IOException.class, () -> folder("m").save(large, NOON)).getMessage().contains("bytes free"));
     }
 

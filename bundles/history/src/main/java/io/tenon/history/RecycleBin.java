@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.tenon.api.history.KeyRecovery;
 import io.tenon.api.kv.KeyHistory.DeletedKey;
 import io.tenon.api.kv.KeyHistory.Place;
+import io.tenon.spi.storage.session.DiskSpace;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -146,7 +147,7 @@ final class RecycleBin {
                 finish();
             }
             if (file.isEmpty()) {
-                if (Files.getFileStore(folder).getUsableSpace() < FREE_BYTES) {
+                if (DiskSpace.of(folder).usableBytes() < FREE_BYTES) {
                     throw new IOException("the disk has less than " + (FREE_BYTES >> 20) + " MiB left");
                 }
                 file = Optional.of(RecordFile.create(folder.resolve(UNFINISHED)));

@@ -2,6 +2,7 @@ package io.tenon.members;
 
 import io.tenon.runtime.member.storage.EngineDirectory;
 import io.tenon.runtime.member.storage.Manifest;
+import io.tenon.spi.storage.session.DiskSpace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -93,7 +94,7 @@ final class CrashingDirectory implements EngineDirectory {
 
     @Override
     public long freeBytes() throws IOException {
-        return free.isPresent() ? free.getAsLong() : Files.getFileStore(engines).getUsableSpace();
+        return free.isPresent() ? free.getAsLong() : DiskSpace.of(engines).usableBytes();
     }
 
     static void removeAll(Path folder, Runnable afterEach) throws IOException {

@@ -54,6 +54,14 @@ class StructureTest {
         assertEquals(Set.of(STARTER), sources.keySet(), "use ChildProcess.builder instead");
     }
 
+    /** The JDK looks for a file store in the table of mounts, and fails in a chroot whose root is not a mount point. */
+    @Test
+    void freeSpaceIsReadWithoutTheTableOfMounts() throws IOException {
+        Map<String, String> sources = sources();
+        sources.values().removeIf(Pattern.compile("\\bgetFileStore\\(").asPredicate().negate());
+        assertEquals(Set.of(), sources.keySet(), "use DiskSpace instead");
+    }
+
     @Test
     void testNamesAreShortStatements() throws IOException {
         List<String> complaints = new ArrayList<>();

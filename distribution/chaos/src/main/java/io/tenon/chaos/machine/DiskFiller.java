@@ -22,7 +22,7 @@ final class DiskFiller {
     /** Leaves no free space. */
     void fill() {
         try {
-            long allocated = Files.getFileStore(file.getParent()).getUsableSpace() - WRITTEN_BYTES;
+            long allocated = file.getParent().toFile().getUsableSpace() - WRITTEN_BYTES;
             if (allocated > 0) {
                 // Not an error if a member was faster: the rest is written.
                 SystemCommand.whyNot("", "fallocate", "--length", Long.toString(allocated), file.toString())

@@ -1,8 +1,8 @@
 package io.tenon.spi.storage.session;
 
+import java.io.File;
 import java.io.IOException;
-import java.nio.file.FileStore;
-import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
 /** The free space on the disk of a store, so that a commit is refused before it starts, not in its middle. */
@@ -10,19 +10,25 @@ public final class DiskSpace {
     /** Left alone: the log and the system need some. */
     public static final long SPARE_BYTES = 4L << 20;
 
-    /** Finding it reads the system's table of mounts, so it is kept. */
-    private final FileStore disk;
+    /** Not a {@code FileStore}: that needs a line in the table of mounts, which the root of a chroot lacks. */
+    private final File folder;
 
-    private DiskSpace(FileStore disk) {
-        this.disk = disk;
+    private DiskSpace(File folder) {
+        this.folder = folder;
     }
 
+    /** @throws IOException the folder does not exist */
     public static DiskSpace of(Path folder) throws IOException {
-        return new DiskSpace(Files.getFileStore(folder));
+        return new DiskSpace(folder.toRealPath().toFile());
     }
 
+    /** @throws IOException the folder is gone */
     public long usableBytes() throws IOException {
-        return disk.getUsableSpace();
+        long usable = folder.getUsableSpace();
+        if (usable == 0 && !folder.exists()) {
+            throw new NoSuchFileException(folder.toString());
+        }
+        return usable;
     }
 
     /** @throws IOException less is left than is needed */

@@ -3,6 +3,7 @@ package io.tenon.runtime.member.folder;
 import io.tenon.runtime.member.storage.EngineDirectory;
 import io.tenon.runtime.member.storage.GradualDeletion;
 import io.tenon.runtime.member.storage.Manifest;
+import io.tenon.spi.storage.session.DiskSpace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -79,6 +80,6 @@ public final class LocalEngineDirectory implements EngineDirectory {
 
     @Override
     public long freeBytes() throws IOException {
-        return Files.getFileStore(data.engines()).getUsableSpace();
+        return DiskSpace.of(data.engines()).usableBytes();
     }
 }
