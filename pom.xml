@@ -425,6 +425,17 @@
       <modules><module>distribution/packages</module></modules>
     </profile>
     <profile>
+      <!-- "mvn -Dserver -Dembedded install" installs the library for tests of other programs, and runs no tests. -->
+      <id>embedded</id>
+      <activation><property><name>embedded</name></property></activation>
+      <properties><skipTests>true</skipTests><java.checks.off>-XepDisableAllChecks</java.checks.off></properties>
+      <modules>
+        <module>distribution/embedded-host</module>
+        <module>distribution/embedded</module>
+        <module>distribution/embedded-runtime</module>
+      </modules>
+    </profile>
+    <profile>
       <id>house</id>
       <activation><property><name>!server</name></property></activation>
       <build>

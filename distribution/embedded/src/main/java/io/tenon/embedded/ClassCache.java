@@ -6,7 +6,6 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -30,11 +29,11 @@ final class ClassCache {
     enum Exit { ORDERLY, FAILED }
 
     /** @param options of the JVM, on which the content depends */
-    ClassCache(Path javaHome, Path server, List<String> options) throws IOException {
+    ClassCache(Path javaHome, Path server, List<Path> jars, List<String> options) throws IOException {
         Path modules = javaHome.resolve("lib").resolve("modules");
-        // The JVM ignores the file if the jars have other times, as after a copy of the folder.
+        // The JVM ignores the file if the jars have other times, as after a copy or a repair of the folder.
         int key = Objects.hash(javaHome.toString(), Files.size(modules), Files.getLastModifiedTime(modules).toMillis(), options,
-                Files.getLastModifiedTime(UnpackedFiles.classPath(server).get(0)).to(TimeUnit.SECONDS));
+                jars.stream().map(jar -> TimeUnit.MILLISECONDS.toSeconds(jar.toFile().lastModified())).toList());
         file = server.resolve("classes-" + Integer.toHexString(key) + ".jsa");
         part = server.resolve(file.getFileName() + "." + ProcessHandle.current().pid() + "-" + Long.toHexString(System.nanoTime()) + ".part");
         adoptAbandoned();
@@ -49,7 +48,7 @@ final class ClassCache {
                     continue;
                 }
                 if (Files.notExists(file) && isComplete(other)) {
-                    Files.move(other, file, StandardCopyOption.ATOMIC_MOVE);
+                    UnpackedFiles.syncAndRename(other, file);
                 } else {
                     Files.delete(other);
                 }
@@ -73,12 +72,12 @@ final class ClassCache {
         if (exists) {
             return List.of("-XX:SharedArchiveFile=" + file);
         }
-        return Files.isWritable(file.getParent()) && !UnpackedFiles.isTemporary(file) ? List.of("-XX:ArchiveClassesAtExit=" + part) : List.of();
+        return Files.isWritable(file.getParent()) && !CacheFolder.isTemporary(file) ? List.of("-XX:ArchiveClassesAtExit=" + part) : List.of();
     }
 
     void afterExit(Exit exit) throws IOException {
         if (exit == Exit.ORDERLY && Files.exists(part)) {
-            Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
+            UnpackedFiles.syncAndRename(part, file);
         }
         Files.deleteIfExists(part);
     }

@@ -47,12 +47,13 @@ final class HostConnection implements Function<List<String>, List<String>> {
         this.log = log;
         List<String> options = new ArrayList<>(OPTIONS);
         options.addAll(Stream.of(System.getProperty("tenon.embedded.options", "").split("\\s+")).filter(option -> !option.isEmpty()).toList());
-        cache = new ClassCache(javaHome, server, options);
+        List<Path> jars = UnpackedFiles.classPath(server);
+        cache = new ClassCache(javaHome, server, jars, options);
         List<String> command = new ArrayList<>(List.of(javaHome.resolve("bin").resolve("java").toString()));
         command.addAll(options);
         command.addAll(cache.options());
         command.addAll(List.of("-Djava.library.path=" + server.resolve("lib/native"), "-cp",
-                UnpackedFiles.classPath(server).stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator)),
+                jars.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator)),
                 "io.tenon.embedded.host.HostProcess", server.toString()));
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         // Agents and debuggers that these name are meant for the application.

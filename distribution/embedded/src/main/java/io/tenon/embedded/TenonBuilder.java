@@ -79,19 +79,27 @@ public final class TenonBuilder {
     }
 
     /**
-     * Gives every member flags of etcd or Tenon. Those for addresses, directories and the log are refused at the start.
+     * Gives every member flags of etcd or Tenon. Those for addresses, directories and the log are refused at the start. Those for the TLS of clients, such as
+     * {@code --cert-file}, imply {@link #tls()}.
      *
-     * @param flags each with its value, such as {@code --auto-compaction-retention=1h}
+     * @param flags each with its value, such as {@code --auto-compaction-retention=1h}, or followed by its value as the next word
      * @return this
      */
     public TenonBuilder flags(String... flags) {
-        for (String flag : flags) {
-            if (!flag.startsWith("-")) {
-                throw new IllegalArgumentException("\"" + flag + "\" is no flag: write --name=value");
+        int at = 0;
+        while (at < flags.length) {
+            String flag = flags[at++];
+            if (!isFlag(flag)) {
+                throw new IllegalArgumentException("\"" + flag + "\" is no flag, and does not follow a flag without a value");
             }
-            with(flag);
+            with(!flag.contains("=") && at < flags.length && !isFlag(flags[at]) ? flag + "=" + flags[at++] : flag);
         }
         return this;
+    }
+
+    /** A negative number or duration is a value. */
+    private static boolean isFlag(String word) {
+        return word.startsWith("-") && !word.matches("-[0-9].*");
     }
 
     /**

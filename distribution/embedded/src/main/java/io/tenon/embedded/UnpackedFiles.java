@@ -1,8 +1,11 @@
 package io.tenon.embedded;
 
 import java.io.BufferedInputStream;
+import java.io.File;
+import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -11,11 +14,13 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
@@ -28,8 +33,8 @@ final class UnpackedFiles {
     private static final String RESOURCES = "META-INF/tenon/";
     private static final int HASH_CHARS = 16;
     private static final Duration LONGEST_UNPACKING = Duration.ofMinutes(10);
-    /** Guarded by the class. */
-    private static Optional<Path> temporaryCache = Optional.empty();
+    private static final String PART_PREFIX = "unpacking-";
+    private static final ClassLoader LOADER = UnpackedFiles.class.getClassLoader();
 
     private UnpackedFiles() {
     }
@@ -50,117 +55,106 @@ final class UnpackedFiles {
 
     /** The framework, the host, and the bundles of a node without its tools; always in one order, as the JVM's cache of classes needs. */
     static List<Path> classPath(Path server) throws IOException {
-        return Files.readAllLines(server.resolve("files")).stream().filter(name -> name.endsWith(".jar") && name.split("/").length <= 3).map(server::resolve)
+        return sizes(LOADER, "server").keySet().stream().filter(name -> name.endsWith(".jar") && name.split("/").length <= 3).map(server::resolve)
                 .filter(jar -> !jar.getParent().endsWith("5-tools")).sorted().toList();
     }
 
     private static synchronized Optional<Path> unpack(String name) throws IOException {
-        String hash;
-        try (InputStream text = UnpackedFiles.class.getClassLoader().getResourceAsStream(RESOURCES + name + ".sha256")) {
-            if (text == null) {
-                return Optional.empty();
-            }
-            hash = new String(text.readNBytes(HASH_CHARS), StandardCharsets.US_ASCII);
+        return LOADER.getResource(RESOURCES + name + ".sha256") == null ? Optional.empty() : Optional.of(unpack(LOADER, name, CacheFolder.find()));
+    }
+
+    /**
+     * Writes the files of an archive that are missing or damaged: programs that clean caches remove single files. Each file gets its name by an atomic rename,
+     * and no other file is removed, so JVMs that unpack at once, or already run from the folder, need no lock.
+     */
+    static Path unpack(ClassLoader jar, String name, Path cache) throws IOException {
+        Path folder;
+        try (InputStream hash = open(jar, name + ".sha256")) {
+            folder = cache.resolve(name + "-" + new String(hash.readNBytes(HASH_CHARS), StandardCharsets.US_ASCII));
         }
-        Path folder = cache().resolve(name + "-" + hash);
-        if (!isComplete(folder)) {
-            deleteAbandonedParts(folder);
-            Path part = Files.createTempDirectory(folder.getParent(), folder.getFileName() + ".part");
-            try {
-                extract(RESOURCES + name + ".zip", part);
-                install(part, folder);
-            } finally {
-                delete(part);
+        Map<String, Long> missing = sizes(jar, name);
+        missing.entrySet().removeIf(file -> isIntact(folder, file.getKey(), file.getValue()));
+        if (missing.isEmpty()) {
+            return folder;
+        }
+        deleteAbandonedParts(Files.createDirectories(folder));
+        try (ZipInputStream archive = new ZipInputStream(new BufferedInputStream(open(jar, name + ".zip")))) {
+            for (ZipEntry entry = archive.getNextEntry(); entry != null; entry = archive.getNextEntry()) {
+                Long sizeBytes = missing.remove(entry.getName());
+                // Another JVM may have been faster.
+                if (sizeBytes != null && !isIntact(folder, entry.getName(), sizeBytes)) {
+                    install(archive, folder, entry.getName());
+                }
             }
         }
-        return Optional.of(folder);
+        if (!missing.isEmpty()) {
+            throw new IOException(RESOURCES + name + ".zip lacks " + missing.keySet());
+        }
+        return folder;
+    }
+
+    private static InputStream open(ClassLoader jar, String resource) throws IOException {
+        InputStream bytes = jar.getResourceAsStream(RESOURCES + resource);
+        if (bytes == null) {
+            throw new IOException("the class path has no " + RESOURCES + resource);
+        }
+        return bytes;
+    }
+
+    /** The size of each file of an archive by its name, from the list that the script {@code pack} puts beside the archive. */
+    private static Map<String, Long> sizes(ClassLoader jar, String name) throws IOException {
+        try (InputStream list = open(jar, name + ".files")) {
+            return new String(list.readAllBytes(), StandardCharsets.UTF_8).lines().map(line -> line.split(" ", 2))
+                    .collect(Collectors.toMap(words -> words[1], words -> Long.valueOf(words[0]), (first, second) -> first, TreeMap::new));
+        }
+    }
+
+    private static boolean isIntact(Path folder, String name, long sizeBytes) {
+        File file = folder.resolve(name).toFile();
+        return file.isFile() && file.length() == sizeBytes && (!isProgram(name) || file.canExecute());
+    }
+
+    /** A zip file has no modes. */
+    private static boolean isProgram(String name) {
+        return name.startsWith("bin/") || name.equals("lib/jspawnhelper");
+    }
+
+    private static void install(InputStream content, Path folder, String name) throws IOException {
+        Path file = folder.resolve(name);
+        Files.createDirectories(file.getParent());
+        Path part = Files.createTempFile(folder, PART_PREFIX, "");
+        try {
+            try (OutputStream out = Files.newOutputStream(part)) {
+                content.transferTo(out);
+            }
+            if (isProgram(name) && !part.toFile().setExecutable(true)) {
+                throw new IOException("cannot make " + file + " executable");
+            }
+            syncAndRename(part, file);
+        } finally {
+            Files.deleteIfExists(part);
+        }
+    }
+
+    /** After a crash of the machine the file is complete or absent. The folder needs no sync, since an absent file is written again. */
+    static void syncAndRename(Path part, Path file) throws IOException {
+        // The JVM makes its file of classes read-only. Unlike a channel, a stream also serves an interrupted thread.
+        try (FileInputStream written = new FileInputStream(part.toFile())) {
+            written.getFD().sync();
+        }
+        Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
     }
 
     /** Of JVMs that were killed while they unpacked. */
     private static void deleteAbandonedParts(Path folder) throws IOException {
-        try (DirectoryStream<Path> parts = Files.newDirectoryStream(folder.getParent(), folder.getFileName() + ".part*")) {
+        try (DirectoryStream<Path> parts = Files.newDirectoryStream(folder, PART_PREFIX + "*")) {
             for (Path part : parts) {
                 if (Files.getLastModifiedTime(part).toInstant().isBefore(Instant.now().minus(LONGEST_UNPACKING))) {
-                    delete(part);
+                    Files.deleteIfExists(part);
                 }
             }
-        } catch (NoSuchFileException removedByAnother) {
-            // That JVM removes the rest, too.
-        }
-    }
-
-    /** Programs that clean caches remove files by their age, and may leave the folder. */
-    private static boolean isComplete(Path folder) throws IOException {
-        Path list = folder.resolve("files");
-        return Files.exists(list) && Files.readAllLines(list).stream().allMatch(name -> Files.exists(folder.resolve(name)));
-    }
-
-    private static void install(Path part, Path folder) throws IOException {
-        if (Files.exists(folder) && !isComplete(folder)) {
-            delete(folder);
-        }
-        try {
-            Files.move(part, folder, StandardCopyOption.ATOMIC_MOVE);
-        } catch (IOException failure) {
-            // Another JVM may have been faster.
-            if (!isComplete(folder)) {
-                throw failure;
-            }
-        }
-    }
-
-    private static void extract(String resource, Path folder) throws IOException {
-        InputStream bytes = UnpackedFiles.class.getClassLoader().getResourceAsStream(resource);
-        if (bytes == null) {
-            throw new IOException("the class path has no " + resource);
-        }
-        List<String> names = new ArrayList<>();
-        try (ZipInputStream archive = new ZipInputStream(new BufferedInputStream(bytes))) {
-            for (ZipEntry entry = archive.getNextEntry(); entry != null; entry = archive.getNextEntry()) {
-                Path file = folder.resolve(entry.getName()).normalize();
-                if (!entry.isDirectory() && file.startsWith(folder)) {
-                    Files.createDirectories(file.getParent());
-                    Files.copy(archive, file);
-                    names.add(entry.getName());
-                    // A zip file has no modes.
-                    if (entry.getName().matches("bin/.*|lib/jspawnhelper") && !file.toFile().setExecutable(true)) {
-                        throw new IOException("cannot make " + file + " executable");
-                    }
-                }
-            }
-        }
-        Files.write(folder.resolve("files"), names);
-    }
-
-    /** A user without a home, as in some containers, gets a folder that lasts as long as this JVM. */
-    private static Path cache() throws IOException {
-        String given = System.getProperty("tenon.embedded.cache", "");
-        if (!given.isEmpty()) {
-            return Files.createDirectories(Path.of(given).toAbsolutePath()).toRealPath();
-        }
-        Path usual = Optional.ofNullable(System.getenv("XDG_CACHE_HOME")).map(Path::of).filter(Path::isAbsolute)
-                .orElseGet(() -> Path.of(System.getProperty("user.home"), ".cache")).resolve("tenon");
-        if (usual.isAbsolute() && (usual.toFile().mkdirs() || Files.isDirectory(usual)) && Files.isWritable(usual)) {
-            return usual.toRealPath();
-        }
-        if (temporaryCache.isEmpty()) {
-            Path made = Files.createTempDirectory("tenon-cache-").toRealPath();
-            Runtime.getRuntime().addShutdownHook(new Thread(() -> deleteAtExit(made), "tenon-cache"));
-            temporaryCache = Optional.of(made);
-        }
-        return temporaryCache.get();
-    }
-
-    /** True for files that no later JVM will find. */
-    static synchronized boolean isTemporary(Path path) {
-        return temporaryCache.filter(path::startsWith).isPresent();
-    }
-
-    private static void deleteAtExit(Path folder) {
-        try {
-            delete(folder);
-        } catch (IOException failure) {
-            System.err.println("Tenon cannot remove " + folder + ": " + failure);
+        } catch (NoSuchFileException renamedByAnother) {
+            // That JVM has looked at the rest, too.
         }
     }
 

@@ -24,11 +24,12 @@ class ClassCacheTest {
     @BeforeEach
     void unpack() throws IOException {
         Files.createFile(server.resolve("a.jar"));
-        Files.writeString(server.resolve("files"), "a.jar");
+        Files.createFile(server.resolve("b.jar"));
     }
 
     private String option() throws IOException {
-        return new ClassCache(Path.of(System.getProperty("java.home")), server, List.of()).options().getFirst();
+        return new ClassCache(Path.of(System.getProperty("java.home")), server, List.of(server.resolve("a.jar"), server.resolve("b.jar")), List.of())
+                .options().getFirst();
     }
 
     private static Path abandon(String option, byte[] content) throws IOException {
@@ -56,7 +57,7 @@ class ClassCacheTest {
     void jarsWithOtherTimesGetAnotherFile() throws IOException {
         abandon(option(), new byte[] {1});
         assertTrue(option().startsWith(READS));
-        Files.setLastModifiedTime(server.resolve("a.jar"), FileTime.fromMillis(0));
+        Files.setLastModifiedTime(server.resolve("b.jar"), FileTime.fromMillis(0));
         assertTrue(option().startsWith(WRITES));
     }
 }

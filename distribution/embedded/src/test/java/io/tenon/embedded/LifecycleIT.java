@@ -14,13 +14,16 @@ import io.tenon.harness.Await;
 import io.tenon.harness.CommandResult;
 import io.tenon.harness.ServerProcess;
 import io.tenon.testkit.FreePorts;
+import io.tenon.testkit.TestAuthority;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -90,6 +93,21 @@ class LifecycleIT {
     }
 
     @Test
+    void certificateInFlagsOfTwoWordsIsServedWithTls() throws IOException {
+        TestAuthority authority = TestAuthority.in(folder);
+        TestAuthority.Issued issued = authority.issue("etcd", "ip:127.0.0.1");
+        try (Tenon etcd = Tenon.inThisJvm().flags("--cert-file", issued.certificate().toString(), "--strict-reconfig-check", "--quota-backend-bytes", "-1",
+                "--key-file", issued.key().toString()).start()) {
+            assertTrue(etcd.endpoint().startsWith("https://"), etcd.endpoint());
+            var trust = GrpcSslContexts.forClient().trustManager(authority.certificate().toFile()).build();
+            try (var client = new TextClient(Client.builder().endpoints(etcd.endpoint()).sslContext(trust))) {
+                assertEquals(List.of(), client.keys());
+            }
+        }
+        assertThrows(IllegalArgumentException.class, () -> Tenon.builder().flags("--auth-token=simple", "jwt"));
+    }
+
+    @Test
     void keptDirectoryHasItsDataAndAShell() {
         Path data = folder.resolve("my data");
         int port = FreePorts.next();
@@ -154,18 +172,31 @@ class LifecycleIT {
     }
 
     @Test
-    void onlyWarningsReachTheLogOfTheApplication() {
+    void onlyWarningsReachTheLogOfTheApplication() throws IOException {
         var lines = new ListAppender<ILoggingEvent>();
         lines.start();
         var logger = (Logger) LoggerFactory.getLogger("io.tenon.embedded");
         logger.addAppender(lines);
         try {
-            Tenon.builder().members(3).start().close();
+            try (Tenon etcd = Tenon.builder().members(3).start()) {
+                causeStreamError(etcd);
+            }
             assertEquals(List.of(), lines.list.stream().map(ILoggingEvent::getFormattedMessage).toList());
             assertThrows(TenonException.class, () -> Tenon.inThisJvm().flags("--auth-token=jwt,priv-key=/none").start());
             assertTrue(lines.list.getFirst().getFormattedMessage().startsWith("m1 NodeShutdown: fatal error"), lines.list.toString());
         } finally {
             logger.detachAppender(lines);
+        }
+    }
+
+    /** Sends HTTP/2's preface, empty settings, and a PRIORITY frame by which a stream depends on itself. */
+    private static void causeStreamError(Tenon etcd) throws IOException {
+        try (var socket = new Socket(InetAddress.ofLiteral("127.0.0.1"), URI.create(etcd.endpoint()).getPort())) {
+            socket.setSoTimeout(60_000);
+            socket.getOutputStream().write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+            socket.getOutputStream().write(HexFormat.of().parseHex("000000040000000000" + "000005020000000001" + "0000000100"));
+            socket.shutdownOutput();
+            socket.getInputStream().readAllBytes();
         }
     }
 

@@ -37,6 +37,7 @@ public final class ClusterHost implements Function<List<String>, List<String>> {
     ClusterHost(Path home, BiConsumer<String, String> log, CompletableFuture<Void> applicationEnded) {
         this.home = home;
         ForwardingLog.forwardTo(log);
+        ForwardingLog.dropClientErrors();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
             applicationEnded.completeOnTimeout(null, LONGEST_SHUTDOWN.toSeconds(), TimeUnit.SECONDS).join();
             closeAll();

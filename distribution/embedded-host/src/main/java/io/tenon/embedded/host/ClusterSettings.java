@@ -22,6 +22,8 @@ record ClusterSettings(Map<String, String> options, Map<String, String> flags, M
     /** Flags about addresses, folders and the process, which are the host's. */
     private static final Pattern OF_HOST = Pattern.compile("name|data-dir|wal-dir|profile|config-file|version|help|force-new-cluster|(experimental-)?memory-mlock"
             + "|(listen|advertise|initial-advertise|initial-cluster|discovery|peer|log|enable-log|tenon-console).*");
+    private static final List<String> TLS_VALUES = List.of("cert-file", "key-file", "trusted-ca-file", "client-crl-file", "client-cert-allowed-hostname");
+    private static final List<String> TLS_SWITCHES = List.of("auto-tls", "client-cert-auth");
 
     /** @param words {@code option=value}, {@code --flag=value}, or {@code user=NAME} followed by its password */
     static ClusterSettings parse(List<String> words) {
@@ -70,8 +72,10 @@ record ClusterSettings(Map<String, String> options, Map<String, String> flags, M
         return Optional.ofNullable(options.get("directory")).map(Path::of);
     }
 
+    /** Also if a flag asks for it: a port with plain text would ignore that flag. */
     boolean hasTls() {
-        return options.containsKey("tls");
+        return options.containsKey("tls") || TLS_VALUES.stream().anyMatch(flag -> !flags.getOrDefault(flag, "").isEmpty())
+                || TLS_SWITCHES.stream().anyMatch(flag -> flags.getOrDefault(flag, "").matches("1|t|T|true"));
     }
 
     boolean startsPaused() {

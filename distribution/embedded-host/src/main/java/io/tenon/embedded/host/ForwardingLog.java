@@ -2,8 +2,11 @@ package io.tenon.embedded.host;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.logging.Filter;
+import java.util.stream.Stream;
 import org.slf4j.ILoggerFactory;
 import org.slf4j.IMarkerFactory;
 import org.slf4j.Marker;
@@ -19,6 +22,9 @@ import org.slf4j.spi.SLF4JServiceProvider;
 public final class ForwardingLog implements SLF4JServiceProvider {
     /** Threads of a member inherit its name from the thread that starts it. */
     static final InheritableThreadLocal<String> MEMBER = new InheritableThreadLocal<>();
+    /** The JDK forgets a logger and its filter when no field refers to it. */
+    private static final List<java.util.logging.Logger> CLIENT_ERRORS = Stream.of("io.grpc.netty.NettyServerHandler", "io.grpc.netty.NettyServerStream")
+            .map(java.util.logging.Logger::getLogger).toList();
     private static volatile BiConsumer<String, String> target = (_, _) -> { };
 
     private final IMarkerFactory markers = new BasicMarkerFactory();
@@ -29,6 +35,18 @@ public final class ForwardingLog implements SLF4JServiceProvider {
 
     static void forwardTo(BiConsumer<String, String> levelAndText) {
         target = levelAndText;
+    }
+
+    /**
+     * Drops gRPC's warnings about clients, such as one that closes a stream, as a server does. In the application's JVM these loggers may also be those of its
+     * own gRPC, so only lines from threads of members are dropped.
+     */
+    static void dropClientErrors() {
+        for (java.util.logging.Logger logger : CLIENT_ERRORS) {
+            Optional<Filter> former = Optional.ofNullable(logger.getFilter());
+            logger.setFilter(line -> !(Thread.currentThread().getName().startsWith("tenon-client") && line.getLevel().equals(java.util.logging.Level.WARNING))
+                    && former.map(filter -> filter.isLoggable(line)).orElse(true));
+        }
     }
 
     @Override

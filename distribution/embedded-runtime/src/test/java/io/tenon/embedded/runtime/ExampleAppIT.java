@@ -69,7 +69,7 @@ class ExampleAppIT {
                 .filter(home -> home.getFileName().toString().contains("17") && Files.exists(home.resolve("bin/javac"))).findFirst()
                 .orElseGet(() -> Assumptions.abort("there is no JDK 17 in /usr/lib/jvm"));
         assertPasses(java17, "-Dspring-boot.version=3.5.16", "-Dtenon.runtime=" + System.getProperty("tenon.classifier"));
-        try (Stream<Path> unpacked = Files.list(folder.resolve("cache"))) {
+        try (Stream<Path> unpacked = Files.walk(folder.resolve("cache"), 2)) {
             assertTrue(unpacked.anyMatch(files -> Files.isExecutable(files.resolve("bin/java"))));
         }
     }
