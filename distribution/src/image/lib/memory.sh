@@ -1,8 +1,32 @@
 # shellcheck shell=sh
-# Sourced by bin/tenon: how large the heap is to be when nobody says it. The functions set variables in the place of printing, since a process for each
-# would delay the node.
+# Sourced by the scripts in bin: sizes the heap of a node or a tool by the memory of the machine and its cgroups. The functions set variables in the place of
+# printing, since a process for each would delay the node.
 
-# Lowers memory to the least limit of a group and those above it. $1: folder of a cgroup, $2: the topmost one that this process sees
+# A node under load has about 105 MiB beside its heap, which is half of so low a limit. The figure admits a limit of 256 MB, which is 244 MiB.
+MIN_NODE_MIB=240
+MIN_TOOL_HEAP_MIB=16
+
+# Lowers left to the KiB that a cgroup has free. The kernel can drop cached files, so they count as free. $1: folder of the cgroup, $2: its limit in bytes
+apply_group_usage() {
+    used=0
+    for usage in "$1/memory.current" "$1/memory.usage_in_bytes"; do
+        [ -r "$usage" ] && read -r used <"$usage"
+    done
+    # In version 1, only the figures with this prefix include the groups below.
+    prefix=
+    [ -e "$1/memory.usage_in_bytes" ] && prefix=total_
+    if [ -r "$1/memory.stat" ]; then
+        while read -r name count; do
+            case $name in
+                "${prefix}active_file" | "${prefix}inactive_file") used=$((used - count)) ;;
+            esac
+        done <"$1/memory.stat"
+    fi
+    free=$(($2 > used ? ($2 - used) / 1024 : 0))
+    [ -n "$left" ] && [ "$left" -le "$free" ] || left=$free
+}
+
+# Lowers memory and left by the limits of a group and those above it. $1: folder of a cgroup, $2: the topmost one that this process sees
 apply_group_limit() {
     group=$1
     while :; do
@@ -13,7 +37,10 @@ apply_group_limit() {
             case $bytes in
                 # No limit at all, as a word or as a number that no machine has.
                 '' | *[!0-9]* | ????????????????*) ;;
-                *) [ "$((bytes / 1024))" -lt "$memory" ] && memory=$((bytes / 1024)) ;;
+                *)
+                    [ "$((bytes / 1024))" -lt "$memory" ] && memory=$((bytes / 1024))
+                    apply_group_usage "$group" "$bytes"
+                    ;;
             esac
         done
         [ "$group" = "$2" ] && break
@@ -59,13 +86,54 @@ read_memory() {
     done <"$1/proc/meminfo"
 }
 
-# A quarter of what there is for this process, between 256 MiB and 2 GiB, but never more than half. $1: in the place of / for tests
-default_heap() {
+# Sets memory to the KiB that this process may have at most, and left to the KiB that are free under the limits of its cgroups, or to nothing if they have
+# no limit. $1: in the place of / for tests
+measure_memory() {
+    left=
     read_memory "$1"
     [ -r "$1/proc/self/mountinfo" ] && [ -r "$1/proc/self/cgroup" ] && apply_limits "$1"
+}
+
+# Sets heap to TENON_HEAP, or else to a quarter of memory, between 256 MiB and 2 GiB, but never more than half.
+choose_heap() {
     heap=$((memory / 4096))
     [ "$heap" -lt 256 ] && heap=256
     [ "$heap" -gt 2048 ] && heap=2048
     [ "$heap" -gt $((memory / 2048)) ] && heap=$((memory / 2048))
-    echo "${heap}m"
+    heap=${TENON_HEAP:-${heap}m}
+}
+
+# Ends the script if the kernel would kill a node soon after it is ready.
+require_node_memory() {
+    [ "$((memory / 1024))" -ge "$MIN_NODE_MIB" ] || [ "$TENON_MEMORY_CHECK" = off ] && return
+    echo "tenon: a node needs at least $MIN_NODE_MIB MiB of memory, and the limit of this container, service or machine is $((memory / 1024)) MiB." \
+        "Raise the limit. TENON_MEMORY_CHECK=off starts the node anyway, and the kernel may then kill it." >&2
+    exit 1
+}
+
+# Keeps a tool from taking the memory of a node in the same cgroup: lowers heap and sets tool_options, or ends the script. The tool gets half of what is free
+# beyond its minimum, and the node keeps the other half. $1: name of the tool, $2: the MiB that it needs with the smallest heap
+fit_tool() {
+    tool_options=
+    # If memory runs out all the same, the kernel is to kill the tool first. Not every system has this file.
+    { echo 1000 >/proc/self/oom_score_adj; } 2>/dev/null
+    [ -n "$left" ] && [ "$TENON_MEMORY_CHECK" != off ] || return 0
+    if [ "$((left / 1024))" -lt "$2" ]; then
+        echo "tenon: $1 needs $2 MiB of free memory, and $((left / 1024)) MiB are left under the limit of this container or service. Run it in a container" \
+            "of its own, or raise the limit. TENON_MEMORY_CHECK=off runs it anyway, and the kernel may then kill a node under the same limit." >&2
+        exit 1
+    fi
+    case $heap in
+        *[tT]) heap_mib=$((${heap%?} * 1048576)) ;;
+        *[gG]) heap_mib=$((${heap%?} * 1024)) ;;
+        *[mM]) heap_mib=${heap%?} ;;
+        *[kK]) heap_mib=$((${heap%?} / 1024)) ;;
+        *) heap_mib=$((heap / 1048576)) ;;
+    esac
+    fitting_mib=$((MIN_TOOL_HEAP_MIB + (left / 1024 - $2) / 2))
+    if [ "$heap_mib" -gt "$fitting_mib" ]; then
+        heap=${fitting_mib}m
+        # The optimizing compiler takes tens of MiB beside the heap.
+        tool_options=-XX:TieredStopAtLevel=1
+    fi
 }

@@ -1,6 +1,7 @@
 package io.tenon.distribution;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.harness.CommandResult;
 import java.io.IOException;
@@ -60,13 +61,60 @@ class HeapTest {
                 "sys/fs/cgroup/memory.max", "2147483648\n"));
     }
 
+    /** A container of version 2 with these MiB: its limit, memory that the kernel cannot drop, and cached files. */
+    private static Map<String, String> container(long limit, long anonymous, long cached) {
+        return Map.of("proc/meminfo", GIB_16, "proc/self/mountinfo", V2, "proc/self/cgroup", "0::/\n", "sys/fs/cgroup/memory.max", (limit << 20) + "\n",
+                "sys/fs/cgroup/memory.current", ((anonymous + cached) << 20) + "\n",
+                "sys/fs/cgroup/memory.stat", "anon " + (anonymous << 20) + "\ninactive_file " + (cached << 19) + "\nactive_file " + (cached << 19) + "\n");
+    }
+
+    @Test
+    void nodeBelowTheMinimumIsRefusedWithBothFigures() throws IOException {
+        CommandResult refused = run("require_node_memory", container(128, 0, 0));
+        assertEquals(1, refused.exitCode());
+        assertTrue(refused.err().contains("at least 240 MiB") && refused.err().contains("is 128 MiB"), refused.err());
+        assertEquals("64m", run("TENON_MEMORY_CHECK=off; require_node_memory", container(128, 0, 0)).ok());
+        assertEquals("122m", run("require_node_memory", container(244, 0, 0)).ok());
+    }
+
+    @Test
+    void toolIsRefusedIfTheNodeLeavesTooLittle() throws IOException {
+        CommandResult refused = run("fit_tool util 80", container(256, 195, 60));
+        assertEquals(1, refused.exitCode());
+        assertTrue(refused.err().contains("util needs 80 MiB of free memory, and 61 MiB are left"), refused.err());
+        assertEquals("1000\n128m", run("TENON_MEMORY_CHECK=off; fit_tool util 80; cat /proc/self/oom_score_adj", container(256, 195, 60)).ok());
+    }
+
+    @Test
+    void toolGetsHalfOfTheSpareMemoryAndIsKilledFirst() throws IOException {
+        assertEquals("36m", run("fit_tool util 80", container(256, 136, 120)).ok());
+        assertEquals("36m", run("heap=1g; fit_tool util 80", container(256, 136, 120)).ok());
+        assertEquals("32768k", run("heap=32768k; fit_tool util 80", container(256, 136, 120)).ok());
+        assertEquals("1000\n2048m", run("fit_tool util 80; cat /proc/self/oom_score_adj", Map.of("proc/meminfo", GIB_16)).ok());
+    }
+
+    @Test
+    void toolFitsTheFullestCgroupOfVersion1() throws IOException {
+        String pod = "sys/fs/cgroup/memory/pod/";
+        assertEquals("26m", run("fit_tool util 80", Map.of("proc/meminfo", GIB_16, "proc/self/mountinfo", V1, "proc/self/cgroup", "4:memory:/pod/tool\n",
+                pod + "tool/memory.limit_in_bytes", (512 << 20) + "\n", pod + "tool/memory.usage_in_bytes", "0\n",
+                pod + "memory.limit_in_bytes", (1024 << 20) + "\n", pod + "memory.usage_in_bytes", (1000 << 20) + "\n",
+                pod + "memory.stat", "inactive_file 4194304\ntotal_inactive_file " + (76 << 20) + "\ntotal_active_file 0\n")).ok());
+    }
+
     private void assertHeap(String expected, Map<String, String> files) throws IOException {
+        assertEquals(expected, run(":", files).ok());
+    }
+
+    /** Runs commands after the default heap was chosen, and prints the heap. */
+    private CommandResult run(String commands, Map<String, String> files) throws IOException {
         Path root = Files.createTempDirectory(machine, "root");
         for (var file : files.entrySet()) {
             Path path = root.resolve(file.getKey());
             Files.createDirectories(path.getParent());
             Files.writeString(path, file.getValue());
         }
-        assertEquals(expected, CommandResult.of("/bin/sh", "-c", ". src/image/lib/memory.sh; default_heap \"$1\"", "sh", root.toString()).ok());
+        return CommandResult.of("/bin/sh", "-c", "unset TENON_HEAP TENON_MEMORY_CHECK; . src/image/lib/memory.sh; measure_memory \"$1\"; choose_heap; "
+                + commands + "; echo $heap", "sh", root.toString());
     }
 }

@@ -158,6 +158,14 @@ class ContainerImageIT {
     }
 
     @Test
+    void nodeAndToolsRefuseALimitThatIsTooLow() {
+        String said = podman("run", "--rm", "--pull=never", "--timeout=120", FILES, PROCESSES, "--network=none", "--memory=40m", "localhost/tenon:v3.5.33",
+                "sh", "-c", "etcd; etcdutl version; tenon shell; tenon-bench put; tenon prepare").output();
+        assertEquals(List.of("a node", "tenon util", "tenon shell", "tenon-bench", "tenon prepare"),
+                said.lines().filter(line -> line.startsWith("tenon: ")).map(line -> line.replaceAll("^tenon: | needs .*", "")).toList(), said);
+    }
+
+    @Test
     void runtimeCountsTheProcessorsOfTheContainer() {
         String said = podman("run", "--rm", "--pull=never", FILES, PROCESSES, "--network=none", "--cpus=1", "localhost/tenon:v3.5.33",
                 "/opt/tenon/runtime/bin/java", "-XshowSettings:system", "-version").output();
