@@ -7,7 +7,7 @@ import java.time.Instant;
  * Deleted keys that come back together.
  *
  * @param number    names this deletion on this member, and is never used for another one
- * @param time      of the first deletion, to the second
+ * @param time      of the first deletion, to the second; with {@link Request#UNKNOWN} the keys were deleted at any time before it
  * @param keys      how many were deleted
  * @param prefix    what their keys have in common
  * @param namespace of Kubernetes, if objects of several kinds were deleted there; otherwise empty
@@ -27,7 +27,7 @@ public record DeletedGroup(long number, Instant time, long keys, ByteString pref
         RANGE,
         /** By a transaction. */
         TRANSACTION,
-        /** That was not recorded: the deletion was found later, and the time is when that was. */
+        /** That was not recorded: the deletion was found or applied later, and the time is when that was. */
         UNKNOWN
     }
 

@@ -1,8 +1,11 @@
 package io.tenon.api.history;
 
 import com.google.protobuf.ByteString;
+import io.tenon.api.Refusal;
+import io.tenon.api.StatusCode;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.osgi.annotation.versioning.ProviderType;
 
@@ -27,6 +30,29 @@ public interface KeyRecovery {
     List<KeyVersion> versions(ByteString key, int most);
 
     /**
+     * As {@link #versions(ByteString, int)}, which has all options. The list ends when its values add up to 16 MiB.
+     *
+     * @throws io.tenon.api.RefusedException the deployed bundle is older than this method
+     */
+    default List<KeyVersion> versions(ByteString key, int most, Set<VersionOption> options) {
+        if (!options.contains(VersionOption.RECYCLE_BIN)) {
+            throw Refusal.of(StatusCode.UNIMPLEMENTED, "the deployed bundle history cannot leave out the recycle bin; update it").asException();
+        }
+        return versions(key, most);
+    }
+
+    /**
+     * Removes deleted keys from this member's recycle bin and records, or only finds out what that would do. The removal is durable on return. After a failure
+     * or a crash the same call removes the rest. The keyspace is not changed.
+     *
+     * @throws io.tenon.api.RefusedException the deletion is unknown, or the files cannot be written; the message says why
+     * @throws InterruptedException          the calling thread was interrupted; the purge may still be carried out
+     */
+    default PurgeResult purge(PurgeRequest request) throws InterruptedException {
+        throw Refusal.of(StatusCode.UNIMPLEMENTED, "the deployed bundle history cannot purge; update it").asException();
+    }
+
+    /**
      * Restores keys, or only finds out what that would do. Keys are written by transactions that change nothing if the key was changed meanwhile. If this ends
      * early, the same call continues where it ended. Blocks until the last key is written.
      *
@@ -35,6 +61,14 @@ public interface KeyRecovery {
      * @throws InterruptedException          the calling thread was interrupted; keys that were written stay
      */
     RestoreResult restore(RestoreRequest request, Consumer<RestoreResult> progress) throws InterruptedException;
+
+    /** What a list of versions includes. */
+    enum VersionOption {
+        /** Versions from the recycle bin. No client can read these, so they are only for the role {@code root} and the node's owner. */
+        RECYCLE_BIN,
+        /** {@link KeyVersion#changes}, which is empty otherwise. */
+        CHANGES
+    }
 
     /**
      * The recycle bin: values that were saved before a compaction removed them.

@@ -15,7 +15,7 @@ public record RestoreRequest(Source source, Mode mode, Leaseless leaseless) {
     public sealed interface Source {
     }
 
-    /** A {@link DeletedGroup}. Keys that exist again are not changed. */
+    /** A {@link DeletedGroup}. Keys that were written since are not changed, even if they were deleted again. */
     public record Deleted(long number) implements Source {
     }
 

@@ -13,7 +13,7 @@ import org.osgi.annotation.versioning.ConsumerType;
 @ConsumerType
 public interface HistoryKeeper {
 
-    /** Revisions were made. Called at most once a second, and never while nothing changes. */
+    /** Revisions were made, or the member has caught up. Called at most once a second for each {@link Timing}, and never while nothing changes. */
     void advanced(News news);
 
     /**
@@ -43,7 +43,7 @@ public interface HistoryKeeper {
     enum Timing {
         /** Within the last seconds. */
         LIVE,
-        /** At any time since the news before: the member was cut off or paused, and may be catching up. */
+        /** At any earlier time: the member replays its log or catches up, or no keeper ran. Newer revisions may exist in the cluster. */
         UNKNOWN
     }
 

@@ -6,10 +6,13 @@ import io.tenon.api.StatusCode;
 import io.tenon.api.history.DeletedGroup;
 import io.tenon.api.history.KeyRecovery;
 import io.tenon.api.history.KeyVersion;
+import io.tenon.api.history.PurgeRequest;
+import io.tenon.api.history.PurgeResult;
 import io.tenon.api.history.RestoreRequest;
 import io.tenon.api.history.RestoreResult;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** The slot of the recovery of keys. Its callers do not wait for a provider, because a node may run without. */
@@ -35,6 +38,16 @@ final class KeyRecoverySlot implements KeyRecovery {
     @Override
     public List<KeyVersion> versions(ByteString key, int most) {
         return present().versions(key, most);
+    }
+
+    @Override
+    public List<KeyVersion> versions(ByteString key, int most, Set<VersionOption> options) {
+        return present().versions(key, most, options);
+    }
+
+    @Override
+    public PurgeResult purge(PurgeRequest request) throws InterruptedException {
+        return present().purge(request);
     }
 
     @Override
