@@ -1,5 +1,7 @@
 package io.tenon.mvcc;
 
+import io.tenon.api.proposal.Proposals;
+import io.tenon.mvcc.CatchUpCheck.Role;
 import io.tenon.mvcc.read.MvccView;
 import io.tenon.spi.history.HistoryKeeper;
 import io.tenon.spi.history.HistoryKeeper.Deletion;
@@ -15,6 +17,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,8 +33,6 @@ final class HistoryKeepers {
     /** Of the notes that wait for a keeper; older ones are dropped, and keepers read those revisions from the rows. */
     static final long MOST_BYTES = 1 << 20;
     private static final Logger LOG = LoggerFactory.getLogger(HistoryKeepers.class);
-    /** Longer than an election, in which no revisions are made. */
-    private static final long LONGEST_ABSENCE_NANOS = Duration.ofSeconds(5).toNanos();
     private static final long NOTE_BYTES = 200;
     private static final long INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
 
@@ -45,9 +46,13 @@ final class HistoryKeepers {
     private long completeAfter = MvccView.FIRST_REVISION;
     private long toldRevision = MvccView.FIRST_REVISION;
     private long toldNanos;
-    /** Time of the last tick at which this member knew a leader. */
-    private OptionalLong ledNanos = OptionalLong.empty();
-    private Timing timing = Timing.LIVE;
+    private final CatchUpCheck catchUp;
+    /** Revisions up to this one were made at an unknown time: they were applied late, or have waited for a keeper. */
+    private long lateRevision = MvccView.FIRST_REVISION;
+    /** Since when later revisions wait for a keeper. */
+    private OptionalLong waitingNanos = OptionalLong.empty();
+    /** Of the last news. Keepers learn from live news that the member has caught up, even if these have no revisions. */
+    private Timing toldTiming = Timing.LIVE;
     /** The last compaction that keepers were asked about. */
     private long askedRevision = MvccView.NEVER_COMPACTED;
     private List<CompletableFuture<?>> saving = List.of();
@@ -56,7 +61,8 @@ final class HistoryKeepers {
     private volatile long removedRevision = MvccView.NEVER_COMPACTED;
 
     /** @param records exist if a keeper ran on this member before: then compactions wait for its start, too */
-    HistoryKeepers(Path records) {
+    HistoryKeepers(Path records, Proposals proposals) {
+        catchUp = new CatchUpCheck(proposals);
         keeperExpected = Files.exists(records);
     }
 
@@ -83,6 +89,8 @@ final class HistoryKeepers {
         removedRevision = askedRevision;
         saving = List.of();
         startNanos = OptionalLong.empty();
+        lateRevision = keyspace.revision();
+        catchUp.restart();
     }
 
     void note(Deletion deletion) {
@@ -99,32 +107,52 @@ final class HistoryKeepers {
         return NOTE_BYTES + deletion.first().size() + deletion.last().size();
     }
 
-    /** Called before each tick at which this member knows a leader. */
-    void leaderKnown(long nowNanos) {
-        if (nowNanos - ledNanos.orElse(nowNanos) > LONGEST_ABSENCE_NANOS) {
-            timing = Timing.UNKNOWN;
-        }
-        ledNanos = OptionalLong.of(nowNanos);
-    }
-
-    /** @param revision the newest */
-    void tick(long nowNanos, long revision) {
+    /**
+     * @param revision  the newest
+     * @param isLearner of this member
+     */
+    void tick(long nowNanos, long revision, BooleanSupplier isLearner) {
         if (startNanos.isEmpty()) {
             startNanos = OptionalLong.of(nowNanos);
         }
-        if (revision != toldRevision && !keepers.isEmpty() && (toldNanos == 0 || nowNanos - toldNanos >= INTERVAL_NANOS)) {
+        Role role = keepers.isEmpty() && !isKeeperStarting(nowNanos) ? Role.UNRECORDED : isLearner.getAsBoolean() ? Role.LEARNER : Role.VOTER;
+        if (catchUp.tick(nowNanos, role) || nowNanos - waitingNanos.orElse(nowNanos) > CatchUpCheck.MAX_DELAY_NANOS) {
+            lateRevision = revision;
+            waitingNanos = OptionalLong.empty();
+        }
+        if (waitingNanos.isEmpty() && revision > Math.max(lateRevision, toldRevision)) {
+            waitingNanos = OptionalLong.of(nowNanos);
+        }
+        boolean hasNews = revision != toldRevision || toldTiming == Timing.UNKNOWN && !catchUp.isBehind();
+        if (hasNews && !keepers.isEmpty() && (toldNanos == 0 || nowNanos - toldNanos >= INTERVAL_NANOS)) {
             tell(nowNanos, revision);
         }
     }
 
     private void tell(long nowNanos, long revision) {
-        News news = new News(completeAfter, revision, List.copyOf(notes), timing);
-        timing = Timing.LIVE;
-        notes.clear();
-        notesBytes = 0;
+        if (catchUp.isBehind()) {
+            lateRevision = revision;
+        }
+        if (lateRevision > toldRevision && lateRevision >= completeAfter) {
+            tellUpTo(lateRevision, Timing.UNKNOWN);
+        }
+        if (!catchUp.isBehind()) {
+            tellUpTo(revision, Timing.LIVE);
+        }
+        toldNanos = nowNanos;
+        waitingNanos = OptionalLong.empty();
+    }
+
+    private void tellUpTo(long revision, Timing timing) {
+        List<Deletion> deletions = new ArrayList<>();
+        while (!notes.isEmpty() && notes.getFirst().revision() <= revision) {
+            deletions.add(notes.remove());
+            notesBytes -= sizeBytes(deletions.getLast());
+        }
+        News news = new News(completeAfter, revision, List.copyOf(deletions), timing);
         completeAfter = revision;
         toldRevision = revision;
-        toldNanos = nowNanos;
+        toldTiming = timing;
         call(keeper -> keeper.advanced(news));
     }
 

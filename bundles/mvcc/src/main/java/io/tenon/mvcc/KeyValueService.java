@@ -79,10 +79,6 @@ abstract class KeyValueService implements KeyValues {
         checks = new RequestChecks(compat, config.limits().maxTxnOps());
     }
 
-    final boolean hasLeader() {
-        return proposals.leader() != 0;
-    }
-
     /** True if it is certain that all these leases exist. Called on the apply loop. */
     abstract boolean leasesExist(List<Long> ids);
 

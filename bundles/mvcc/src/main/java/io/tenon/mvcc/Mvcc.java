@@ -84,7 +84,7 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
         super(proposals, successor, new LongRead.Tools(new Reads(workers, node::fail), memory), config);
         this.workers = workers;
         this.config = config;
-        historyKeepers = new HistoryKeepers(config.dataDirectory().resolve("member/tenon/history"));
+        historyKeepers = new HistoryKeepers(config.dataDirectory().resolve("member/tenon/history"), proposals);
         autoCompaction = new AutoCompaction(config.compaction(), proposals, clock.orElse(ExpiryClock.REAL));
         compaction = newCompaction();
     }
@@ -223,12 +223,13 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
     public void tick(ApplyContext context, long nowNanos) {
         reads.retryParked();
         compaction.published(reads.newest());
-        if (hasLeader()) {
-            historyKeepers.leaderKnown(nowNanos);
-        }
-        historyKeepers.tick(nowNanos, keyspace.revision());
+        historyKeepers.tick(nowNanos, keyspace.revision(), () -> isLearner(context));
         compaction.tick(context, nowNanos);
         autoCompaction.tick(nowNanos, keyspace.revision());
+    }
+
+    private static boolean isLearner(ApplyContext context) {
+        return context.ports().membership().members().stream().anyMatch(member -> member.learner() && member.id() == context.header(0).getMemberId());
     }
 
     @Override

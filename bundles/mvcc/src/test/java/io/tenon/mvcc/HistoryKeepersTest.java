@@ -5,16 +5,20 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.api.RefusedException;
+import io.tenon.api.Reply;
 import io.tenon.api.kv.KeyHistory.DeletedKey;
 import io.tenon.api.kv.KeyHistory.DeletedPage;
 import io.tenon.api.kv.KeyHistory.KeyRevision;
 import io.tenon.api.kv.KeyHistory.Place;
+import io.tenon.api.proposal.Proposals;
 import io.tenon.mvcc.read.StoredKeyValue;
 import io.tenon.spi.history.HistoryKeeper;
 import io.tenon.spi.history.HistoryKeeper.Timing;
 import io.tenon.testkit.state.MemoryTables;
 import io.tenon.wire.etcdserverpb.CompactionRequest;
 import io.tenon.wire.etcdserverpb.DeleteRangeRequest;
+import io.tenon.wire.etcdserverpb.InternalRaftRequest;
+import io.tenon.wire.etcdserverpb.ResponseHeader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -236,17 +241,124 @@ class HistoryKeepersTest {
         assertEquals(4, without.past.deletedFrom());
     }
 
-    @Test
-    void newsAfterAnAbsenceHaveNoTime() {
-        RecordingKeeper keeper = new RecordingKeeper();
-        HistoryKeepers keepers = new HistoryKeepers(Path.of("no records"));
-        keepers.add(keeper);
-        long revision = 1;
-        // An election lies before second 4, and a partition before second 60.
-        for (long second : new long[] {1, 4, 60, 61}) {
-            keepers.leaderKnown(Duration.ofSeconds(second).toNanos());
-            keepers.tick(Duration.ofSeconds(second).toNanos(), ++revision);
+    /** A member of a larger cluster, whose linearizable reads the test answers. Each step makes one deletion. */
+    private static final class ClusterMemberFake implements Proposals {
+        final RecordingKeeper keeper = new RecordingKeeper();
+        final HistoryKeepers keepers = new HistoryKeepers(Path.of("no records"), this);
+        final List<Reply<Long>> reads = new ArrayList<>();
+        boolean learner;
+        private long revision = 1;
+
+        void deleteAt(long second) {
+            keepers.note(new HistoryKeeper.Deletion(++revision, 1, MvccNode.bytes("a"), MvccNode.bytes("a"), HistoryKeeper.Request.KEY, ""));
+            tickAt(second);
         }
-        assertEquals(List.of(Timing.LIVE, Timing.LIVE, Timing.UNKNOWN, Timing.LIVE), keeper.news.stream().map(HistoryKeeper.News::timing).toList());
+
+        void tickAt(long second) {
+            keepers.tick(Duration.ofSeconds(second).toNanos(), revision, () -> learner);
+        }
+
+        void catchUpAt(long second) {
+            tickAt(second);
+            reads.removeLast().accept(0L);
+            tickAt(second);
+        }
+
+        List<Timing> timingsOfDeletions() {
+            return keeper.news.stream().flatMap(news -> news.deletions().stream().map(_ -> news.timing())).toList();
+        }
+
+        @Override
+        public void awaitLinearizable(Reply<Long> reply) {
+            reads.add(reply);
+        }
+
+        @Override
+        public long leader() {
+            return 1;
+        }
+
+        @Override
+        public <T> void propose(InternalRaftRequest request, Reply<T> reply) {
+            throw new AssertionError("nothing is logged");
+        }
+
+        @Override
+        public <T> void proposeWhileLeading(InternalRaftRequest request, Reply<T> reply) {
+            throw new AssertionError("nothing is logged");
+        }
+
+        @Override
+        public boolean onApplyLoop(Runnable work) {
+            throw new AssertionError("the caller is the apply loop");
+        }
+
+        @Override
+        public ResponseHeader header(long of) {
+            throw new AssertionError("nothing is answered");
+        }
+
+        @Override
+        public long nextId() {
+            throw new AssertionError("nothing is logged");
+        }
+    }
+
+    private static ClusterMemberFake memberWithKeeper() {
+        ClusterMemberFake member = new ClusterMemberFake();
+        member.keepers.add(member.keeper);
+        return member;
+    }
+
+    @Test
+    void deletionsHaveNoTimeUntilTheMemberHasCaughtUp() {
+        ClusterMemberFake member = memberWithKeeper();
+        member.deleteAt(1);
+        member.deleteAt(2);
+        member.catchUpAt(3);
+        member.deleteAt(4);
+        assertEquals(List.of(Timing.UNKNOWN, Timing.UNKNOWN, Timing.LIVE), member.timingsOfDeletions());
+        assertEquals(List.of(), member.reads);
+    }
+
+    @Test
+    void deletionsAfterAnAbsenceHaveNoTime() {
+        ClusterMemberFake member = memberWithKeeper();
+        member.catchUpAt(1);
+        // An election lies before second 4, and a pause before second 60.
+        for (long second : new long[] {4, 60, 61}) {
+            member.deleteAt(second);
+        }
+        member.catchUpAt(62);
+        member.tickAt(63);
+        assertEquals(new HistoryKeeper.News(4, 4, List.of(), Timing.LIVE), member.keeper.news.getLast());
+        member.deleteAt(64);
+        assertEquals(List.of(Timing.LIVE, Timing.UNKNOWN, Timing.UNKNOWN, Timing.LIVE), member.timingsOfDeletions());
+    }
+
+    @Test
+    void learnerThatIsCutOffKeepsItsLeaderAndLosesTheTime() {
+        ClusterMemberFake member = memberWithKeeper();
+        member.learner = true;
+        for (long second = 1; second < 10; second += 2) {
+            member.catchUpAt(second);
+        }
+        member.deleteAt(10);
+        LongStream.range(11, 30).forEach(member::tickAt);
+        member.deleteAt(30);
+        assertEquals(List.of(Timing.LIVE, Timing.UNKNOWN), member.timingsOfDeletions());
+    }
+
+    @Test
+    void deletionsThatWaitedForAKeeperHaveNoTime() {
+        ClusterMemberFake member = memberWithKeeper();
+        member.catchUpAt(1);
+        member.keepers.remove(member.keeper);
+        member.deleteAt(2);
+        LongStream.range(3, 30).forEach(member::tickAt);
+        member.deleteAt(30);
+        member.keepers.add(member.keeper);
+        member.tickAt(31);
+        assertEquals(List.of(Timing.UNKNOWN, Timing.LIVE), member.timingsOfDeletions());
     }
 }
