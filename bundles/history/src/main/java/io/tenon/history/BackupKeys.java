@@ -37,8 +37,10 @@ final class BackupKeys implements Closeable {
     private final Path path;
     private final BoltFile file;
     private final Iterator<byte[]> rows;
+    private final List<String> warnings;
 
-    private BackupKeys(Path path, BoltFile file, List<byte[]> rows) {
+    private BackupKeys(Path path, BoltFile file, List<byte[]> rows, List<String> warnings) {
+        this.warnings = warnings;
         this.path = path;
         this.file = file;
         this.rows = rows.iterator();
@@ -52,7 +54,7 @@ final class BackupKeys implements Closeable {
         if (!Files.isRegularFile(path) || !Files.isReadable(path)) {
             throw refusal("the node cannot read the file " + path);
         }
-        checkHash(path);
+        List<String> warnings = checkHash(path);
         BoltFile file;
         try {
             file = BoltFile.open(path);
@@ -62,7 +64,7 @@ final class BackupKeys implements Closeable {
         boolean open = false;
         try {
             file.check();
-            BackupKeys keys = new BackupKeys(path, file, newest(file, prefix));
+            BackupKeys keys = new BackupKeys(path, file, newest(file, prefix), warnings);
             open = true;
             return keys;
         } catch (BoltException damaged) {
@@ -78,14 +80,18 @@ final class BackupKeys implements Closeable {
         return Refusal.of(StatusCode.INVALID_ARGUMENT, text).asException();
     }
 
-    /** A copied database has no hash; then only its pages are checked. */
-    private static void checkHash(Path path) throws IOException {
-        long left = Files.size(path) - HASH_BYTES;
-        if (left % SECTOR_BYTES != 0) {
-            return;
+    /** Returns the warning for a copied database, which has whole sectors and no hash; then only its pages are checked. */
+    private static List<String> checkHash(Path path) throws IOException {
+        long sizeBytes = Files.size(path);
+        if (sizeBytes % SECTOR_BYTES == 0) {
+            return List.of("the file has no SHA-256, so a changed value would not be noticed: it is a copied database, or a snapshot that lost its end");
         }
+        if (sizeBytes % SECTOR_BYTES != HASH_BYTES) {
+            throw refusal(path + " is truncated or no snapshot: its " + sizeBytes + " bytes are neither whole pages nor pages with a SHA-256");
+        }
+        long left = sizeBytes - HASH_BYTES;
         try (InputStream bytes = Files.newInputStream(path)) {
-            MessageDigest hash = MessageDigest.getInstance("SHA-256");
+            MessageDigest hash = sha256();
             while (left > 0) {
                 byte[] piece = bytes.readNBytes((int) Math.min(left, PIECE_BYTES));
                 if (piece.length == 0) {
@@ -97,6 +103,13 @@ final class BackupKeys implements Closeable {
             if (!Arrays.equals(bytes.readNBytes(HASH_BYTES), hash.digest())) {
                 throw refusal(path + " is damaged: its SHA-256 does not match");
             }
+        }
+        return List.of();
+    }
+
+    static MessageDigest sha256() {
+        try {
+            return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every Java platform has SHA-256", e);
         }
@@ -130,6 +143,11 @@ final class BackupKeys implements Closeable {
         } catch (InvalidProtocolBufferException e) {
             throw refusal("the backup has a row that is no KeyValue: " + e.getMessage());
         }
+    }
+
+    /** What could not be checked. */
+    List<String> warnings() {
+        return warnings;
     }
 
     /** Empty at the end. */

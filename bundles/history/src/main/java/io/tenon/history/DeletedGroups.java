@@ -1,15 +1,15 @@
 package io.tenon.history;
 
 import com.google.protobuf.ByteString;
+import io.tenon.api.Refusal;
+import io.tenon.api.StatusCode;
 import io.tenon.api.history.DeletedGroup.Request;
 import io.tenon.spi.history.HistoryKeeper.Deletion;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -35,6 +35,7 @@ final class DeletedGroups {
     /** When closed groups were last removed from the open ones. */
     private long sweptSeconds;
     private long nextNumber;
+    private long removals;
 
     /** Single keys that were found in the rows may be months old, so they never join those that are deleted now. */
     private record Kin(ByteString family, Request request) {
@@ -68,6 +69,14 @@ final class DeletedGroups {
 
         boolean overlaps(long from, long to) {
             return firstRevision <= to && lastRevision >= from;
+        }
+
+        /** This group without some of its keys, and with the first and last of the others. */
+        Group without(long removedKeys, ByteString firstLeft, ByteString lastLeft) {
+            // A group of unknown kind with one key counts as one of single keys, which is found by its family.
+            boolean becomesSingle = request == Request.UNKNOWN && !isOfSingleKeys() && keys - removedKeys <= 1;
+            return new Group(number, seconds, firstRevision, lastRevision, Math.max(1, keys - removedKeys), request,
+                    becomesSingle ? DeletedGroups.family(firstLeft) : family, prefix, cut(firstLeft), cut(lastLeft), user);
         }
 
         private Group with(long seconds, Deletion deletion) {
@@ -134,9 +143,21 @@ final class DeletedGroups {
         return group;
     }
 
+    /** Grows whenever a group or some of its keys are removed. */
+    long removals() {
+        return removals;
+    }
+
+    /** Replaces the group of the same number by one that has lost keys. It takes no more keys. */
+    void replace(Group smaller) {
+        removeAll(List.of(smaller));
+        byNumber.put(smaller.number, smaller);
+    }
+
     /** Removes these groups. */
     void removeAll(List<Group> gone) {
         for (Group group : gone) {
+            removals++;
             byNumber.remove(group.number);
             open.computeIfPresent(new Kin(group.family, group.request), (_, now) -> now.number == group.number ? null : now);
         }
@@ -154,11 +175,10 @@ final class DeletedGroups {
                 .limit(MOST_GROUPS / PART_DROPPED).toList());
     }
 
-    /** Revisions of groups that are requests for several keys: other groups have none of their keys. */
-    static Set<Long> revisionsOfSeveral(List<Group> groups) {
-        Set<Long> revisions = new HashSet<>();
-        groups.stream().filter(group -> !group.isOfSingleKeys()).forEach(group -> revisions.add(group.firstRevision));
-        return revisions;
+    /** @throws io.tenon.api.RefusedException no group has this number */
+    static Group numbered(List<Group> groups, long number) {
+        return groups.stream().filter(group -> group.number == number).findFirst().orElseThrow(() ->
+                Refusal.of(StatusCode.NOT_FOUND, "there is no deletion " + number + " on this member; 'deleted' lists them").asException());
     }
 
     /**
@@ -206,7 +226,8 @@ final class DeletedGroups {
         return one.substring(0, size);
     }
 
-    private static ByteString cut(ByteString key) {
+    /** The part of a key that a group keeps. */
+    static ByteString cut(ByteString key) {
         return key.substring(0, Math.min(key.size(), MOST_KEY_BYTES));
     }
 }

@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.tenon.api.RefusedException;
 import io.tenon.api.history.DeletedGroup.Request;
+import io.tenon.api.history.PurgeRequest;
+import io.tenon.api.history.RestoreRequest.Mode;
 import io.tenon.api.kv.KeyHistory;
 import io.tenon.api.kv.KeyHistory.DeletedKey;
 import io.tenon.api.kv.KeyHistory.DeletedPage;
@@ -22,11 +24,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,6 +53,9 @@ final class DeletionRecorder implements Closeable {
     private Optional<Gap> gap = Optional.empty();
     /** The bin has the values up to this revision. */
     private long savedRevision;
+    /** Deletions up to this revision are recorded, or are among the missed revisions. */
+    private long recordedRevision;
+    private final SingleDeletions singles = new SingleDeletions();
     private volatile List<Group> groups;
 
     /**
@@ -66,6 +71,10 @@ final class DeletionRecorder implements Closeable {
         missed = files.missed;
         deletedGroups = file.groups();
         groups = deletedGroups.all();
+        savedRevision = bin.purgedRevision();
+        // Revisions that were applied late have no time, so the other files may know later ones.
+        recordedRevision = LongStream.concat(LongStream.of(times.lastRevision(), missed.lastRevision(), savedRevision),
+                groups.stream().mapToLong(Group::lastRevision)).max().orElseThrow();
     }
 
     /** The files that the recorder writes. */
@@ -77,10 +86,17 @@ final class DeletionRecorder implements Closeable {
         return groups;
     }
 
+    /** An index of {@link #groups}. Callable from any thread. */
+    GroupIndex index() {
+        return new GroupIndex(groups, singles::mayContain);
+    }
+
     /** Records what happened. Revisions that were recorded before are left out: a restart applies some of them again. */
     void record(News news, long seconds) throws IOException {
-        long known = times.lastRevision();
-        if (news.completeAfter() > known || news.timing() == HistoryKeeper.Timing.UNKNOWN) {
+        long known = recordedRevision;
+        boolean late = news.timing() == HistoryKeeper.Timing.UNKNOWN;
+        singles.add(news);
+        if (news.completeAfter() > known || late) {
             times.pause(); // revisions were missed or come late, for example by a snapshot
         }
         long from = Math.max(known + 1, history.deletedFrom());
@@ -89,13 +105,17 @@ final class DeletionRecorder implements Closeable {
         }
         for (Deletion deletion : news.deletions()) {
             if (deletion.revision() > known) {
-                file.save(deletedGroups.add(seconds, deletion, request(deletion)));
+                file.save(deletedGroups.add(seconds, deletion, late ? Request.UNKNOWN : request(deletion)));
             }
         }
+        recordedRevision = Math.max(known, news.revision());
         if (!news.deletions().isEmpty()) {
             publish();
         }
-        times.add(seconds, news.revision());
+        if (!late) {
+            times.add(seconds, news.completeAfter()); // ends a pause, so that the later revisions have a time
+            times.add(seconds, news.revision());
+        }
     }
 
     private static Request request(Deletion deletion) {
@@ -103,8 +123,8 @@ final class DeletionRecorder implements Closeable {
     }
 
     private void publish() throws IOException {
-        file.flush(deletedGroups);
         groups = deletedGroups.all();
+        file.flush(deletedGroups);
     }
 
     /** Whether deletions are still to be found that were made while this bundle did not run. */
@@ -177,8 +197,7 @@ final class DeletionRecorder implements Closeable {
     }
 
     private void save(List<Group> due, RecycleBin.Writer writer, long from, long revision) throws IOException {
-        Set<Long> ofSeveral = DeletedGroups.revisionsOfSeveral(due);
-        List<Group> ofSingles = due.stream().filter(Group::isOfSingleKeys).toList();
+        GroupIndex index = new GroupIndex(due, singles::mayContain);
         long first = Math.max(from, due.stream().mapToLong(Group::firstRevision).min().orElse(from));
         long last = Math.min(revision, due.stream().mapToLong(Group::lastRevision).max().orElse(revision));
         Optional<Place> place = Optional.of(Place.of(first));
@@ -191,7 +210,7 @@ final class DeletionRecorder implements Closeable {
                 throw compacted;
             }
             for (DeletedKey key : page.keys()) {
-                if (ofSeveral.contains(key.place().revision()) || isIn(ofSingles, key)) {
+                if (index.find(key.place().revision(), keyValue(key).getKey()).isPresent()) {
                     writer.add(key);
                 }
             }
@@ -199,10 +218,21 @@ final class DeletionRecorder implements Closeable {
         }
     }
 
-    private static boolean isIn(List<Group> groups, DeletedKey deleted) {
-        long revision = deleted.place().revision();
-        ByteString family = DeletedGroups.family(keyValue(deleted).getKey());
-        return groups.stream().anyMatch(group -> group.overlaps(revision, revision) && group.family().equals(family));
+    /**
+     * Removes deleted keys from the bin and the records, or plans that. Values go first: after a crash the record is still there, so the purge of a deletion
+     * can be repeated by its number.
+     */
+    KeyPurge purge(PurgeRequest request) throws IOException {
+        long saved = Math.max(savedRevision, Math.min(history.deletedFrom() - 1, history.revision()));
+        KeyPurge purge = new KeyPurge(request.target(), groups, index(), saved);
+        purge.plan(bin);
+        if (request.mode() == Mode.WRITE) {
+            savedRevision = saved;
+            bin.purge(purge::purges, saved);
+            purge.change(deletedGroups);
+            publish();
+        }
+        return purge;
     }
 
     /** Removes deletions whose values are neither in the history nor in the bin. */

@@ -9,9 +9,9 @@ import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The recorded deletions on disk: a record for each change of a group, of which the last one counts. Written anew when most records are outdated. Owned by the
- * recorder's thread.
+ * The recorded deletions on disk: a record for each change of a group, of which the last one counts. Written anew when most records are outdated, and when
+ * groups were removed, so that their names leave the disk. Owned by the recorder's thread.
  */
 final class GroupFile implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(GroupFile.class);
@@ -32,6 +32,8 @@ final class GroupFile implements Closeable {
     private final DeletedGroups groups;
     private RecordFile file;
     private long currentBytes;
+    /** {@link DeletedGroups#removals} when the file was written anew. */
+    private long writtenRemovals;
 
     private GroupFile(Path path, DeletedGroups groups) throws IOException {
         this.path = path;
@@ -70,15 +72,19 @@ final class GroupFile implements Closeable {
     private RecordFile write(DeletedGroups now) throws IOException {
         Path unfinished = path.resolveSibling("deletions.tmp");
         RecordFile written = RecordFile.create(unfinished);
-        ByteArrayOutputStream number = new ByteArrayOutputStream();
-        new DataOutputStream(number).writeLong(now.nextNumber() - 1);
-        written.add(number.toByteArray());
-        for (Group group : now.all()) {
-            written.add(record(group));
+        try {
+            written.add(ByteBuffer.allocate(Long.BYTES).putLong(now.nextNumber() - 1).array());
+            for (Group group : now.all()) {
+                written.add(record(group));
+            }
+            written.sync();
+            RecordFile.rename(unfinished, path);
+        } catch (IOException failure) {
+            written.close();
+            throw failure;
         }
-        written.sync();
-        Files.move(unfinished, path, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
         currentBytes = written.sizeBytes();
+        writtenRemovals = now.removals();
         return written;
     }
 
@@ -87,10 +93,12 @@ final class GroupFile implements Closeable {
         file.add(record(group));
     }
 
+    /** Removals are durable on return, and additions are written. */
     void flush(DeletedGroups now) throws IOException {
-        if (file.sizeBytes() > SMALL_BYTES + 2 * currentBytes) {
-            file.close();
+        if (now.removals() != writtenRemovals || file.sizeBytes() > SMALL_BYTES + 2 * currentBytes) {
+            RecordFile old = file;
             file = write(now);
+            old.close();
         } else {
             file.flush();
         }

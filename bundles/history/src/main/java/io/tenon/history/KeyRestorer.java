@@ -2,8 +2,8 @@ package io.tenon.history;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.Refusal;
-import io.tenon.api.RefusedException;
 import io.tenon.api.Refusals;
+import io.tenon.api.RefusedException;
 import io.tenon.api.StatusCode;
 import io.tenon.api.history.RestoreRequest;
 import io.tenon.api.history.RestoreRequest.Leaseless;
@@ -26,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -61,6 +62,7 @@ final class KeyRestorer {
     private long changed;
     private long leaseEnded;
     private long tooLarge;
+    private long deletedAgain;
 
     /** What happens to a key that exists with another value. */
     enum Existing { KEEP, REPLACE }
@@ -71,8 +73,17 @@ final class KeyRestorer {
         Optional<WantedKey> next() throws InterruptedException, IOException;
     }
 
-    /** A key as it should be again. */
-    record WantedKey(ByteString key, ByteString value, long lease) {
+    /**
+     * A key as it should be again.
+     *
+     * @param deletedAgain whether a later value of the key was deleted, too: then the key stays absent
+     */
+    record WantedKey(ByteString key, ByteString value, long lease, BooleanSupplier deletedAgain) {
+
+        /** A key that is restored whatever was deleted since. */
+        WantedKey(ByteString key, ByteString value, long lease) {
+            this(key, value, lease, () -> false);
+        }
 
         int sizeBytes() {
             return key.size() + value.size();
@@ -123,8 +134,8 @@ final class KeyRestorer {
     }
 
     /** @param gone keys that should have come, but have no value any more */
-    RestoreResult result(long gone) {
-        return new RestoreResult(total, restored, bytes, withLease, same, changed, leaseEnded, gone, tooLarge);
+    RestoreResult result(long gone, List<String> warnings) {
+        return new RestoreResult(total, restored, bytes, withLease, same, changed, leaseEnded, gone, tooLarge, deletedAgain, warnings);
     }
 
     private void send(List<WantedKey> keys) throws InterruptedException {
@@ -150,7 +161,7 @@ final class KeyRestorer {
     private void tellProgress() {
         if (System.nanoTime() - nextProgressNanos >= 0) {
             nextProgressNanos = System.nanoTime() + PROGRESS_NANOS;
-            progress.accept(result(0));
+            progress.accept(result(0, List.of()));
         }
     }
 
@@ -163,6 +174,10 @@ final class KeyRestorer {
         }
         if (now.isPresent() && existing == Existing.KEEP) {
             changed++;
+            return Optional.empty();
+        }
+        if (now.isEmpty() && wanted.deletedAgain.getAsBoolean()) {
+            deletedAgain++;
             return Optional.empty();
         }
         return attach(wanted, now.map(KeyValue::getModRevision).orElse(0L));
@@ -232,6 +247,10 @@ final class KeyRestorer {
         Optional<KeyValue> now = node.read(write.wanted.key());
         if (now.isPresent() && now.get().getValue().equals(write.wanted.value())) {
             count(new Write(write.wanted, write.seenRevision, now.get().getLease()));
+            return false;
+        }
+        if (now.isEmpty() && write.wanted.deletedAgain.getAsBoolean()) {
+            deletedAgain++;
             return false;
         }
         boolean unchanged = now.map(KeyValue::getModRevision).orElse(0L) == write.seenRevision;

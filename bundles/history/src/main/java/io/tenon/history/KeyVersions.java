@@ -1,83 +1,119 @@
 package io.tenon.history;
 
 import com.google.protobuf.ByteString;
+import io.tenon.api.history.KeyRecovery.VersionOption;
 import io.tenon.api.history.KeyVersion;
 import io.tenon.api.kv.KeyHistory;
-import io.tenon.api.kv.KeyHistory.DeletedKey;
 import io.tenon.api.kv.KeyHistory.KeyRevision;
 import io.tenon.api.kv.KeyHistory.Place;
 import io.tenon.history.DeletedGroups.Group;
 import io.tenon.wire.mvccpb.KeyValue;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
-/** Finds the versions of a key: in the keyspace's history, and in the recycle bin if the key was deleted before the last compaction. */
+/**
+ * Finds the newest versions of a key: in the keyspace's history, and in the recycle bin if the key was deleted before the last compaction. Used once, by one
+ * thread; blocks on the disk.
+ */
 final class KeyVersions {
-    /** Of all values together. Older versions are left out beyond it. */
-    private static final long MOST_BYTES = 16 << 20;
+    /** Of all versions together. Older versions are left out beyond it. */
+    static final long MAX_BYTES = 16 << 20;
+    /** Of the heap beside the value, so that versions with empty values are limited, too. */
+    private static final int VERSION_BYTES = 1 << 10;
 
     private final KeyHistory history;
     private final RecorderThread.Opened open;
-    /** By revision; empty for a deletion. */
-    private final TreeMap<Long, Optional<KeyValue>> found = new TreeMap<>();
+    private final ByteString key;
+    private final int maxVersions;
+    /** By revision. Has one version more than is shown, to tell what the last one changed. */
+    private final TreeMap<Long, Version> found = new TreeMap<>();
+    private long foundBytes;
+    /** Versions up to this revision are left out, so that the list has no holes. */
+    private long droppedRevision = -1;
 
-    KeyVersions(KeyHistory history, RecorderThread.Opened open) {
+    /** @param value empty for a deletion */
+    private record Version(Optional<ByteString> value, long lease) {
+        static final Version DELETION = new Version(Optional.empty(), 0);
+
+        static Version of(KeyValue kv) {
+            return new Version(Optional.of(kv.getValue()), kv.getLease());
+        }
+
+        long sizeBytes() {
+            return (long) VERSION_BYTES + value.map(ByteString::size).orElse(0);
+        }
+    }
+
+    KeyVersions(KeyHistory history, RecorderThread.Opened open, ByteString key, int maxVersions) {
         this.history = history;
         this.open = open;
+        this.key = key;
+        this.maxVersions = maxVersions;
     }
 
-    List<KeyVersion> of(ByteString key, int most) {
-        List<KeyRevision> revisions = history.revisions(key);
-        long bytes = 0;
-        // One more than is shown, to tell what the last one changed.
-        for (KeyRevision one : revisions.subList(0, (int) Math.min(revisions.size(), most + 1L))) {
-            long readable = Math.max(one.revision(), history.compactRevision());
-            found.put(one.revision(), one.deleted() ? Optional.empty() : history.valueBefore(key, readable + 1).map(NodeRequests::parse));
-            bytes += found.get(one.revision()).map(kv -> kv.getValue().size()).orElse(0);
-            if (bytes > MOST_BYTES && found.size() > 1) {
-                break;
-            }
-        }
-        if (found.size() == revisions.size() && found.size() <= most) {
-            addSaved(key);
+    /** Newest first. */
+    List<KeyVersion> list(Set<VersionOption> options) {
+        addFromKeyspace();
+        if (options.contains(VersionOption.RECYCLE_BIN) && droppedRevision < 0) {
+            addFromBin();
         }
         RevisionTimes.Lookup times = open.times().lookup();
-        List<KeyVersion> versions = new ArrayList<>();
-        for (Map.Entry<Long, Optional<KeyValue>> one : found.descendingMap().entrySet()) {
-            Optional<KeyValue> before = Optional.ofNullable(found.lowerEntry(one.getKey())).flatMap(Map.Entry::getValue);
-            List<String> changes = one.getValue().isPresent() && before.isPresent()
-                    ? ValueChanges.between(before.get().getValue(), one.getValue().get().getValue()) : List.of();
-            versions.add(new KeyVersion(one.getKey(), times.time(one.getKey()), one.getValue().map(KeyValue::getValue),
-                    one.getValue().map(KeyValue::getLease).orElse(0L), changes));
-            if (versions.size() == most) {
-                break;
-            }
-        }
-        return versions;
+        return found.descendingMap().entrySet().stream().limit(maxVersions).map(one -> new KeyVersion(one.getKey(), times.time(one.getKey()),
+                one.getValue().value, one.getValue().lease, options.contains(VersionOption.CHANGES) ? changes(one.getKey()) : List.of())).toList();
     }
 
-    private void addSaved(ByteString key) {
-        for (Group group : open.recorder().groups()) {
-            if (group.isOfSingleKeys() ? group.hasKey(key) : key.startsWith(group.prefix())) {
-                try (RecycleBin.Values values = open.bin().read(Place.of(group.firstRevision()), group.lastRevision())) {
-                    values.forEachRemaining(deleted -> add(key, deleted));
-                } catch (IOException failure) {
-                    throw new UncheckedIOException("the recycle bin cannot be read", failure);
+    private List<String> changes(long revision) {
+        Optional<ByteString> before = Optional.ofNullable(found.lowerEntry(revision)).flatMap(older -> older.getValue().value);
+        return before.flatMap(old -> found.get(revision).value.map(now -> ValueChanges.between(old, now))).orElse(List.of());
+    }
+
+    private void addFromKeyspace() {
+        for (KeyRevision one : history.revisions(key)) {
+            Optional<Version> version = one.deleted() ? Optional.of(Version.DELETION)
+                    : history.valueBefore(key, Math.max(one.revision(), history.compactRevision()) + 1).map(NodeRequests::parse)
+                            .filter(kv -> kv.getModRevision() == one.revision()).map(Version::of);
+            version.ifPresent(present -> add(one.revision(), present)); // otherwise a compaction has removed it meanwhile
+            if (droppedRevision >= 0) {
+                return;
+            }
+        }
+    }
+
+    /** Reads each file of the bin at most once, however many deletions may have the key. */
+    private void addFromBin() {
+        List<Group> fitting = open.recorder().groups().stream()
+                .filter(group -> group.isOfSingleKeys() ? group.hasKey(key) : key.startsWith(group.prefix())).toList();
+        if (fitting.isEmpty()) {
+            return;
+        }
+        long from = fitting.stream().mapToLong(Group::firstRevision).min().orElseThrow();
+        try (RecycleBin.Values values = open.bin().read(Place.of(from), fitting.stream().mapToLong(Group::lastRevision).max().orElseThrow())) {
+            values.forEachRemaining(deleted -> {
+                KeyValue kv = DeletionRecorder.keyValue(deleted);
+                if (kv.getKey().equals(key)) {
+                    add(kv.getModRevision(), Version.of(kv));
+                    add(deleted.place().revision(), Version.DELETION);
                 }
-            }
+            });
+        } catch (IOException failure) {
+            throw new UncheckedIOException("the recycle bin cannot be read", failure);
         }
     }
 
-    private void add(ByteString key, DeletedKey deleted) {
-        KeyValue kv = DeletionRecorder.keyValue(deleted);
-        if (kv.getKey().equals(key)) {
-            found.putIfAbsent(kv.getModRevision(), Optional.of(kv));
-            found.putIfAbsent(deleted.place().revision(), Optional.empty());
+    /** Drops the oldest versions beyond the limits. Two stay in any case: a deletion and its value, however large that is. */
+    private void add(long revision, Version version) {
+        if (revision > droppedRevision && found.putIfAbsent(revision, version) == null) {
+            foundBytes += version.sizeBytes();
+        }
+        while (found.size() > maxVersions + 1L || foundBytes > MAX_BYTES && found.size() > 2) {
+            Map.Entry<Long, Version> oldest = found.pollFirstEntry();
+            foundBytes -= oldest.getValue().sizeBytes();
+            droppedRevision = oldest.getKey();
         }
     }
 }

@@ -41,6 +41,11 @@ final class MissedRevisions {
         return spans.isEmpty();
     }
 
+    /** 0 if there is none. */
+    long lastRevision() {
+        return spans.isEmpty() ? 0 : spans.getLast().to;
+    }
+
     Span first() {
         return spans.getFirst();
     }

@@ -44,6 +44,11 @@ final class NodeRequests {
         writer = NodeOwner.writer(services.gate, services.proposals);
     }
 
+    /** Waits until this member has applied all that the cluster has committed. */
+    void catchUp() throws InterruptedException {
+        ReplyFuture.of(services.proposals::awaitLinearizable);
+    }
+
     int mostOperations() {
         return config.limits().maxTxnOps();
     }

@@ -1,8 +1,10 @@
 package io.tenon.history;
 
 import io.tenon.api.Refusal;
+import io.tenon.api.RefusedException;
 import io.tenon.api.StatusCode;
 import io.tenon.api.config.NodeConfig;
+import io.tenon.api.history.PurgeRequest;
 import io.tenon.api.kv.KeyHistory;
 import io.tenon.api.loop.LoopHost;
 import io.tenon.spi.history.HistoryKeeper.News;
@@ -26,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives the recorder its work in turn, on a thread that may block. There is no thread while there is nothing to record. Thread-safe; only {@link #await} and
- * {@link #close} wait.
+ * Gives the recorder its work in turn, on a thread that may block. There is no thread while there is nothing to record. Thread-safe; only {@link #await},
+ * {@link #purge} and {@link #close} wait.
  */
 final class RecorderThread {
     private static final Logger LOG = LoggerFactory.getLogger(RecorderThread.class);
@@ -149,9 +151,32 @@ final class RecorderThread {
         return taken ? saved : CompletableFuture.completedFuture(null);
     }
 
-    /** Removes saved values that are too old. */
+    /** Purges after the work that waits, and blocks until that is done. */
+    KeyPurge purge(PurgeRequest request) throws IOException, InterruptedException {
+        CompletableFuture<KeyPurge> purged = new CompletableFuture<>();
+        boolean taken = add(open -> {
+            try {
+                purged.complete(open.recorder.purge(request));
+            } catch (IOException | RuntimeException failure) {
+                purged.completeExceptionally(failure);
+            }
+        });
+        if (!taken) {
+            throw unusable("the bundle history stops");
+        }
+        try {
+            return purged.get();
+        } catch (ExecutionException failed) {
+            if (failed.getCause() instanceof RefusedException refused) {
+                throw refused;
+            }
+            throw new IOException(failed.getCause().toString(), failed);
+        }
+    }
+
+    /** Removes saved values that are too old, and records without values. */
     void expire() {
-        if (opened().filter(open -> open.bin.size().sizeBytes() > 0).isPresent()) {
+        if (opened().filter(open -> open.bin.size().sizeBytes() > 0 || !open.recorder.groups().isEmpty()).isPresent()) {
             add(open -> open.recorder.expire(Instant.now()));
         }
     }

@@ -9,12 +9,12 @@ import io.tenon.api.config.NodeConfig;
 import io.tenon.api.history.DeletedGroup;
 import io.tenon.api.history.KeyRecovery;
 import io.tenon.api.history.KeyVersion;
+import io.tenon.api.history.PurgeRequest;
+import io.tenon.api.history.PurgeResult;
 import io.tenon.api.history.RestoreRequest;
 import io.tenon.api.history.RestoreRequest.Mode;
 import io.tenon.api.history.RestoreResult;
 import io.tenon.api.kv.KeyHistory;
-import io.tenon.api.kv.KeyHistory.DeletedKey;
-import io.tenon.api.kv.KeyHistory.Place;
 import io.tenon.api.kv.KeyValues;
 import io.tenon.api.lease.Leases;
 import io.tenon.api.loop.LoopHost;
@@ -27,13 +27,13 @@ import io.tenon.history.KeyRestorer.WantedKey;
 import io.tenon.spi.history.HistoryKeeper;
 import io.tenon.wire.mvccpb.KeyValue;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.util.Comparator;
-import java.util.HashMap;
+import java.util.EnumSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -46,10 +46,14 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Restores keys for the shell and others, and connects the parts of this bundle. Thread-safe. */
 @Component(service = {KeyRecovery.class, HistoryKeeper.class, MetricSource.class}, immediate = true)
 public final class RecoveryService implements KeyRecovery, HistoryKeeper, MetricSource {
+    private static final Logger LOG = LoggerFactory.getLogger(RecoveryService.class);
+
     private final KeyHistory history;
     private final NodeRequests node;
     private final RecorderThread recorder;
@@ -116,7 +120,27 @@ public final class RecoveryService implements KeyRecovery, HistoryKeeper, Metric
 
     @Override
     public List<KeyVersion> versions(ByteString key, int most) {
-        return new KeyVersions(history, recorder.await()).of(key, most);
+        return versions(key, most, EnumSet.allOf(VersionOption.class));
+    }
+
+    @Override
+    public List<KeyVersion> versions(ByteString key, int most, Set<VersionOption> options) {
+        return new KeyVersions(history, recorder.await(), key, most).list(options);
+    }
+
+    @Override
+    public PurgeResult purge(PurgeRequest request) throws InterruptedException {
+        RecorderThread.Opened open = recorder.await();
+        try {
+            PurgeResult result = recorder.purge(request).result(history, open.bin());
+            if (request.mode() == Mode.WRITE) {
+                // Without the key, whose name may be the secret.
+                LOG.info("purged deleted keys values={} records={} not-compacted={}", result.values(), result.records(), result.notCompacted());
+            }
+            return result;
+        } catch (IOException | UncheckedIOException failure) {
+            throw refusal(StatusCode.UNAVAILABLE, "the purge is incomplete, and the same command continues it: " + failure.getMessage());
+        }
     }
 
     @Override
@@ -124,10 +148,11 @@ public final class RecoveryService implements KeyRecovery, HistoryKeeper, Metric
         RecorderThread.Opened open = recorder.await();
         if (request.mode() == Mode.WRITE) {
             node.logIn();
+            node.catchUp(); // a member that is behind does not know all later deletions
         }
         try {
             return switch (request.source()) {
-                case RestoreRequest.Deleted deleted -> undelete(group(open, deleted.number()), open, new KeyRestorer(node, request, Existing.KEEP, progress));
+                case RestoreRequest.Deleted deleted -> undelete(deleted.number(), open, new KeyRestorer(node, request, Existing.KEEP, progress));
                 case RestoreRequest.PastTime past ->
                         restore(past.prefix(), revision(open, past.time()), new KeyRestorer(node, request, Existing.REPLACE, progress));
                 case RestoreRequest.PastRevision past -> restore(past.prefix(), past.revision(), new KeyRestorer(node, request, Existing.REPLACE, progress));
@@ -142,44 +167,12 @@ public final class RecoveryService implements KeyRecovery, HistoryKeeper, Metric
         return Refusal.of(code, text).asException();
     }
 
-    private static Group group(RecorderThread.Opened open, long number) {
-        return open.recorder().groups().stream().filter(group -> group.number() == number).findFirst()
-                .orElseThrow(() -> refusal(StatusCode.NOT_FOUND, "there is no deletion " + number + " on this member; 'deleted' lists them"));
-    }
-
-    private RestoreResult undelete(Group group, RecorderThread.Opened open, KeyRestorer restorer) throws InterruptedException, IOException {
-        // Other groups may have deleted keys of the same folder between these.
-        Set<Long> ofOthers = group.isOfSingleKeys() ? DeletedGroups.revisionsOfSeveral(open.recorder().groups()) : Set.of();
-        Map<ByteString, Place> newest = new HashMap<>();
-        long[] found = {0};
-        if (group.isOfSingleKeys()) {
-            try (DeletedValues values = new DeletedValues(history, open.bin(), group.firstRevision(), group.lastRevision())) {
-                values.forEachRemaining(deleted -> {
-                    ByteString key = DeletionRecorder.keyValue(deleted).getKey();
-                    if (!ofOthers.contains(deleted.place().revision()) && group.hasKey(key)) {
-                        newest.put(key, deleted.place());
-                        found[0]++;
-                    }
-                });
-            }
+    private RestoreResult undelete(long number, RecorderThread.Opened open, KeyRestorer restorer) throws InterruptedException, IOException {
+        Group group = DeletedGroups.numbered(open.recorder().groups(), number);
+        try (UndeletedKeys keys = new UndeletedKeys(history, open.bin(), open.recorder().index(), group)) {
+            restorer.restore(keys);
+            return restorer.result(keys.gone(), List.of());
         }
-        try (DeletedValues values = new DeletedValues(history, open.bin(), group.firstRevision(), group.lastRevision())) {
-            restorer.restore(() -> {
-                while (values.hasNext()) {
-                    DeletedKey deleted = values.next();
-                    KeyValue kv = DeletionRecorder.keyValue(deleted);
-                    if (!group.isOfSingleKeys()) {
-                        found[0]++;
-                        return Optional.of(wanted(kv));
-                    }
-                    if (deleted.place().equals(newest.get(kv.getKey()))) {
-                        return Optional.of(wanted(kv));
-                    }
-                }
-                return Optional.empty();
-            });
-        }
-        return restorer.result(Math.max(0, group.keys() - found[0]));
     }
 
     private static WantedKey wanted(KeyValue kv) {
@@ -207,14 +200,14 @@ public final class RecoveryService implements KeyRecovery, HistoryKeeper, Metric
         try (PastKeys past = new PastKeys(node.read(prefix, revision))) {
             restorer.restore(() -> past.next().map(RecoveryService::wanted));
         }
-        return restorer.result(0);
+        return restorer.result(0, List.of());
     }
 
     private static RestoreResult restore(RestoreRequest.Backup backup, KeyRestorer restorer) throws InterruptedException, IOException {
         try (BackupKeys keys = BackupKeys.open(backup.file(), backup.prefix())) {
             restorer.restore(() -> keys.next().map(kv -> new WantedKey(backup.into().concat(kv.getKey().substring(backup.prefix().size())), kv.getValue(),
                     kv.getLease())));
+            return restorer.result(0, keys.warnings());
         }
-        return restorer.result(0);
     }
 }

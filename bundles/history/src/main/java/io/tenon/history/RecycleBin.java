@@ -9,12 +9,10 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -23,6 +21,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -30,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Values of deleted keys, saved before a compaction removed them. The files are written once, each for some of the revisions. The recorder's thread writes
- * and removes them; any thread reads.
+ * Values of deleted keys, saved before a compaction removed them. Each file has some of the revisions, and is only ever replaced as a whole. The
+ * recorder's thread writes and removes them; any thread reads.
  */
 final class RecycleBin {
     private static final int LARGEST_PART_BYTES = 16 << 20;
@@ -42,6 +41,7 @@ final class RecycleBin {
     private static final Logger LOG = LoggerFactory.getLogger(RecycleBin.class);
     private static final Pattern NAME = Pattern.compile("(\\p{XDigit}{16})-(\\p{XDigit}{16})-(\\p{XDigit}{16})\\.bin");
     private static final String UNFINISHED = "unfinished";
+    private static final String PURGED = "purged";
     /** Place of the last record of a file, which has the number of those before it. */
     private static final long END = -1;
     private static final int PLACE_BYTES = 2 * Long.BYTES;
@@ -53,6 +53,9 @@ final class RecycleBin {
     private final Path folder;
     private final Limits limits;
     private volatile List<Part> parts;
+    /** Of {@link #parts}. */
+    private volatile RevisionSpans<Part> spans;
+    private long purgedRevision;
 
     /**
      * @param bytes    of all files; 0 for no bin
@@ -70,10 +73,22 @@ final class RecycleBin {
     private record Part(Path path, Place first, long lastRevision, Instant time, long sizeBytes, long keys) {
     }
 
-    private RecycleBin(Path folder, Limits limits, List<Part> parts) {
+    private RecycleBin(Path folder, Limits limits, List<Part> found) throws IOException {
         this.folder = folder;
         this.limits = limits;
-        this.parts = parts;
+        publish(found);
+        Path purged = folder.resolve(PURGED);
+        if (Files.exists(purged)) {
+            purgedRevision = RecordFile.last(purged, Long.BYTES).map(record -> ByteBuffer.wrap(record).getLong()).orElseGet(() -> {
+                LOG.warn("the revision of the last purge is damaged; run that purge again file={}", purged);
+                return 0L;
+            });
+        }
+    }
+
+    private void publish(List<Part> all) {
+        parts = all.stream().sorted(BY_PLACE).toList();
+        spans = new RevisionSpans<>(parts, part -> part.first.revision(), Part::lastRevision);
     }
 
     static RecycleBin open(Path folder, Limits limits) throws IOException {
@@ -89,8 +104,7 @@ final class RecycleBin {
                 }
             }
         }
-        found.sort(BY_PLACE);
-        RecycleBin bin = new RecycleBin(folder, limits, List.copyOf(found));
+        RecycleBin bin = new RecycleBin(folder, limits, found);
         bin.trim(Instant.EPOCH); // no value is too old yet: the clock may be wrong until the machine has asked a time server
         return bin;
     }
@@ -111,19 +125,112 @@ final class RecycleBin {
 
     /** Whether there may be values of keys that were deleted in these revisions. */
     boolean has(long fromRevision, long toRevision) {
-        return parts.stream().anyMatch(part -> part.first.revision() <= toRevision && part.lastRevision >= fromRevision);
+        return spans.overlapping(fromRevision, toRevision).isPresent();
     }
 
-    /** Removes the oldest files beyond the limits. */
+    /** Removes the oldest files beyond the limits. The removal is durable on return. */
     void trim(Instant now) throws IOException {
-        List<Part> kept = new ArrayList<>(parts);
+        List<Part> all = parts;
         long sizeBytes = size().sizeBytes();
-        while (!kept.isEmpty() && (sizeBytes > limits.bytes || kept.size() > MOST_PARTS || kept.getFirst().time.plus(limits.age).isBefore(now))) {
-            Part oldest = kept.removeFirst();
-            sizeBytes -= oldest.sizeBytes;
-            parts = List.copyOf(kept);
-            Files.deleteIfExists(oldest.path);
+        int removed = 0;
+        while (removed < all.size()
+                && (sizeBytes > limits.bytes || all.size() - removed > MOST_PARTS || all.get(removed).time.plus(limits.age).isBefore(now))) {
+            Files.deleteIfExists(all.get(removed).path);
+            sizeBytes -= all.get(removed++).sizeBytes;
         }
+        if (removed > 0) {
+            publish(all.subList(removed, all.size()));
+            RecordFile.syncFolder(folder);
+        }
+    }
+
+    /** Values up to this revision must not be saved again, because some of them were purged; 0 before the first purge. */
+    long purgedRevision() {
+        return purgedRevision;
+    }
+
+    /**
+     * Removes values, and the unreadable rest of damaged files, which may have any value. The removal is durable on return; after a crash each file has all its
+     * values, or lacks these.
+     *
+     * @param savedRevision up to which compactions have saved values. A start may repeat such a compaction, which must not bring purged values back
+     */
+    void purge(Predicate<DeletedKey> unwanted, long savedRevision) throws IOException {
+        try {
+            if (savedRevision > purgedRevision) {
+                try (RecordFile mark = RecordFile.create(folder.resolve(UNFINISHED))) {
+                    mark.add(ByteBuffer.allocate(Long.BYTES).putLong(savedRevision).array());
+                    mark.sync();
+                }
+                RecordFile.rename(folder.resolve(UNFINISHED), folder.resolve(PURGED));
+                purgedRevision = savedRevision;
+            }
+            purgeParts(unwanted);
+        } finally {
+            Files.deleteIfExists(folder.resolve(UNFINISHED));
+        }
+        RecordFile.syncFolder(folder);
+    }
+
+    private void purgeParts(Predicate<DeletedKey> unwanted) throws IOException {
+        List<Part> before = parts;
+        List<Part> after = new ArrayList<>();
+        int done = 0;
+        try {
+            for (; done < before.size(); done++) {
+                Part part = before.get(done);
+                (needsPurge(part, unwanted) ? rewrite(part, unwanted) : Optional.of(part)).ifPresent(after::add);
+            }
+        } finally {
+            after.addAll(before.subList(done, before.size()));
+            publish(after);
+        }
+    }
+
+    private static boolean needsPurge(Part part, Predicate<DeletedKey> unwanted) throws IOException {
+        try (PartReader values = new PartReader(part.path)) {
+            for (Optional<DeletedKey> key = values.next(); key.isPresent(); key = values.next()) {
+                if (unwanted.test(key.get())) {
+                    return true;
+                }
+            }
+            return values.damaged;
+        }
+    }
+
+    /** Empty if no value is left. The file keeps its name and its time, by which it expires. */
+    private Optional<Part> rewrite(Part part, Predicate<DeletedKey> unwanted) throws IOException {
+        Path unfinished = folder.resolve(UNFINISHED);
+        long keys = 0;
+        try (PartReader values = new PartReader(part.path); RecordFile file = RecordFile.create(unfinished)) {
+            for (Optional<DeletedKey> key = values.next(); key.isPresent(); key = values.next()) {
+                if (!unwanted.test(key.get())) {
+                    file.add(record(key.get().place(), key.get().kv()));
+                    keys++;
+                }
+            }
+            if (keys == 0) {
+                Files.delete(part.path);
+                return Optional.empty();
+            }
+            file.add(record(new Place(END, keys), ByteString.EMPTY));
+            file.flush();
+            Files.setLastModifiedTime(unfinished, FileTime.from(part.time));
+            file.sync();
+            RecordFile.rename(unfinished, part.path);
+            return Optional.of(new Part(part.path, part.first, part.lastRevision, part.time, file.sizeBytes(), keys));
+        }
+    }
+
+    private static byte[] record(Place place, ByteString kv) {
+        byte[] record = new byte[PLACE_BYTES + kv.size()];
+        ByteBuffer.wrap(record).putLong(place.revision()).putLong(place.sub());
+        kv.copyTo(record, PLACE_BYTES);
+        return record;
+    }
+
+    private static boolean isBefore(Place place, Place other) {
+        return place.revision() < other.revision() || place.revision() == other.revision() && place.sub() < other.sub();
     }
 
     /** Values of keys that were deleted from a place up to a revision, in this order. A damaged file gives what is before the damage. */
@@ -172,14 +279,12 @@ final class RecycleBin {
                     Files.delete(folder.resolve(UNFINISHED)); // a crash interrupted the compaction, which had removed some of these values
                     return;
                 }
-                Files.move(folder.resolve(UNFINISHED), path, StandardCopyOption.ATOMIC_MOVE);
-                syncNames();
+                RecordFile.rename(folder.resolve(UNFINISHED), path);
                 oldest = oldest.or(() -> Optional.of(path));
                 List<Part> all = new ArrayList<>(parts);
                 all.removeIf(part -> part.path.equals(path));
                 all.add(new Part(path, first, lastRevision, Instant.now(), full.sizeBytes(), keys));
-                all.sort(BY_PLACE);
-                parts = List.copyOf(all);
+                publish(all);
             }
             trim(Instant.now());
         }
@@ -190,19 +295,6 @@ final class RecycleBin {
                 throw new IOException("the values of this compaction need more than the " + limits.bytes
                         + " bytes of --tenon-recycle-bin-bytes, so the oldest of them are lost");
             }
-        }
-
-        private void syncNames() throws IOException {
-            try (FileChannel names = FileChannel.open(folder, StandardOpenOption.READ)) {
-                names.force(true);
-            }
-        }
-
-        private static byte[] record(Place place, ByteString kv) {
-            byte[] record = new byte[PLACE_BYTES + kv.size()];
-            ByteBuffer.wrap(record).putLong(place.revision()).putLong(place.sub());
-            kv.copyTo(record, PLACE_BYTES);
-            return record;
         }
 
         /** Drops values that were not finished. */
@@ -220,6 +312,7 @@ final class RecycleBin {
         private final Path path;
         private final RecordFile.Reader records;
         private long keys;
+        private boolean damaged;
 
         PartReader(Path path) throws IOException {
             this.path = path;
@@ -230,6 +323,7 @@ final class RecycleBin {
             Optional<byte[]> record = records.next();
             if (record.isEmpty() || record.get().length < PLACE_BYTES) {
                 LOG.warn("a file of deleted values is damaged, the values behind that place are lost file={} at-byte={}", path, records.validBytes());
+                damaged = true;
                 return Optional.empty();
             }
             ByteBuffer bytes = ByteBuffer.wrap(record.get());
@@ -285,9 +379,9 @@ final class RecycleBin {
                         open = open(left.next().path);
                     }
                     Optional<DeletedKey> key = open.isPresent() ? open.get().next() : Optional.empty();
-                    if (key.isEmpty()) {
+                    if (key.isEmpty() || key.get().place().revision() > toRevision) {
                         close();
-                    } else if (isAsked(key.get().place())) {
+                    } else if (!isBefore(key.get().place(), from)) {
                         from = new Place(key.get().place().revision(), key.get().place().sub() + 1);
                         return key;
                     }
@@ -298,18 +392,13 @@ final class RecycleBin {
             }
         }
 
-        /** Empty if the file was removed since, because it was the oldest. */
+        /** Empty if the file was removed since, because it was the oldest or was purged. */
         private static Optional<PartReader> open(Path path) throws IOException {
             try {
                 return Optional.of(new PartReader(path));
             } catch (NoSuchFileException removed) {
                 return Optional.empty();
             }
-        }
-
-        private boolean isAsked(Place place) {
-            boolean before = place.revision() < from.revision() || place.revision() == from.revision() && place.sub() < from.sub();
-            return !before && place.revision() <= toRevision;
         }
 
         @Override

@@ -166,7 +166,7 @@ final class RevisionTimes implements Closeable {
             while (at > 0 && marks.revisions[at - 1] == revision) {
                 at--; // the end of the records and their next begin have the same revision again
             }
-            boolean known = at < marks.seconds.length && (at == 0 ? found >= 0 : !isAfterPause(at));
+            boolean known = at < marks.seconds.length && (at == 0 ? found >= 0 && !marks.begins.get(0) : !isAfterPause(at));
             return known ? Optional.of(Instant.ofEpochSecond(marks.seconds[at])) : Optional.empty();
         }
 

@@ -11,6 +11,7 @@ import io.tenon.spi.history.HistoryKeeper.Deletion;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -48,7 +49,9 @@ class DeletedGroupsTest {
         deleteKey(102, "/app/e");
         deleteRange(103, "/app/x", "/b", 7);
         assertEquals(List.of("1 /app/ 2", "2 /app/ 3", "3 / 7"), shown());
-        assertEquals(List.of(11L, 13L), DeletedGroups.revisionsOfSeveral(groups.all()).stream().sorted().toList());
+        GroupIndex index = new GroupIndex(groups.all(), _ -> true);
+        assertEquals(List.of(1L, 2L, 1L, 3L), LongStream.rangeClosed(10, 13).mapToObj(of -> index.find(of, ByteString.copyFromUtf8("/app/c")))
+                .map(group -> group.orElseThrow().number()).toList());
     }
 
     @Test

@@ -1,30 +1,28 @@
 package io.tenon.history;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import io.tenon.api.Refusals;
 import io.tenon.api.RefusedException;
 import io.tenon.api.history.DeletedGroup.Request;
-import io.tenon.api.kv.KeyHistory;
 import io.tenon.history.DeletedGroups.Group;
 import io.tenon.spi.history.HistoryKeeper;
 import io.tenon.spi.history.HistoryKeeper.Deletion;
 import io.tenon.spi.history.HistoryKeeper.News;
-import io.tenon.spi.storage.EngineClosedException;
-import io.tenon.wire.mvccpb.KeyValue;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,61 +35,6 @@ class DeletionRecorderTest {
     private final PastDeletions history = new PastDeletions();
     /** Of the newest recorder. */
     private RevisionTimes times;
-
-    /** Deletions in the order of their places; those before the first readable revision are refused. */
-    private static final class PastDeletions implements KeyHistory {
-        private final List<DeletedKey> deleted = new ArrayList<>();
-        private long readable;
-        /** Pages that can be read before a compaction removes everything. */
-        private int pagesLeft = Integer.MAX_VALUE;
-        /** Reads that fail because the engine is away. */
-        private int closedReads;
-
-        void add(long revision, long sub, String key, long lease) {
-            KeyValue kv = KeyValue.newBuilder().setKey(ByteString.copyFromUtf8(key)).setValue(ByteString.copyFromUtf8("value of " + key)).setLease(lease)
-                    .build();
-            deleted.add(new DeletedKey(new Place(revision, sub), kv.toByteString()));
-        }
-
-        @Override
-        public long revision() {
-            return Long.MAX_VALUE;
-        }
-
-        @Override
-        public long compactRevision() {
-            return readable - 1;
-        }
-
-        @Override
-        public Page read(long fromRevision, int mostRevisions, long mostBytes) {
-            throw new AssertionError("only deletions are read");
-        }
-
-        @Override
-        public Optional<ByteString> valueBefore(ByteString key, long revision) {
-            throw new AssertionError("only deletions are read");
-        }
-
-        @Override
-        public long deletedFrom() {
-            return readable;
-        }
-
-        /** A page has two keys. */
-        @Override
-        public DeletedPage deleted(Place from, long toRevision) {
-            if (closedReads-- > 0) {
-                throw new EngineClosedException();
-            }
-            if (from.revision() < readable || pagesLeft-- == 0) {
-                throw Refusals.COMPACTED.asException();
-            }
-            List<DeletedKey> left = deleted.stream().filter(key -> key.place().revision() <= toRevision).filter(key ->
-                    key.place().revision() > from.revision() || key.place().revision() == from.revision() && key.place().sub() >= from.sub()).toList();
-            return new DeletedPage(left.subList(0, Math.min(2, left.size())), left.size() > 2 ? Optional.of(left.get(2).place()) : Optional.empty());
-        }
-    }
 
     private DeletionRecorder recorder(RecycleBin bin) throws IOException {
         times = new RevisionTimes(folder, 1 << 20);
@@ -272,6 +215,39 @@ class DeletionRecorderTest {
     }
 
     @Test
+    void lateDeletionsAndRevisionsHaveNoTime() throws IOException {
+        News late = new News(0, 5, List.of(deletion(3, 2, "/app/a", "/app/b")), HistoryKeeper.Timing.UNKNOWN);
+        try (DeletionRecorder recorder = recorder(bin())) {
+            recorder.record(late, 100);
+        }
+        try (DeletionRecorder recorder = recorder(bin())) {
+            recorder.record(late, 101);
+            recorder.record(new News(5, 8, List.of(), HistoryKeeper.Timing.UNKNOWN), 102);
+            recorder.record(new News(8, 10, List.of(deletion(9, 2, "/new/a", "/new/b"))), 103);
+            assertEquals(List.of("2 RANGE /new/", "2 UNKNOWN /app/"), summary(recorder));
+            RevisionTimes.Lookup lookup = times.lookup();
+            assertEquals(List.of(9L, 10L), LongStream.rangeClosed(1, 11).filter(revision -> lookup.time(revision).isPresent()).boxed().toList());
+            assertEquals(OptionalLong.empty(), lookup.revision(Instant.ofEpochSecond(102)));
+        }
+    }
+
+    @Test
+    void keyThatEndsWithItsLeaseAmongOthersIsNotSaved() throws IOException {
+        history.add(3, 0, "/app/a", 0);
+        history.add(4, 0, "/app/lock", ENDED_LEASE);
+        history.add(5, 0, "/app/b", ENDED_LEASE);
+        RecycleBin bin = bin();
+        try (DeletionRecorder recorder = recorder(bin)) {
+            recorder.record(new News(0, 6, List.of(deletion(3, 1, "/app/a", "/app/a"), deletion(5, 1, "/app/b", "/app/b"))), 50);
+            recorder.save(6);
+            history.readable = 7;
+            try (DeletedValues values = new DeletedValues(history, bin, 3, 6)) {
+                assertEquals(List.of("3 /app/a", "5 /app/b"), keys(values));
+            }
+        }
+    }
+
+    @Test
     void savingWaitsForTheEngine() throws IOException {
         RecycleBin bin = bin();
         try (DeletionRecorder recorder = recorder(bin)) {
@@ -303,9 +279,10 @@ class DeletionRecorderTest {
             assertEquals(0, bin.size().sizeBytes());
             assertEquals(List.of(), recorder.groups());
         }
+        assertFalse(Files.readString(folder.resolve("deletions"), StandardCharsets.ISO_8859_1).contains("/app/"));
     }
 
-    /** The files were written in format 1: four keys were deleted and saved, and revisions 10 to 12 were missed. */
+    /** The files were written in format 1: four keys were deleted and saved, a purge followed revision 6, and revisions 10 to 12 were missed. */
     @Test
     void filesOfFormatOneAreRead() throws Exception {
         Path golden = Path.of(DeletionRecorderTest.class.getResource("/format-1").toURI());
@@ -320,6 +297,7 @@ class DeletionRecorderTest {
         try (DeletionRecorder recorder = recorder(bin); DeletedValues values = new DeletedValues(history, bin, 3, 3)) {
             assertEquals(List.of("3 /app/0", "3 /app/1", "3 /app/2", "3 /app/3"), keys(values));
             assertEquals(List.of("1 UNKNOWN /missed/", "4 RANGE /app/"), summary(recorder));
+            assertEquals(6, bin.purgedRevision());
             assertEquals(OptionalLong.of(9), times.lookup().revision(Instant.ofEpochSecond(50)));
         }
     }

@@ -122,6 +122,19 @@ class RecycleBinTest {
     }
 
     @Test
+    void valuesOfAFileAreKnownDespiteAShorterFileWithinIt() throws IOException {
+        RecycleBin bin = open(100_000);
+        try (RecycleBin.Writer writer = bin.new Writer()) {
+            writer.add(key(3, 0));
+            writer.add(key(9, 0));
+            writer.finish();
+        }
+        save(bin, 5, 1);
+        assertTrue(bin.has(8, 20));
+        assertFalse(bin.has(10, 20) || bin.has(1, 2));
+    }
+
+    @Test
     void valueInTwoFilesComesOnce() throws IOException {
         RecycleBin bin = open(100_000);
         save(bin, 5, 3);

@@ -36,7 +36,7 @@ class RevisionTimesTest {
             times.add(300, 21); // applied again from the log
             times.add(301, 30);
             RevisionTimes.Lookup lookup = times.lookup();
-            assertEquals(at(100), lookup.time(10));
+            assertEquals(Optional.empty(), lookup.time(10)); // it was made before the records began
             assertEquals(at(101), lookup.time(11));
             assertEquals(at(200), lookup.time(21));
             assertEquals(at(301), lookup.time(22));
@@ -104,7 +104,6 @@ class RevisionTimesTest {
             times.add(200, 20);
             times.add(201, 30);
             RevisionTimes.Lookup lookup = times.lookup();
-            assertEquals(at(100), lookup.time(10));
             assertEquals(Optional.empty(), lookup.time(15));
             assertEquals(at(201), lookup.time(21));
             assertEquals(OptionalLong.of(10), lookup.revision(Instant.ofEpochSecond(149)));

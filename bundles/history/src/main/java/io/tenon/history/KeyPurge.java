@@ -1,0 +1,133 @@
+package io.tenon.history;
+
+import com.google.protobuf.ByteString;
+import io.tenon.api.history.PurgeRequest;
+import io.tenon.api.history.PurgeResult;
+import io.tenon.api.kv.KeyHistory;
+import io.tenon.api.kv.KeyHistory.DeletedKey;
+import io.tenon.api.kv.KeyHistory.Place;
+import io.tenon.history.DeletedGroups.Group;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiPredicate;
+import java.util.function.BinaryOperator;
+
+/** Finds the saved values and the records that a purge removes. Used once, by one thread at a time; blocks on the disk. */
+final class KeyPurge {
+    private static final Comparator<ByteString> KEY_ORDER = ByteString.unsignedLexicographicalComparator();
+
+    private final PurgeRequest.Target target;
+    private final List<Group> groups;
+    private final GroupIndex index;
+    /** Of the revision of a deletion and its key. */
+    private final BiPredicate<Long, ByteString> purges;
+    /** The values of later deletions are only in the keyspace's history. */
+    private final long savedRevision;
+    /** By the number of the group. */
+    private final Map<Long, Tally> tallies = new HashMap<>();
+    private final List<Group> removedGroups = new ArrayList<>();
+    private final List<Group> smallerGroups = new ArrayList<>();
+    private long values;
+    private long bytes;
+
+    /** The saved values of one group: how many are purged, and the first and last key of the others. */
+    private static final class Tally {
+        private long purged;
+        private Optional<ByteString> first = Optional.empty();
+        private Optional<ByteString> last = Optional.empty();
+
+        void keep(ByteString key) {
+            first = Optional.of(BinaryOperator.minBy(KEY_ORDER).apply(key, first.orElse(key)));
+            last = Optional.of(BinaryOperator.maxBy(KEY_ORDER).apply(key, last.orElse(key)));
+        }
+    }
+
+    /** @throws io.tenon.api.RefusedException the target is a deletion that is not recorded */
+    KeyPurge(PurgeRequest.Target target, List<Group> groups, GroupIndex index, long savedRevision) {
+        this.target = target;
+        this.groups = groups;
+        this.index = index;
+        this.savedRevision = savedRevision;
+        purges = switch (target) {
+            case PurgeRequest.Key one -> (_, key) -> key.equals(one.key());
+            case PurgeRequest.Prefix all -> (_, key) -> key.startsWith(all.prefix());
+            case PurgeRequest.Group asked -> {
+                Group group = DeletedGroups.numbered(groups, asked.number());
+                yield (revision, key) -> index.contains(group, revision, key);
+            }
+        };
+    }
+
+    boolean purges(DeletedKey deleted) {
+        return purges.test(deleted.place().revision(), DeletionRecorder.keyValue(deleted).getKey());
+    }
+
+    /** Reads the bin once, and decides what becomes of each group. Changes nothing. */
+    void plan(RecycleBin bin) throws IOException {
+        try (RecycleBin.Values saved = bin.read(Place.of(0), Long.MAX_VALUE)) {
+            saved.forEachRemaining(this::count);
+        }
+        for (Group group : groups) {
+            Tally tally = tallies.getOrDefault(group.number(), new Tally());
+            if (tally.purged == 0 && (group.firstRevision() > savedRevision || !names(group))) {
+                continue;
+            }
+            if (tally.first.isEmpty() && group.lastRevision() <= savedRevision) {
+                removedGroups.add(group);
+            } else {
+                smallerGroups.add(group.without(tally.purged, tally.first.orElse(group.prefix()), tally.last.orElse(group.prefix())));
+            }
+        }
+    }
+
+    private void count(DeletedKey deleted) {
+        long revision = deleted.place().revision();
+        ByteString key = DeletionRecorder.keyValue(deleted).getKey();
+        Optional<Tally> tally = index.find(revision, key).map(group -> tallies.computeIfAbsent(group.number(), _ -> new Tally()));
+        if (purges.test(revision, key)) {
+            values++;
+            bytes += deleted.kv().size();
+            tally.ifPresent(ofGroup -> ofGroup.purged++);
+        } else {
+            // A copy, because a part of a ByteString keeps all of it in memory.
+            tally.ifPresent(ofGroup -> ofGroup.keep(ByteString.copyFrom(DeletedGroups.cut(key).toByteArray())));
+        }
+    }
+
+    /** Whether the record itself has a purged name. Its values may be gone: by their age, or by a purge that a crash has interrupted. */
+    private boolean names(Group group) {
+        return switch (target) {
+            case PurgeRequest.Key one -> List.of(group.first(), group.last()).contains(DeletedGroups.cut(one.key()));
+            case PurgeRequest.Prefix all ->
+                    group.first().startsWith(DeletedGroups.cut(all.prefix())) || group.last().startsWith(DeletedGroups.cut(all.prefix()));
+            case PurgeRequest.Group asked -> group.number() == asked.number();
+        };
+    }
+
+    /** Removes the planned groups and keys from the records. */
+    void change(DeletedGroups records) {
+        records.removeAll(removedGroups);
+        smallerGroups.forEach(records::replace);
+    }
+
+    /** Adds the values that no compaction has saved yet, for which it reads the keyspace's history. */
+    PurgeResult result(KeyHistory history, RecycleBin bin) throws IOException {
+        long notCompacted = 0;
+        long lastRevision = 0;
+        try (DeletedValues later = new DeletedValues(history, bin, savedRevision + 1, history.revision())) {
+            while (later.hasNext()) {
+                DeletedKey deleted = later.next();
+                if (purges(deleted)) {
+                    notCompacted++;
+                    lastRevision = deleted.place().revision();
+                }
+            }
+        }
+        return new PurgeResult(values, bytes, (long) removedGroups.size() + smallerGroups.size(), notCompacted, lastRevision);
+    }
+}
