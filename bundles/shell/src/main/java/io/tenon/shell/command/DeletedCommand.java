@@ -53,16 +53,26 @@ public final class DeletedCommand extends Command {
         Instant now = Instant.now();
         Table table = new Table(new Column("n", "number"), new Column("when", "time"), new Column("ago", "agoSeconds"), Column.of("keys"), Column.of("prefix"),
                 Column.forPrograms("namespace"), Column.of("by"), Column.of("request"), Column.of("values"), Column.forPrograms("first"),
-                Column.forPrograms("last"));
+                Column.forPrograms("last"), Column.forPrograms("recorded"));
         found.stream().filter(group -> shown.contains(group.number())).forEach(group -> table.row(Cell.number(group.number()),
-                TimeFormat.when(group.time(), now), TimeFormat.ago(group.time(), now), Cell.count(group.keys()), prefix(group),
+                when(group, now), hasTime(group) ? TimeFormat.ago(group.time(), now) : Cell.none(), Cell.count(group.keys()), prefix(group),
                 group.namespace().isEmpty() ? Cell.none() : namespace(group), name(group.user()), request(group), Cell.of(group.values()),
-                Cell.key(group.first()), Cell.key(group.last())));
+                Cell.key(group.first()), Cell.key(group.last()), TimeFormat.when(group.time(), now)));
         Report report = new Report().table("deleted", table, "no deletion is recorded on this member");
         if (found.size() > shown.size()) {
             report.remark("those with most keys, " + shown.size() + " of " + found.size() + "; deleted --all shows the others, too");
         }
         return table.isEmpty() ? report : report.remark("restore with:  undelete N");
+    }
+
+    /** A deletion that was found or applied late may be much older than its record. */
+    private static boolean hasTime(DeletedGroup group) {
+        return group.request() != DeletedGroup.Request.UNKNOWN;
+    }
+
+    private static Cell when(DeletedGroup group, Instant now) {
+        Cell recorded = TimeFormat.when(group.time(), now);
+        return hasTime(group) ? recorded : Cell.none().reads("before " + recorded.text());
     }
 
     private static Cell name(String name) {
@@ -86,7 +96,7 @@ public final class DeletedCommand extends Command {
             case KEYS -> group.keys() == 1 ? "one key, " + first : "single keys";
             case RANGE -> "one range" + keys;
             case TRANSACTION -> "one transaction" + keys;
-            case UNKNOWN -> "unknown, at that time or before";
+            case UNKNOWN -> "unknown";
         });
     }
 

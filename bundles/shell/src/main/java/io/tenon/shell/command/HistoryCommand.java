@@ -3,6 +3,7 @@ package io.tenon.shell.command;
 import com.google.protobuf.ByteString;
 import io.tenon.api.Slot;
 import io.tenon.api.history.KeyRecovery;
+import io.tenon.api.history.KeyRecovery.VersionOption;
 import io.tenon.api.history.KeyVersion;
 import io.tenon.shell.text.Cell;
 import io.tenon.shell.text.Report;
@@ -10,7 +11,9 @@ import io.tenon.shell.text.Table;
 import io.tenon.shell.text.Table.Column;
 import io.tenon.shell.text.TimeFormat;
 import java.time.Instant;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -22,6 +25,8 @@ public final class HistoryCommand extends Command {
     private static final String DIFF = "--diff";
     private static final String LIMIT = "--limit";
     private static final int USUAL_LIMIT = 20;
+    /** Of the values in an answer with {@code --json}. A byte may become five characters there, and the answer is copied several times. */
+    private static final long MAX_JSON_CHARACTERS = 8 << 20;
     private static final Help HELP = new Help("versions of a key that are still there", List.of(
             "history KEY             the newest " + USUAL_LIMIT + " versions: when, revision, size, and how the value begins",
             "history KEY --diff      the same with the changes of each",
@@ -45,13 +50,24 @@ public final class HistoryCommand extends Command {
         Instant now = Instant.now();
         Table table = new Table(new Column("when", "time"), Column.of("revision"), Column.of("size"), Column.of("lease"),
                 diff ? Column.of("changes") : Column.of("value"));
-        for (KeyVersion version : recovery.versions(ByteString.copyFromUtf8(key), limit)) {
+        Set<VersionOption> options = diff ? EnumSet.allOf(VersionOption.class) : EnumSet.of(VersionOption.RECYCLE_BIN);
+        long characters = 0;
+        for (KeyVersion version : recovery.versions(ByteString.copyFromUtf8(key), limit, options)) {
+            Cell content = diff ? changes(version) : value(version, arguments);
+            characters += content.json().toString().length();
+            if (arguments.wantsJson() && characters > MAX_JSON_CHARACTERS && !table.isEmpty()) {
+                break;
+            }
             table.row(version.time().map(time -> TimeFormat.when(time, now)).orElseGet(Cell::none), Cell.number(version.revision()),
                     version.value().map(value -> Cell.bytes(value.size())).orElseGet(Cell::none),
-                    version.lease() == 0 ? Cell.none() : Cell.lease(version.lease()),
-                    diff ? changes(version) : version.value().map(Cell::key).orElseGet(() -> Cell.none().reads("(deleted)")));
+                    version.lease() == 0 ? Cell.none() : Cell.lease(version.lease()), content);
         }
         return arguments.answer(new Report().table("versions", table, "no version of " + key + " is on this member"));
+    }
+
+    /** Only programs get the whole value. */
+    private static Cell value(KeyVersion version, CommandArguments arguments) {
+        return version.value().map(value -> arguments.wantsJson() ? Cell.key(value) : Cell.beginning(value)).orElseGet(() -> Cell.none().reads("(deleted)"));
     }
 
     private static Cell changes(KeyVersion version) {

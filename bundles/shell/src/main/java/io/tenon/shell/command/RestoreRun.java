@@ -47,10 +47,12 @@ record RestoreRun(CommandArguments arguments, Mode mode, Leaseless leaseless) {
         add(lines, result.withLease(), "of these with their lease");
         add(lines, result.same(), "not changed, because they exist with this value");
         add(lines, result.changed(), "not changed, because they exist with another value");
+        add(lines, result.deletedAgain(), "left out, because they were written and deleted again since; 'deleted' lists the later deletion");
         add(lines, result.leaseEnded(), leaseless == Leaseless.LEAVE_OUT ? "left out, because their lease has ended; " + WITHOUT_LEASE + " restores them, too"
                 : "of these without their lease, which has ended");
         add(lines, result.gone(), "have no value on this member any more; try the same on another one");
         add(lines, result.tooLarge(), "left out, because they do not fit into a transaction; a larger --max-request-bytes helps");
+        result.warnings().forEach(warning -> lines.add("warning: " + warning));
         return lines;
     }
 
@@ -68,6 +70,7 @@ record RestoreRun(CommandArguments arguments, Mode mode, Leaseless leaseless) {
         return new Report().fact("mode", Cell.of(mode)).fact("restored", Cell.count(result.restored()))
                 .fact("bytes", Cell.bytes(result.bytes())).fact("with lease", Cell.count(result.withLease())).fact("same", Cell.count(result.same()))
                 .fact("changed", Cell.count(result.changed())).fact("lease ended", Cell.count(result.leaseEnded())).fact("gone", Cell.count(result.gone()))
-                .fact("too large", Cell.count(result.tooLarge()));
+                .fact("too large", Cell.count(result.tooLarge())).fact("deleted again", Cell.count(result.deletedAgain()))
+                .fact("warnings", Cell.list(result.warnings()));
     }
 }

@@ -18,7 +18,7 @@ public final class UndeleteCommand extends Command {
     private static final Help HELP = new Help("restores deleted keys", List.of(
             "undelete                        the same as 'deleted'",
             "undelete N                      what would be restored; changes nothing",
-            "undelete N --yes                restores the keys; those that exist again are not changed",
+            "undelete N --yes                restores the keys; those that were written since are not changed",
             "undelete N --without-lease ...  also keys whose lease has ended, without it",
             "If it is interrupted, the same command continues."), "undelete");
 

@@ -101,6 +101,11 @@ public record Cell(String text, JsonElement json, Side side) {
         return new Cell(shown, new JsonPrimitive(whole), Side.LEFT);
     }
 
+    /** As {@link #key} for people, without the cost of a long value. Programs get only its beginning. */
+    public static Cell beginning(ByteString value) {
+        return key(value.substring(0, Math.min(value.size(), MOST_KEY_COLUMNS + 1)));
+    }
+
     /** Bytes that are not printable ASCII become {@code \xNN}: a key is one word, of the same width on any terminal. A backslash is doubled. */
     static String word(ByteString key) {
         StringBuilder text = new StringBuilder();
@@ -110,7 +115,7 @@ public record Cell(String text, JsonElement json, Side side) {
             } else if (one > ' ' && one < 127) {
                 text.append((char) one);
             } else {
-                text.append(String.format("\\x%02x", one & 0xff));
+                text.append("\\x").append(HexFormat.of().toHexDigits(one));
             }
         }
         return text.toString();

@@ -69,11 +69,11 @@ public final class Report {
         if (!remarks.isEmpty()) {
             parts.add(String.join("\n", remarks));
         }
-        return parts.stream().filter(part -> !part.isEmpty()).collect(Collectors.joining("\n\n"));
+        return TerminalText.lines(parts.stream().filter(part -> !part.isEmpty()).collect(Collectors.joining("\n\n")));
     }
 
     /** For programs: one line. */
     public String json() {
-        return GSON.toJson(json);
+        return TerminalText.json(GSON.toJson(json));
     }
 }

@@ -73,7 +73,8 @@ public final class Table {
     }
 
     /** Lines of rows of equal length. Further lines of a last cell stand below its first one. */
-    static List<String> aligned(List<List<Cell>> rows) {
+    static List<String> aligned(List<List<Cell>> cells) {
+        List<List<Cell>> rows = cells.stream().map(Table::escaped).toList();
         int last = rows.isEmpty() ? 0 : rows.getFirst().size() - 1;
         List<Integer> widths = new ArrayList<>(Collections.nCopies(last + 1, 0));
         for (List<Cell> row : rows) {
@@ -83,6 +84,12 @@ public final class Table {
         }
         int indent = widths.subList(0, last).stream().mapToInt(width -> width + GAP.length()).sum();
         return rows.stream().map(row -> line(row, widths).replace("\n", "\n" + " ".repeat(indent))).toList();
+    }
+
+    /** A line feed in another cell than the last would begin a forged row. */
+    private static List<Cell> escaped(List<Cell> row) {
+        return IntStream.range(0, row.size()).mapToObj(at -> row.get(at).reads(
+                at == row.size() - 1 ? TerminalText.lines(row.get(at).text()) : TerminalText.line(row.get(at).text()))).toList();
     }
 
     private static String line(List<Cell> row, List<Integer> widths) {

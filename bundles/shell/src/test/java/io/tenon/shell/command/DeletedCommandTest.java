@@ -3,6 +3,7 @@ package io.tenon.shell.command;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.gson.JsonParser;
 import com.google.protobuf.ByteString;
 import io.tenon.api.history.DeletedGroup;
 import io.tenon.shell.text.Report;
@@ -20,5 +21,28 @@ class DeletedCommandTest {
         Report report = DeletedCommand.report(new FixedRecovery(List.of(group)), ByteString.EMPTY, 20);
         assertTrue(report.text().contains("/registry/*/a\\x1b[2J\\xc2\\x9b/"), report::text);
         assertEquals(0, (report.text() + report.json()).chars().filter(one -> Character.isISOControl(one) && one != '\n').count());
+    }
+
+    private static Report report(DeletedGroup.Request request, String user) {
+        ByteString key = ByteString.copyFromUtf8("/a");
+        DeletedGroup group = new DeletedGroup(1, Instant.EPOCH, 1, key, "", key, key, request, user, DeletedGroup.Values.BIN);
+        return DeletedCommand.report(new FixedRecovery(List.of(group)), ByteString.EMPTY, 20);
+    }
+
+    @Test
+    void controlCharactersOfUsersAreNotPrinted() {
+        String user = "\u00e9ve\u001b[2J\n\u009b" + Character.toString(0x202e);
+        Report report = report(DeletedGroup.Request.KEYS, user);
+        assertTrue(report.text().contains(" \u00e9ve\\x1b[2J\\x0a\\xc2\\x9b\\xe2\\x80\\xae "), report::text);
+        assertTrue(report.json().chars().allMatch(one -> one >= ' ' && one < 127 || one == 0xe9), report::json);
+        assertEquals(user, JsonParser.parseString(report.json()).getAsJsonObject().getAsJsonArray("deleted").get(0).getAsJsonObject().get("by").getAsString());
+    }
+
+    @Test
+    void lateDeletionHasNoTime() {
+        Report report = report(DeletedGroup.Request.UNKNOWN, "");
+        assertTrue(report.json().contains("\"time\":null,\"agoSeconds\":null"), report::json);
+        assertTrue(report.json().contains("\"recorded\":\"1970-01-01T00:00:00Z\""), report::json);
+        assertTrue(report.text().contains("1  before "), report::text);
     }
 }

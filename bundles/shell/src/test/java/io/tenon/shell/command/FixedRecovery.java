@@ -10,8 +10,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Has these deletions, and restores one key at each call. */
-record FixedRecovery(List<DeletedGroup> deleted) implements KeyRecovery {
+/** Has these deletions and versions, and restores one key at each call. */
+record FixedRecovery(List<DeletedGroup> deleted, List<KeyVersion> stored) implements KeyRecovery {
+
+    FixedRecovery(List<DeletedGroup> deleted) {
+        this(deleted, List.of());
+    }
 
     @Override
     public Optional<BinSize> bin() {
@@ -20,7 +24,7 @@ record FixedRecovery(List<DeletedGroup> deleted) implements KeyRecovery {
 
     @Override
     public List<KeyVersion> versions(ByteString key, int most) {
-        return List.of();
+        return stored;
     }
 
     @Override

@@ -21,6 +21,7 @@ import io.tenon.wire.etcdserverpb.RangeResponse;
 import io.tenon.wire.mvccpb.KeyValue;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -76,13 +77,37 @@ class UndeleteIT {
             JsonObject copy = json(second, "restore /app/1 --from " + backup + " --into /copy/1 --yes");
             assertEquals(1, copy.get("restored").getAsInt());
             assertEquals("written later", client.get("/copy/1").getKvs(0).getValue().toStringUtf8());
+
+            assertLateDeletionHasNoTimeAndStays(first, client, undelete);
+            assertPurgeNeedsACompaction(first, client);
         }
+    }
+
+    private static void assertLateDeletionHasNoTimeAndStays(TenonServer server, EtcdClient other, String undelete) throws Exception {
+        server.stop();
+        other.ok("KV/DeleteRange", DeleteRangeRequest.newBuilder().setKey(EtcdClient.bytes("/app/2")).build());
+        server.start();
+        JsonObject late = Await.value("the missed deletion", () -> json(server, "deleted").getAsJsonArray("deleted").get(0).getAsJsonObject(),
+                newest -> newest.get("keys").getAsInt() == 1);
+        assertTrue(late.get("time").isJsonNull(), late::toString);
+        JsonObject again = json(server, undelete + " --yes");
+        assertEquals(List.of(0, 1), List.of(again.get("restored").getAsInt(), again.get("deletedAgain").getAsInt()));
+    }
+
+    private static void assertPurgeNeedsACompaction(TenonServer server, EtcdClient other) throws Exception {
+        CommandResult early = server.shell().run("purge /app/2 --yes");
+        assertTrue(early.exitCode() == 1 && early.output().contains("etcdctl compact --physical"), early::output);
+        other.compact(other.putOk("other", ByteString.EMPTY));
+        Await.until("the value in the bin", () -> json(server, "purge /app/2").get("notCompacted").getAsInt() == 0);
+        assertEquals(1, json(server, "purge /app/2 --yes").get("values").getAsInt());
+        assertEquals(0, json(server, "history /app/2").getAsJsonArray("versions").size());
     }
 
     /** With authentication, with transactions that take few keys, and on a member that has swapped its engine since. */
     @Test
     void pastTimeIsRestoredAndEndedLeasesAreLeftOut() throws Exception {
         try (TenonServer server = TenonServer.start(folder.resolve("one"), "--max-txn-ops=8"); EtcdClient client = new EtcdClient(server)) {
+            json(server, "deleted"); // revisions have a time only while the bundle history runs
             fill(client);
             Map<String, String> before = keys(server.endpoint());
             Await.until("a time for the last put", () -> !json(server, "history /app/" + (KEYS - 1)).getAsJsonArray("versions").get(0).getAsJsonObject()
