@@ -3,7 +3,7 @@ import {api, badge, dialog, dialogButtons, format, html, nothing, Page, session,
 
 const MOST_ROWS = 500;
 const VALUES = {history: ['in the history', 'good'], bin: ['in the recycle bin', 'good'], gone: ['gone', 'error']};
-const REQUESTS = {keys: 'single keys', range: 'one range', transaction: 'one transaction', unknown: 'unknown, at that time or before'};
+const REQUESTS = {keys: 'single keys', range: 'one range', transaction: 'one transaction', unknown: 'unknown'};
 
 export default class DeletedPage extends Page {
   heading = 'Deleted keys';
@@ -27,7 +27,7 @@ export default class DeletedPage extends Page {
     return html`
       ${found.length > MOST_ROWS ? html`<p class="summary">The ${MOST_ROWS} largest of ${format.count(found.length)} deletions</p>` : nothing}
       ${table(found.filter(deletion => largest.has(deletion)), [
-        {title: 'Time', cell: deletion => format.time(deletion.time)},
+        {title: 'Time', cell: when},
         {title: 'Keys', kind: 'number', cell: deletion => format.count(deletion.keys)},
         {title: 'Prefix', kind: 'key', cell: deletion => format.text(place(deletion))},
         {title: 'By', cell: deletion => format.text(deletion.by)},
@@ -67,13 +67,16 @@ export default class DeletedPage extends Page {
           Also restore keys whose lease has ended, without a lease</label>` : nothing}`
       : html`<p>${isWriting ? 'Restoring' : 'Reading'}…</p><progress max=${deletion.keys} value=${result?.total ?? 0}></progress>`;
     const canRestore = done && !isWriting && result.restored > 0 && !session.readOnly;
-    return dialog(`Restore the deletion of ${format.time(deletion.time)}`, html`
+    return dialog(`Restore the deletion ${deletion.time ? 'of ' : ''}${when(deletion)}`, html`
       <p class="hint">From <span class="key">${deletion.first}</span> to <span class="key">${deletion.last}</span></p>${content}
       ${isWriting ? nothing : dialogButtons(canRestore
         ? html`<button class="primary" @click=${() => this.run('POST', restore)}>Restore ${format.keys(result.restored)}</button>` : nothing)}`,
     () => this.set({restore: undefined}));
   }
 }
+
+/** A deletion that the member found or applied late has no time. */
+const when = ({time, recorded}) => time ? format.time(time) : `before ${format.time(recorded)}`;
 
 const place = ({prefix, namespace}) => namespace ? `${prefix}*/${namespace}/` : prefix;
 
@@ -82,6 +85,7 @@ function others(result, withoutLease) {
     [result.withLease, 'of these with their lease'],
     [result.same, 'not changed, because they exist with this value'],
     [result.changed, 'not changed, because they exist with another value'],
+    [result.deletedAgain, 'left out, because they were written and deleted again since'],
     [result.leaseEnded, withoutLease ? 'of these without their lease, which has ended' : 'left out, because their lease has ended'],
     [result.gone, 'have no value on this member any more; try another member'],
     [result.tooLarge, 'left out, because they do not fit into a transaction'],

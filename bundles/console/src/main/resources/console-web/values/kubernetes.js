@@ -74,6 +74,8 @@ const SCALARS = {
   'util.intstr.IntOrString': bytes => byNumber(bytes)[1] ? text(byNumber(bytes)[3]) : new Literal(byNumber(bytes)[2] ?? 0),
 };
 
+const append = (map, name, value) => (map.get(name) ?? map.set(name, []).get(name)).push(value);
+
 class ObjectDecoder {
   /** Paths of the fields whose names are not known. */
   unknown = new Set();
@@ -86,13 +88,13 @@ class ObjectDecoder {
     for (const [number, encoded] of fields(bytes)) {
       if (!type[number]) {
         this.unknown.add([...path, `#${number}`].join('.'));
-        map.set(`#${number}`, [...map.get(`#${number}`) ?? [], typeof encoded === 'bigint' ? new Literal(encoded) : asText(encoded) ?? toBase64(encoded)]);
+        append(map, `#${number}`, typeof encoded === 'bigint' ? new Literal(encoded) : asText(encoded) ?? toBase64(encoded));
         continue;
       }
       const [name, of, shape] = type[number];
       const value = SCALARS[of] ? SCALARS[of](encoded) : this.message(encoded, schema[of] ?? {}, [...path, name]);
       if (shape === 'list') {
-        (map.get(name) ?? map.set(name, []).get(name)).push(value);
+        append(map, name, value);
       } else if (shape === 'map') {
         (map.get(name) ?? map.set(name, new Map()).get(name)).set(value.get('key') ?? '', value.get('value') ?? '');
       } else if (INLINE.has(of) || name === 'localObjectReference' || name === 'ruleWithOperations') {

@@ -6,8 +6,6 @@ import static io.tenon.console.http.Route.Right.ROOT;
 import static io.tenon.console.http.Route.Right.USER;
 import static io.tenon.console.http.Route.json;
 
-import io.tenon.api.Refusals;
-import io.tenon.api.RefusedException;
 import io.tenon.api.auth.Demand;
 import io.tenon.api.history.RestoreRequest.Mode;
 import io.tenon.console.http.ApiException;
@@ -132,21 +130,9 @@ final class ConsoleApi {
     private Session session(Exchange exchange) throws InterruptedException {
         Caller caller = exchange.caller();
         String user = caller.admit(new Demand.User()).call().caller().getUsername();
-        Route.Right right = caller instanceof Caller.Owner ? OWNER : isRoot(caller) ? ROOT : USER;
+        Route.Right right = caller instanceof Caller.Owner ? OWNER : caller.isRoot() ? ROOT : USER;
         List<Page> more = right == USER ? List.of() : pages.get().stream().map(page -> new Page(page.name(), page.title())).toList();
         return new Session(node.config.name(), user, right, exchange.isReadOnly(), more);
-    }
-
-    private static boolean isRoot(Caller caller) throws InterruptedException {
-        try {
-            caller.require(ROOT);
-            return true;
-        } catch (RefusedException refused) {
-            if (refused.refusal().equals(Refusals.PERMISSION_DENIED)) {
-                return false;
-            }
-            throw refused;
-        }
     }
 
     private Object contributed(Exchange exchange) {

@@ -20,6 +20,8 @@ import io.tenon.wire.etcdserverpb.AuthRoleAddRequest;
 import io.tenon.wire.etcdserverpb.AuthRoleGrantPermissionRequest;
 import io.tenon.wire.etcdserverpb.AuthUserAddRequest;
 import io.tenon.wire.etcdserverpb.AuthUserGrantRoleRequest;
+import io.tenon.wire.etcdserverpb.CompactionRequest;
+import io.tenon.wire.etcdserverpb.DeleteRangeRequest;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -32,6 +34,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
 import java.security.cert.CertificateFactory;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -46,6 +49,8 @@ import org.openqa.selenium.Keys;
 class AccessIT {
     /** The method, the path and the right of a row in the table of the API. */
     private static final Pattern DOCUMENTED = Pattern.compile("\\| `(GET|PUT|POST|DELETE) ([\\w/]+)[^`]*` \\| (anyone|user|root|owner) \\|");
+    /** Shorter than Jetty's idle timeout, which would end the connections that a test keeps waiting. */
+    private static final int READ_TIMEOUT_MILLIS = 25_000;
 
     @TempDir
     private Path folder;
@@ -61,8 +66,18 @@ class AccessIT {
             return new Client(sockets, port, other);
         }
 
+        /** Sends the head of a request, and no body. The caller closes the socket. */
+        Socket begin(String request, int bodyBytes) throws IOException {
+            Socket socket = sockets.createSocket("127.0.0.1", port);
+            socket.setSoTimeout(READ_TIMEOUT_MILLIS);
+            socket.getOutputStream().write((request + " HTTP/1.1\r\nHost: 127.0.0.1\r\nAuthorization: Bearer " + token + "\r\nContent-Length: " + bodyBytes
+                    + "\r\n\r\n").getBytes(StandardCharsets.UTF_8));
+            return socket;
+        }
+
         String send(String request, String host, String body, String... headers) throws IOException {
             try (Socket socket = sockets.createSocket("127.0.0.1", port)) {
+                socket.setSoTimeout(READ_TIMEOUT_MILLIS);
                 socket.getOutputStream().write((request + " HTTP/1.1\r\nHost: " + host + "\r\nConnection: close\r\nAuthorization: Bearer " + token + "\r\n"
                         + String.join("", headers) + "Content-Length: " + body.length() + "\r\n\r\n" + body).getBytes(StandardCharsets.UTF_8));
                 return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
@@ -166,6 +181,7 @@ class AccessIT {
     private static void enableAuthentication(ConsoleNode node) {
         node.put("/app/name", "hers");
         node.put("/secret/name", "not hers");
+        node.call("KV/Compact", CompactionRequest.newBuilder().setRevision(5).setPhysical(true));
         for (String[] user : new String[][] {{"root", "root"}, {"alice", "app"}}) {
             node.call("Auth/UserAdd", AuthUserAddRequest.newBuilder().setName(user[0]).setPassword("secret"));
             node.call("Auth/RoleAdd", AuthRoleAddRequest.newBuilder().setName(user[1]));
@@ -184,6 +200,9 @@ class AccessIT {
         try (ConsoleNode node = ConsoleNode.start(folder, "--bcrypt-cost=4", "--tenon-console-url=https://127.0.0.1:" + port,
                 "--tenon-console-cert-file=" + issued.certificate(), "--tenon-console-key-file=" + issued.key())) {
             node.awaitPrinted("serving the console");
+            Await.until("the bundle history", () -> node.shell().run("deleted").exitCode() == 0);
+            node.put("/app/old", "of the tenant before");
+            node.call("KV/DeleteRange", DeleteRangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("/app/old")));
             enableAuthentication(node);
             Client stranger = new Client(trusting(authority.certificate()), port, "");
             Client alice = stranger.logIn("alice");
@@ -206,8 +225,44 @@ class AccessIT {
             assertEquals(403, alice.status("GET /api/user?name=root"));
             assertNotEquals(200, statusOf(stranger.send("POST /api/login?user=alice", "127.0.0.1", "wrong")));
             assertEquals(400, statusOf(root.send("GET /api/session", "not-in-the-certificate.example", "")));
-            assertEquals(200, Client.of(ConsoleNode.address(node.console())).status("PUT /api/key?key=/secret/owner&expected=0"));
+            Client owner = Client.of(ConsoleNode.address(node.console()));
+            assertEquals(200, owner.status("PUT /api/key?key=/secret/owner&expected=0"));
+            assertOnlyRootReadsTheBin(alice, root);
+            assertSlowCallersLeaveThePortToOthers(alice, root, owner);
             logInByKeyboard(port);
+        }
+    }
+
+    private static void assertOnlyRootReadsTheBin(Client alice, Client root) throws Exception {
+        String value = "GET /api/value?key=/app/old&revision=2";
+        Await.until("the deleted value in the bin", () -> root.body("GET /api/deleted", "").contains("\"bin\""));
+        assertEquals("of the tenant before", root.body(value, ""));
+        assertTrue(alice.body(value, "").contains("required revision has been compacted"));
+        assertEquals("[]", alice.body("GET /api/history?key=/app/old", ""));
+    }
+
+    private static int readStatus(Socket socket) throws IOException {
+        return statusOf(new String(socket.getInputStream().readNBytes("HTTP/1.1 200 ".length()), StandardCharsets.UTF_8));
+    }
+
+    private static void assertSlowCallersLeaveThePortToOthers(Client alice, Client root, Client owner) throws IOException {
+        List<Socket> open = new ArrayList<>();
+        try {
+            List<Integer> statuses = new ArrayList<>();
+            for (Client client : List.of(alice, alice, alice, alice, alice, alice, alice, root, owner)) {
+                open.add(client.begin("GET /api/watch?prefix=/app/", 0));
+                statuses.add(readStatus(open.getLast()));
+            }
+            assertEquals(List.of(200, 200, 200, 200, 200, 200, 503, 200, 200), statuses);
+            // More than the port has threads and connections.
+            for (int login = 0; login < 140; login++) {
+                open.add(root.with("").begin("POST /api/login?user=alice", 4000));
+            }
+            assertEquals(200, root.logIn("root").status("GET /api/session"));
+        } finally {
+            for (Socket socket : open) {
+                socket.close();
+            }
         }
     }
 

@@ -273,6 +273,15 @@ class KeyPagesIT {
     }
 
     @Test
+    void unknownFieldThatRepeatsDoesNotFreezeThePage() {
+        // The type v1 Pod, and an object of 400,000 bytes that repeats the number 0 in field 15. Quadratic work would take minutes.
+        node.put("/notes/repeated", ByteString.fromHex("6b387300" + "0a090a0276311203506f64" + "1280b518" + "7800".repeat(200_000)));
+        browser.go("key?key=/notes/repeated");
+        browser.click("Load 390.6 KiB");
+        browser.awaitText("are shown by number: #15.");
+    }
+
+    @Test
     void jsonKeepsItsMeaningAsJsonAndYaml() {
         String json = """
                 {"9":[[],{},[1,[true,null]]],"1":12345678901234567890,"no":"yes","n":"1e3","a: b":"x #y","lines":"a\\n  b\\n","odd":" a\\nb","e":"","-":"- x"}""";

@@ -13,6 +13,7 @@ import io.tenon.api.proposal.Proposals;
 import io.tenon.console.http.Route.Right;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import org.eclipse.jetty.http.HttpStatus;
@@ -28,6 +29,24 @@ public sealed interface Caller {
 
     /** The context of a logged request, whose permissions are checked when it is applied. */
     CallContext writer() throws InterruptedException;
+
+    /** True for the role {@code root} and the owner, and for every caller while authentication is off. */
+    default boolean isRoot() throws InterruptedException {
+        try {
+            admit(new Demand.Admin());
+            return true;
+        } catch (RefusedException refused) {
+            if (refused.refusal().equals(Refusals.PERMISSION_DENIED)) {
+                return false;
+            }
+            throw refused;
+        }
+    }
+
+    /** The name of a user without the role {@code root}; otherwise empty. */
+    default Optional<String> limitedUser() throws InterruptedException {
+        return isRoot() ? Optional.empty() : Optional.of(admit(new Demand.User()).call().caller().getUsername());
+    }
 
     /** Reads with a permission that holds before and after the read. */
     default <T> T read(Demand demand, Callable<T> read) throws Exception {

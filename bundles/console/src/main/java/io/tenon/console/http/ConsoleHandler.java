@@ -27,8 +27,10 @@ final class ConsoleHandler extends Handler.Abstract {
 
     private final ConsolePort.Site site;
     private final ConsolePort.Rules rules;
+    private final PortLimits limits;
 
-    ConsoleHandler(ConsolePort.Site site, ConsolePort.Rules rules) {
+    ConsoleHandler(ConsolePort.Site site, ConsolePort.Rules rules, PortLimits limits) {
+        this.limits = limits;
         this.site = site;
         this.rules = rules;
     }
@@ -44,12 +46,16 @@ final class ConsoleHandler extends Handler.Abstract {
         } else if (!isOwnOrigin(request)) {
             HttpResponses.plain(response, HttpStatus.FORBIDDEN_403, "pages of other sites may not use this console", callback);
         } else if (path.startsWith(API)) {
-            try (Exchange exchange = new Exchange(request, response, rules)) {
-                answer(request.getMethod(), path.substring(API.length()), exchange);
+            Exchange exchange = new Exchange(request, response, rules, limits);
+            exchange.receiveSmallBody(() -> {
+                try (exchange) {
+                    answer(request.getMethod(), path.substring(API.length()), exchange);
+                } catch (IOException | RuntimeException failure) {
+                    callback.failed(failure);
+                    return;
+                }
                 callback.succeeded();
-            } catch (IOException gone) {
-                callback.failed(gone);
-            }
+            }, callback::failed);
         } else {
             sendFile(request, response, callback);
         }
@@ -90,6 +96,7 @@ final class ConsoleHandler extends Handler.Abstract {
             if (exchange.isReadOnly() && !HttpMethod.GET.is(method)) {
                 throw new ApiException(HttpStatus.FORBIDDEN_403, "this console is read-only");
             }
+            exchange.begin(route.right());
             route.action().run(exchange);
         } catch (Exception failure) {
             exchange.sendError(refusal(failure, path));

@@ -26,13 +26,10 @@ import org.slf4j.LoggerFactory;
 /** An open port of the console, with threads of its own: its requests block, and must not take the threads of clients. Thread-safe. */
 public final class ConsolePort implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ConsolePort.class);
-    private static final int MOST_THREADS = 32;
     private static final int FEWEST_THREADS = 2;
-    /** A browser opens up to six. */
-    private static final int MOST_CONNECTIONS = 128;
     private static final int STOP_MILLIS = 200;
 
-    private final Server server = JettySetup.newServer("tenon-console", MOST_THREADS, FEWEST_THREADS);
+    private final Server server = JettySetup.newServer("tenon-console", PortLimits.MAX_THREADS, FEWEST_THREADS);
     private final ServerConnector connector;
     private final CountDownLatch closed = new CountDownLatch(1);
 
@@ -54,8 +51,10 @@ public final class ConsolePort implements AutoCloseable {
         connector.setHost(address.getHostString());
         connector.setPort(address.getPort());
         server.addConnector(connector);
-        server.addBean(new NetworkConnectionLimit(MOST_CONNECTIONS, connector));
-        server.setHandler(new ConsoleHandler(site, rules));
+        server.addBean(new NetworkConnectionLimit(PortLimits.MAX_CONNECTIONS, connector));
+        var limits = new PortLimits();
+        connector.addBean(limits);
+        server.setHandler(new ConsoleHandler(site, rules, limits));
         try {
             server.start();
         } catch (Exception failure) {

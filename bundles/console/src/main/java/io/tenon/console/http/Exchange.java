@@ -8,6 +8,7 @@ import com.google.gson.JsonSerializer;
 import com.google.protobuf.ByteString;
 import io.tenon.api.request.RequestMemory;
 import io.tenon.http.HttpResponses;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.io.Content;
@@ -27,6 +29,8 @@ import org.eclipse.jetty.server.Response;
 
 /** One request to the API, and its answer. Owned by the thread of the request; reading and sending block. */
 public final class Exchange implements AutoCloseable {
+    /** A body up to this size is received before the request gets a thread. Callers without a login must not be allowed a larger one. */
+    public static final int MAX_SMALL_BODY_BYTES = 4096;
     /** Bytes in an answer are keys, and times are milliseconds since 1970. */
     private static final Gson GSON = new GsonBuilder().serializeNulls()
             .registerTypeHierarchyAdapter(ByteString.class, (JsonSerializer<ByteString>) (key, _, _) -> new JsonPrimitive(KeyText.of(key)))
@@ -39,12 +43,50 @@ public final class Exchange implements AutoCloseable {
     private final Request request;
     private final Response response;
     private final ConsolePort.Rules rules;
-    private final List<Runnable> heldMemory = new ArrayList<>();
+    private final PortLimits limits;
+    /** Give back the memory and the shares that this request holds. */
+    private final List<Runnable> releases = new ArrayList<>();
+    private final Optional<ByteBuffer> smallBody;
 
-    Exchange(Request request, Response response, ConsolePort.Rules rules) {
+    Exchange(Request request, Response response, ConsolePort.Rules rules, PortLimits limits) {
         this.request = request;
         this.response = response;
         this.rules = rules;
+        this.limits = limits;
+        smallBody = bodyBytes() > 0 && bodyBytes() <= MAX_SMALL_BODY_BYTES ? Optional.of(ByteBuffer.allocate((int) bodyBytes())) : Optional.empty();
+    }
+
+    /**
+     * Waits for a small body without a thread, so that slow senders cannot take all threads of the port.
+     *
+     * @param received runs on a thread that may block; at once if the body is absent or large
+     */
+    void receiveSmallBody(Runnable received, Consumer<Throwable> failed) {
+        while (smallBody.isPresent() && smallBody.get().hasRemaining()) {
+            Content.Chunk chunk = request.read();
+            if (chunk == null) {
+                request.demand(() -> receiveSmallBody(received, failed));
+                return;
+            }
+            if (Content.Chunk.isFailure(chunk)) {
+                failed.accept(chunk.getFailure());
+                return;
+            }
+            smallBody.get().put(chunk.getByteBuffer());
+            chunk.release();
+        }
+        received.run();
+    }
+
+    /** Takes the caller's share of the port's threads, until this request ends. The caller has this right. */
+    void begin(Route.Right right) throws InterruptedException {
+        releases.add(right == Route.Right.ANYONE ? limits.beginAnonymousRequest() : limits.beginRequest(caller().limitedUser()));
+        releases.add(limits.protect(request.getConnectionMetaData().getConnection()));
+    }
+
+    /** Takes one of the caller's watches on this port, until this request ends. */
+    public void beginWatch() throws InterruptedException {
+        releases.add(limits.beginWatch(caller().limitedUser()));
     }
 
     public Caller caller() {
@@ -105,7 +147,7 @@ public final class Exchange implements AutoCloseable {
             throw new ApiException(HttpStatus.PAYLOAD_TOO_LARGE_413,
                     String.format(Locale.ROOT, "%,d bytes are too many: %s is %,d", request.getLength(), limit, mostBytes));
         }
-        return Content.Source.asInputStream(request);
+        return smallBody.isPresent() ? new ByteArrayInputStream(smallBody.get().array()) : Content.Source.asInputStream(request);
     }
 
     /** The announced length of the body. */
@@ -116,7 +158,7 @@ public final class Exchange implements AutoCloseable {
     /** Takes a share of the memory that all requests to the node have, until this one ends. */
     public void hold(long bytes) {
         if (bytes > RequestMemory.FREE_BYTES) {
-            heldMemory.add(rules.memory().hold(bytes, () -> Thread.startVirtualThread(this::disconnect)).orElseThrow(
+            releases.add(rules.memory().hold(bytes, () -> Thread.startVirtualThread(this::disconnect)).orElseThrow(
                     () -> new ApiException(HttpStatus.SERVICE_UNAVAILABLE_503, "the node has no memory for another large request now; try again")));
         }
     }
@@ -159,6 +201,6 @@ public final class Exchange implements AutoCloseable {
 
     @Override
     public void close() {
-        heldMemory.forEach(Runnable::run);
+        releases.forEach(Runnable::run);
     }
 }

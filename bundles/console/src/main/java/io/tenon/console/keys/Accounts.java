@@ -36,7 +36,7 @@ import java.util.List;
 
 /** etcd's users and roles. As in etcd, each question about them is an entry of the log, and its permission is checked when that is applied. Thread-safe. */
 public final class Accounts {
-    private static final int MOST_PASSWORD_BYTES = 4096;
+    private static final int MOST_PASSWORD_BYTES = Exchange.MAX_SMALL_BODY_BYTES;
 
     private final Auth auth;
     private final Gate gate;

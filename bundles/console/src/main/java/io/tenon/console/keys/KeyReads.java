@@ -3,16 +3,20 @@ package io.tenon.console.keys;
 import com.google.protobuf.ByteString;
 import io.tenon.api.Refusals;
 import io.tenon.api.RefusedException;
+import io.tenon.api.auth.Demand;
 import io.tenon.api.history.KeyRecovery;
+import io.tenon.api.history.KeyRecovery.VersionOption;
 import io.tenon.api.history.KeyVersion;
 import io.tenon.api.kv.KeyValues;
 import io.tenon.console.http.ApiException;
+import io.tenon.console.http.Caller;
 import io.tenon.console.http.Exchange;
 import io.tenon.wire.mvccpb.KeyValue;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.eclipse.jetty.http.HttpStatus;
 
 /** One key: its value and its earlier versions. The node sends bytes; only the browser interprets them. Thread-safe. */
@@ -23,6 +27,9 @@ public final class KeyReads {
 
     private final StoredKeys keys;
     private final KeyRecovery recovery;
+    /** All values of a key's versions are in memory while they are listed, so one list is made at a time. A search of the bin does not hold up other users. */
+    private final Object keyspaceTurn = new Object();
+    private final Object binTurn = new Object();
 
     /** @param base64 the value, unless it is large */
     record Key(ByteString key, int sizeBytes, long createRevision, long modRevision, long version, Optional<String> lease, Optional<String> base64) {
@@ -50,12 +57,12 @@ public final class KeyReads {
     public void value(Exchange exchange) throws Exception {
         ByteString key = exchange.key("key");
         long revision = exchange.number("revision", 0);
-        ByteString value = exchange.caller().read(StoredKeys.toReadKey(key), () -> value(key, revision)).orElseThrow(KeyReads::missing);
+        ByteString value = exchange.caller().read(StoredKeys.toReadKey(key), () -> value(exchange.caller(), key, revision)).orElseThrow(KeyReads::missing);
         exchange.hold(value.size());
         exchange.sendBytes(value);
     }
 
-    private Optional<ByteString> value(ByteString key, long revision) throws InterruptedException {
+    private Optional<ByteString> value(Caller caller, ByteString key, long revision) throws Exception {
         try {
             return keys.get(key, revision).map(KeyValue::getValue);
         } catch (RefusedException refused) {
@@ -63,21 +70,31 @@ public final class KeyReads {
                 throw refused;
             }
             // A compaction leaves the version that was current then, and the recycle bin has the last one of a deleted key.
-            return keys.get(key, 0).filter(now -> now.getModRevision() == revision).map(KeyValue::getValue).or(() ->
-                    stored(key).stream().filter(version -> version.revision() == revision).findFirst().orElseThrow(() -> refused).value());
+            Optional<ByteString> current = keys.get(key, 0).filter(now -> now.getModRevision() == revision).map(KeyValue::getValue);
+            return current.isPresent() ? current
+                    : stored(caller, key).stream().filter(version -> version.revision() == revision).findFirst().orElseThrow(() -> refused).value();
         }
     }
 
     /** The newest versions that this member still has. */
     public Object versions(Exchange exchange) throws Exception {
         ByteString key = exchange.key("key");
-        return exchange.caller().read(StoredKeys.toReadKey(key), () -> stored(key)).stream()
+        return exchange.caller().read(StoredKeys.toReadKey(key), () -> stored(exchange.caller(), key)).stream()
                 .map(one -> new Version(one.revision(), one.time(), one.value().map(ByteString::size), StoredKeys.lease(one.lease()))).toList();
     }
 
-    /** One at a time, because all values of the versions are in memory meanwhile. */
-    private synchronized List<KeyVersion> stored(ByteString key) {
-        return recovery.versions(key, MOST_VERSIONS);
+    /** No client can read a compacted value, and the prefix may have belonged to another user then. So only root gets versions from the recycle bin. */
+    private List<KeyVersion> stored(Caller caller, ByteString key) throws Exception {
+        if (caller.isRoot()) {
+            return caller.read(new Demand.Admin(), () -> {
+                synchronized (binTurn) {
+                    return recovery.versions(key, MOST_VERSIONS, Set.of(VersionOption.RECYCLE_BIN));
+                }
+            });
+        }
+        synchronized (keyspaceTurn) {
+            return recovery.versions(key, MOST_VERSIONS, Set.of());
+        }
     }
 
     private static ApiException missing() {

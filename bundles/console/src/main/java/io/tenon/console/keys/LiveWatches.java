@@ -10,7 +10,6 @@ import io.tenon.api.watch.WatchReply;
 import io.tenon.api.watch.WatchSink;
 import io.tenon.api.watch.WatchStream;
 import io.tenon.api.watch.Watches;
-import io.tenon.console.http.ApiException;
 import io.tenon.console.http.Exchange;
 import io.tenon.wire.etcdserverpb.WatchCreateRequest;
 import io.tenon.wire.mvccpb.Event;
@@ -18,14 +17,10 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import org.eclipse.jetty.http.HttpStatus;
 
 /** Sends the changes of a prefix to a page, ten times a second. A watch keeps its thread until the page disconnects. Thread-safe. */
 public final class LiveWatches {
-    /** Half of the threads of a port. */
-    private static final int MOST_WATCHES = 16;
     private static final long BATCH_MILLIS = 100;
     /** A line without events, each second, shows that the page is gone. */
     private static final int BATCHES_A_LINE = 10;
@@ -33,7 +28,6 @@ public final class LiveWatches {
     private static final int PREVIEW_BYTES = 100;
 
     private final Watches watches;
-    private final Semaphore open = new Semaphore(MOST_WATCHES);
 
     /** @param preview the beginning of the value */
     record Change(Event.EventType type, ByteString key, long revision, int sizeBytes, ByteString preview) {
@@ -53,9 +47,7 @@ public final class LiveWatches {
         WatchCreateRequest request = WatchCreateRequest.newBuilder().setKey(KeyPrefix.first(prefix)).setRangeEnd(KeyPrefix.end(prefix))
                 .setStartRevision(exchange.number("revision", 0)).build();
         Admission admission = exchange.caller().admit(Demand.of(request));
-        if (!open.tryAcquire()) {
-            throw new ApiException(HttpStatus.SERVICE_UNAVAILABLE_503, MOST_WATCHES + " pages watch keys already; close one of them");
-        }
+        exchange.beginWatch();
         var buffer = new EventBuffer();
         try (WatchStream stream = watches.open(admission.call(), buffer)) {
             stream.create(request);
@@ -72,8 +64,6 @@ public final class LiveWatches {
                     stream.writable();
                 }
             }
-        } finally {
-            open.release();
         }
     }
 
