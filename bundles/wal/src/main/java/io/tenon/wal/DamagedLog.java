@@ -4,49 +4,60 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.tenon.api.consensus.Entry;
 import io.tenon.api.consensus.HardState;
+import io.tenon.api.consensus.LogMark;
 import io.tenon.api.consensus.Snapshot;
+import io.tenon.spi.log.LogIdentity;
 import io.tenon.wal.disk.DiskFile;
 import io.tenon.wal.disk.LocalDisk;
 import io.tenon.wal.disk.WalDisk;
 import io.tenon.wal.format.BrokenRecordException;
 import io.tenon.wal.format.EntryFields;
-import io.tenon.wal.format.Frame;
 import io.tenon.wal.format.MalformedRecordException;
+import io.tenon.wal.format.RecordMessages;
 import io.tenon.wal.format.RecordReader;
+import io.tenon.wal.format.RecordSearch;
 import io.tenon.wal.format.RecordType;
 import io.tenon.wal.format.TornTail;
-import io.tenon.wire.walpb.Record;
+import io.tenon.wire.etcdserverpb.Metadata;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /**
- * The entries that can be read of a log that cannot be opened. Behind a damaged record, reading goes on at the next one whose checksum follows from the record
- * before it. Changes nothing. Needs memory for a segment where it is damaged, else for a few numbers.
+ * The entries that can be read of a log that cannot be opened. Behind a damaged record, reading goes on at the next one that can be checked
+ * ({@link RecordSearch}). Changes nothing, and keeps no entry in memory.
  */
 public final class DamagedLog {
-    private static final int FRAME_STEP_BYTES = 8;
-    /** Tags of a record's first two fields, which every record has. */
-    private static final int TYPE_TAG = 0x08;
-    private static final int CRC_TAG = 0x10;
-    private static final int SMALLEST_RECORD_BYTES = 4;
+    private static final String BROKEN = ".broken";
 
     private final WalDisk disk = new LocalDisk();
     private final List<Segment> segments;
+    /** The segments of which the copy {@code *.broken} is read. */
+    private final Set<Segment> copies;
+    private final Optional<SyncMark> syncMark;
     private final List<Run> runs = new ArrayList<>();
     private final List<String> damage = new ArrayList<>();
     private final EntryFields fields = new EntryFields();
     private HardState hardState = HardState.EMPTY;
-    private long firstSnapshot;
-    private boolean endIsKnown;
-    /** Of the last entry that was read. */
+    private Optional<LogIdentity> identity = Optional.empty();
+    private boolean beginsWithRestore;
+    private final boolean endIsKnown;
+    /** The last entry that was synced, if the log ends before the position of that sync; else 0. */
+    private long lostUpTo;
+    /** The term of the last entry that was read. */
     private long term;
+    /** The running checksum at the end of the segment before, if that was read to its end. */
+    private OptionalInt carriedCrc = OptionalInt.empty();
     /** Entries may be lost behind the last one that was read. */
     private boolean hasGap;
     private Optional<Run> current = Optional.empty();
@@ -73,31 +84,80 @@ public final class DamagedLog {
         void entry(Entry entry) throws IOException;
     }
 
-    private DamagedLog(Path directory) throws IOException {
-        segments = Segment.in(disk, directory);
-    }
-
-    /** Reads all segments of a folder, which may be missing. */
-    public static DamagedLog read(Path directory) throws IOException {
-        DamagedLog log = new DamagedLog(directory);
-        long next = log.segments.isEmpty() ? 0 : log.segments.getFirst().sequence();
-        for (Segment segment : log.segments) {
+    private DamagedLog(Optional<Path> directory, List<Segment> segments, Set<Segment> copies) {
+        this.segments = segments;
+        this.copies = copies;
+        syncMark = directory.flatMap(this::syncMarkIn);
+        long next = segments.isEmpty() ? 0 : segments.getFirst().sequence();
+        for (Segment segment : segments) {
             if (segment.sequence() != next) {
-                log.hasGap = true;
-                log.damage.add("a segment is missing before " + segment.name());
+                gap("a segment is missing before " + segment.name());
+                carriedCrc = OptionalInt.empty();
             }
             next = segment.sequence() + 1;
             try {
-                log.read(segment);
+                read(segment);
             } catch (IOException unreadable) {
                 // Such as a disk that cannot read a sector.
-                log.endRun();
-                log.hasGap = true;
-                log.endIsKnown = false;
-                log.damage.add(segment.path().getFileName() + " cannot be read to its end: " + unreadable.getMessage());
+                gap(fileOf(segment).getFileName() + " cannot be read to its end: " + unreadable.getMessage());
+                carriedCrc = OptionalInt.empty();
             }
         }
-        return log;
+        endIsKnown = !segments.isEmpty() && !hasGap;
+        if (segments.isEmpty()) {
+            lostUpTo = syncMark.map(SyncMark::lastIndex).orElse(0L);
+        }
+    }
+
+    private Optional<SyncMark> syncMarkIn(Path directory) {
+        try {
+            return SyncMark.read(disk, directory);
+        } catch (IOException unreadable) {
+            damage.add(SyncMark.FILE + " cannot be read: " + unreadable.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * Reads all segments of a folder, which may be missing. A start that cuts a segment keeps a copy {@code *.broken}, and earlier versions and Go etcd cut
+     * damage, too. Such a copy is read in the place of its segment if the log is more recent or has fewer gaps with it.
+     */
+    public static DamagedLog read(Path directory) throws IOException {
+        WalDisk disk = new LocalDisk();
+        List<Segment> intact = Segment.in(disk, directory);
+        DamagedLog best = new DamagedLog(Optional.of(directory), intact, Set.of());
+        List<Segment> copied = disk.names(directory).stream().filter(name -> name.endsWith(BROKEN))
+                .flatMap(name -> Segment.named(directory, name.substring(0, name.length() - BROKEN.length())).stream()).toList();
+        for (Segment copy : copied) {
+            Set<Segment> copies = new HashSet<>(best.copies);
+            copies.add(copy);
+            DamagedLog other = new DamagedLog(Optional.of(directory), Stream.concat(intact.stream(), copies.stream()).distinct()
+                    .sorted(Comparator.comparingLong(Segment::sequence)).toList(), copies);
+            if (other.isBetterThan(best)) {
+                best = other;
+            }
+        }
+        return best;
+    }
+
+    /** A log without entries, whose end is unknown. */
+    public static DamagedLog none() {
+        return new DamagedLog(Optional.empty(), List.of(), Set.of());
+    }
+
+    /** Logs are compared by their last entries as in an election (section 3.6.1 of the Raft thesis), and then by the number of entries. */
+    private boolean isBetterThan(DamagedLog other) {
+        return Comparator.comparingLong((DamagedLog log) -> log.last().term()).thenComparingLong(log -> log.last().index())
+                .thenComparingLong(log -> log.runs.stream().mapToLong(run -> run.last - run.first() + 1).sum()).compare(this, other) > 0;
+    }
+
+    private Path fileOf(Segment segment) {
+        return copies.contains(segment) ? segment.directory().resolve(segment.name() + BROKEN) : segment.path();
+    }
+
+    /** The names of the copies {@code *.broken} that are read. */
+    public List<String> copies() {
+        return segments.stream().filter(copies::contains).map(segment -> segment.name() + BROKEN).toList();
     }
 
     /** Takes the log for this process, so that no node starts on it. Empty if there is no log, or it cannot be written anyway. */
@@ -126,9 +186,24 @@ public final class DamagedLog {
         return hardState.commit();
     }
 
-    /** The entry of the first snapshot; 0 if there was none. */
-    public long firstSnapshot() {
-        return firstSnapshot;
+    /** The last entry that can be read; {@link LogMark#ZERO} if there is none. */
+    public LogMark last() {
+        return runs.isEmpty() ? LogMark.ZERO : new LogMark(term, runs.getLast().last);
+    }
+
+    /** The last entry that the log is known to have had, whether it can be read or not. */
+    public long lastKnownIndex() {
+        return Math.max(Math.max(last().index(), commit()), lostUpTo);
+    }
+
+    /** The member that the log belongs to; empty if that cannot be read. */
+    public Optional<LogIdentity> identity() {
+        return identity;
+    }
+
+    /** As {@link io.tenon.spi.log.InspectedLog#beginsWithRestore}. */
+    public boolean beginsWithRestore() {
+        return beginsWithRestore;
     }
 
     /** The newest valid snapshot in a folder of snapshot files. */
@@ -149,12 +224,12 @@ public final class DamagedLog {
         return List.copyOf(damage);
     }
 
-    /** False if entries may have followed the last one: there is no log, or what follows cannot be read. A write that a crash cut short does not count. */
+    /** False if entries may have followed the last one: there is no log, or its end cannot be read. A write that is known to be unsynced does not count. */
     public boolean endIsKnown() {
         return endIsKnown;
     }
 
-    /** Reads entries {@code [first, last]}, all of which are in one span. */
+    /** Passes on those of the entries {@code [first, last]} that can be read, in their order. */
     public void forEach(long first, long last, Entries entries) throws IOException {
         for (Run run : runs) {
             if (run.last >= first && run.first() <= last) {
@@ -163,8 +238,15 @@ public final class DamagedLog {
         }
     }
 
+    /** One entry; empty if it cannot be read. */
+    public Optional<Entry> entry(long index) throws IOException {
+        List<Entry> found = new ArrayList<>();
+        forEach(index, index, found::add);
+        return found.stream().findFirst();
+    }
+
     private void readRun(Run run, long first, long last, Entries entries) throws IOException {
-        try (DiskFile file = disk.openForReading(run.start.segment().path())) {
+        try (DiskFile file = disk.openForReading(fileOf(run.start.segment()))) {
             RecordReader reader = new RecordReader(file, RecordReader.SCAN_BYTES);
             reader.startAt(run.start.offset(), run.start.crcBefore());
             for (long index = run.first(); index <= last;) {
@@ -185,27 +267,55 @@ public final class DamagedLog {
     }
 
     private void read(Segment segment) throws IOException {
-        boolean last = segment == segments.getLast();
-        try (DiskFile file = disk.openForReading(segment.path())) {
+        try (DiskFile file = disk.openForReading(fileOf(segment))) {
             RecordReader reader = new RecordReader(file, RecordReader.SCAN_BYTES);
-            TornTail tail = new TornTail(file);
+            long endOfData = new TornTail(file).endOfData(0);
+            RecordSearch search = new RecordSearch(file, reader, endOfData);
             reader.startAtAnchor();
-            boolean more = true;
-            while (more) {
+            while (true) {
                 Optional<BrokenRecordException> broken = readRecords(reader, segment);
                 endRun();
-                long at = broken.map(BrokenRecordException::offset).orElse(reader.offset());
-                boolean complete = broken.isEmpty() && tail.endOfData(at) == at;
-                more = !complete && continueBehind(reader, file, at);
-                boolean torn = last && !more && (broken.isEmpty() || tail.explains(broken.get()));
-                hasGap |= !complete && !torn;
-                endIsKnown = !hasGap;
-                if (!complete && !torn) {
-                    damage.add(segment.path().getFileName() + " is damaged at byte " + at + (more ? "" : ", and nothing behind that can be read")
+                long at = reader.offset();
+                boolean complete = broken.isEmpty() && at >= endOfData && at > 0;
+                carriedCrc = complete ? OptionalInt.of(reader.crcAfter()) : OptionalInt.empty();
+                boolean more = !complete && search.continueBehind(at);
+                // Without a record of the last sync, a broken end may be damage as well as an interrupted write.
+                boolean unsynced = !more && segment.equals(segments.getLast()) && requireSynced(segment, at) && isUnsynced(segment, at);
+                if (!complete && !unsynced) {
+                    gap(fileOf(segment).getFileName() + " is damaged at byte " + at + (more ? "" : ", and nothing behind that can be read")
                             + broken.map(reason -> ": " + reason.getMessage()).orElse(""));
+                }
+                if (!more) {
+                    return;
                 }
             }
         }
+    }
+
+    /** Records a gap, and returns false, if the log ends before the position of its last sync. */
+    private boolean requireSynced(Segment last, long endOffset) {
+        Optional<SyncMark> beyond = ownSyncMark().filter(mark -> mark.isBeyond(last, endOffset));
+        if (beyond.isPresent()) {
+            lostUpTo = beyond.get().lastIndex();
+            gap("it ends at byte " + endOffset + " of segment " + last.sequence() + ", but was synced up to byte " + beyond.get().offset() + " of segment "
+                    + beyond.get().sequence());
+        }
+        return beyond.isEmpty();
+    }
+
+    /** A mark before this position may be an old one, as Go etcd or a power failure leaves it. */
+    private boolean isUnsynced(Segment last, long offset) {
+        return ownSyncMark().filter(mark -> mark.sequence() == last.sequence() && mark.offset() == offset).isPresent();
+    }
+
+    private Optional<SyncMark> ownSyncMark() {
+        return syncMark.filter(mark -> identity.isEmpty() || identity.get().equals(mark.identity()));
+    }
+
+    private void gap(String description) {
+        endRun();
+        hasGap = true;
+        damage.add(description);
     }
 
     /** Reads up to the end of the data, or to a broken record. */
@@ -215,9 +325,7 @@ public final class DamagedLog {
                 try {
                     take(reader, segment);
                 } catch (MalformedRecordException malformed) {
-                    endRun();
-                    hasGap = true;
-                    damage.add(segment.path().getFileName() + " has an invalid record at byte " + reader.offset() + ": " + malformed.getMessage());
+                    gap(fileOf(segment).getFileName() + " has an invalid record at byte " + reader.offset() + ": " + malformed.getMessage());
                 }
             }
             return Optional.empty();
@@ -226,24 +334,53 @@ public final class DamagedLog {
         }
     }
 
-    private void take(RecordReader reader, Segment segment) throws MalformedRecordException {
-        if (reader.type() == RecordType.STATE) {
-            hardState = fields.state(reader);
-        } else if (reader.type() == RecordType.SNAPSHOT && firstSnapshot == 0) {
-            firstSnapshot = snapshotIndex(reader);
-        } else if (reader.type() == RecordType.ENTRY) {
-            fields.reset(reader);
-            long index = fields.index();
-            if (current.isEmpty() || index != current.get().last + 1) {
-                endRun();
-                OffsetIndex.Point start = new OffsetIndex.Point(index, segment, reader.offset(), reader.crcBefore());
-                current = Optional.of(new Run(start, index, !hasGap || isOfSameLeader()));
-            } else {
-                current = Optional.of(new Run(current.get().start, index, current.get().follows));
+    private void take(RecordReader reader, Segment segment) throws MalformedRecordException, IOException {
+        try {
+            switch (reader.type()) {
+                case STATE -> hardState = fields.state(reader);
+                case SNAPSHOT -> takeSnapshot(io.tenon.wire.walpb.Snapshot.parseFrom(data(reader)));
+                case METADATA -> identity = Optional.of(RecordMessages.identity(Metadata.parseFrom(data(reader))));
+                case ENTRY -> takeEntry(reader, segment);
+                case CRC -> {
+                    if (reader.offset() == 0 && carriedCrc.isPresent() && carriedCrc.getAsInt() != reader.crcAfter()) {
+                        gap("records are missing before " + segment.name());
+                    }
+                }
             }
-            term = fields.term();
-            hasGap = false;
+        } catch (InvalidProtocolBufferException malformed) {
+            throw new MalformedRecordException("a record that does not parse: " + malformed.getMessage());
         }
+    }
+
+    /** A snapshot from a leader replaces the log, unless that has the snapshot's entry. Of the entries before it, only the committed ones are right then. */
+    private void takeSnapshot(io.tenon.wire.walpb.Snapshot snapshot) throws IOException {
+        beginsWithRestore |= snapshot.getTerm() == 1;
+        if (snapshot.getIndex() <= commit() || hasGap) {
+            return;
+        }
+        endRun();
+        if (snapshot.getIndex() > last().index() || snapshot.getTerm() != term
+                && entry(snapshot.getIndex()).filter(own -> own.term() != snapshot.getTerm()).isPresent()) {
+            removeFrom(commit() + 1);
+        }
+    }
+
+    private static ByteBuffer data(RecordReader reader) {
+        return reader.buffer().slice(reader.dataStart(), reader.dataEnd() - reader.dataStart());
+    }
+
+    private void takeEntry(RecordReader reader, Segment segment) throws MalformedRecordException {
+        fields.reset(reader);
+        long index = fields.index();
+        if (current.isEmpty() || index != current.get().last + 1) {
+            endRun();
+            OffsetIndex.Point start = new OffsetIndex.Point(index, segment, reader.offset(), reader.crcBefore());
+            current = Optional.of(new Run(start, index, !hasGap || isOfSameLeader()));
+        } else {
+            current = Optional.of(new Run(current.get().start, index, current.get().follows));
+        }
+        term = fields.term();
+        hasGap = false;
     }
 
     /**
@@ -254,75 +391,27 @@ public final class DamagedLog {
         return !runs.isEmpty() && fields.term() == term && fields.index() > runs.getLast().last;
     }
 
-    private static long snapshotIndex(RecordReader reader) throws MalformedRecordException {
-        try {
-            return io.tenon.wire.walpb.Snapshot.parseFrom(reader.buffer().slice(reader.dataStart(), reader.dataEnd() - reader.dataStart())).getIndex();
-        } catch (InvalidProtocolBufferException malformed) {
-            throw new MalformedRecordException("a snapshot record that does not parse: " + malformed.getMessage());
-        }
-    }
-
     /** An entry replaces the one at its index and all after it. */
     private void endRun() {
         if (current.isEmpty()) {
             return;
         }
         Run run = current.get();
-        boolean follows = run.follows;
-        while (!runs.isEmpty() && runs.getLast().first() >= run.first()) {
-            follows &= runs.removeLast().follows;
-        }
-        if (!runs.isEmpty() && runs.getLast().last >= run.first()) {
-            Run before = runs.removeLast();
-            runs.add(new Run(before.start, run.first() - 1, before.follows));
-        }
+        boolean follows = removeFrom(run.first()) && run.follows;
         runs.add(new Run(run.start, run.last, follows));
         current = Optional.empty();
     }
 
-    /** Sets the reader to the next record that can be checked. False if there is none. */
-    private boolean continueBehind(RecordReader reader, DiskFile file, long broken) throws IOException {
-        ByteBuffer rest = ByteBuffer.allocate(Math.toIntExact(file.size() - broken)).order(ByteOrder.LITTLE_ENDIAN);
-        file.readFully(rest, broken);
-        rest.flip();
-        for (int at = 0; at + Frame.HEADER_BYTES + SMALLEST_RECORD_BYTES < rest.limit(); at += FRAME_STEP_BYTES) {
-            Optional<Trusted> record = recordAt(rest, at);
-            if (record.isPresent() && record.get().isFollowed(reader, broken)) {
-                reader.startAt(broken + record.get().end, record.get().crc);
-                return true;
-            }
+    /** Removes the entries from an index on. False if entries were lost before one of the removed runs. */
+    private boolean removeFrom(long index) {
+        boolean follows = true;
+        while (!runs.isEmpty() && runs.getLast().first() >= index) {
+            follows &= runs.removeLast().follows;
         }
-        return false;
-    }
-
-    /** A record whose own checksum cannot be checked, but that of the next one, which continues it. */
-    private record Trusted(int end, int crc) {
-
-        boolean isFollowed(RecordReader reader, long from) throws IOException {
-            reader.startAt(from + end, crc);
-            try {
-                return reader.next();
-            } catch (BrokenRecordException no) {
-                return false;
-            }
+        if (!runs.isEmpty() && runs.getLast().last >= index) {
+            Run before = runs.removeLast();
+            runs.add(new Run(before.start, index - 1, before.follows));
         }
-    }
-
-    private static Optional<Trusted> recordAt(ByteBuffer bytes, int at) {
-        int start = at + Frame.HEADER_BYTES;
-        long header = bytes.getLong(at);
-        if (header == 0 || bytes.get(start) != TYPE_TAG || bytes.get(start + 2) != CRC_TAG || RecordType.of(bytes.get(start + 1)).isEmpty()) {
-            return Optional.empty();
-        }
-        try {
-            long recordBytes = Frame.recordBytes(header);
-            long end = at + Frame.frameBytes(recordBytes);
-            if (end > bytes.limit()) {
-                return Optional.empty();
-            }
-            return Optional.of(new Trusted((int) end, Record.parseFrom(bytes.slice(start, (int) recordBytes)).getCrc()));
-        } catch (MalformedRecordException | InvalidProtocolBufferException no) {
-            return Optional.empty();
-        }
+        return follows;
     }
 }

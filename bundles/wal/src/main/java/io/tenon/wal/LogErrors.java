@@ -7,8 +7,8 @@ import java.nio.file.Path;
 
 /** Errors for files that cannot be used. Each message names the file and what the operator can do. */
 final class LogErrors {
-    private static final String REPLACE = "Nothing was changed. Keep a copy of the directory; then remove this member from the cluster "
-            + "and add it again with an empty data directory, or restore a backup.";
+    private static final String REPLACE = "Nothing was changed. If other members serve, remove this member from the cluster and add it again with an "
+            + "empty data directory. Otherwise run \"tenon util rescue\" on the data directory, or restore a backup.";
 
     private LogErrors() {
     }
@@ -19,6 +19,14 @@ final class LogErrors {
 
     static LogException at(Path file, long offset, String reason) {
         return new LogException("%s is damaged at byte offset %d: %s. %s".formatted(file, offset, reason, REPLACE));
+    }
+
+    /** The log ends before the position of its last sync. */
+    static LogException lostSyncedRecords(Segment last, long endOffset, SyncMark mark) {
+        String reason = mark.sequence() == last.sequence() ? "its records end there, but it was synced up to offset " + mark.offset()
+                : "it is the last segment, but the log was synced up to segment " + mark.sequence();
+        return new LogException(at(last.path(), endOffset, reason + " (entry " + mark.lastIndex() + "), so acknowledged writes may be lost").getMessage()
+                + " If the segments were replaced on purpose, remove " + last.directory().resolve(SyncMark.FILE) + ".");
     }
 
     static LogException unusable(Path directory, String reason) {

@@ -97,6 +97,11 @@ final class LogScan {
         return index <= hardState.commit() && found.contains(new ScannedRecord.SnapshotMark(index, term));
     }
 
+    /** True if the log has the snapshot record of a restore, the only one in the first term: leaders have later terms. */
+    boolean hasRestoredSnapshot() {
+        return found.stream().anyMatch(record -> record instanceof ScannedRecord.SnapshotMark mark && mark.term() == 1);
+    }
+
     LogIdentity identity(Segment segment) throws LogException {
         ByteString bytes = metadata.orElseThrow(() -> LogErrors.at(segment.path(), 0, "no metadata record"));
         try {
@@ -156,6 +161,10 @@ final class LogScan {
             lostBytes = tail.endOfData(broken.offset()) - broken.offset();
         } catch (MalformedRecordException malformed) {
             throw LogErrors.at(segment.path(), reader.offset(), malformed.getMessage());
+        }
+        if (lostBytes > 0 && tail.precedesSyncedRecords(reader.offset())) {
+            throw LogErrors.at(segment.path(), reader.offset(), "a record cannot be read, and the " + lostBytes + " bytes from there on have records that "
+                    + "were synced, so it is not a write that a crash interrupted");
         }
     }
 

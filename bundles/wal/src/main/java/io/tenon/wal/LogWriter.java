@@ -28,6 +28,9 @@ import java.util.function.Consumer;
  * The log's only writer. A step encodes all waiting work, writes it with one write, makes it durable with one sync, and then runs the
  * callbacks, never before the sync. A log that failed once is never written again: the content of the disk is then unknown.
  *
+ * <p>A state record is always the last record before a sync, so a batch has at most one. Recovery relies on that to tell a torn batch from damage
+ * ({@link io.tenon.wal.format.TornTail#precedesSyncedRecords}).
+ *
  * <p>Everything here belongs to the LOG loop except {@link #inbox}, {@link #view}, {@link #hasEnded} and {@link #releaseUpTo}.
  */
 final class LogWriter implements Loop {
@@ -48,6 +51,7 @@ final class LogWriter implements Loop {
     private final SegmentPreallocator preallocator;
     private final SegmentPurger segmentPurger;
     private final WalSession.Resources resources;
+    private final SyncMark.Writer syncMark;
     /** The segment that is being written. */
     private Segment segment;
     private DiskFile file;
@@ -59,6 +63,8 @@ final class LogWriter implements Loop {
     /** Callbacks of the batch that is being encoded. */
     private final List<Runnable> onDurable = new ArrayList<>();
     private boolean syncNeeded;
+    /** The batch has changed {@link #state}, whose record is not encoded yet. */
+    private boolean statePending;
     private long batchOffset;
 
     private volatile OffsetIndex.View view;
@@ -71,6 +77,7 @@ final class LogWriter implements Loop {
         this.location = location;
         this.resources = resources;
         identity = recovered.identity();
+        syncMark = new SyncMark.Writer(disk, location.walDirectory(), identity);
         preallocator = new SegmentPreallocator(disk, location, resources.background(), recovered.tail().next());
         segmentPurger = new SegmentPurger(disk, location, recovered, resources.background());
         segment = recovered.held().getLast().segment();
@@ -121,7 +128,7 @@ final class LogWriter implements Loop {
     private int work() {
         try {
             int count = encodeBatch();
-            if (count > 0) {
+            if (!onDurable.isEmpty()) {
                 commitBatch();
             }
             releaseSegments();
@@ -136,14 +143,13 @@ final class LogWriter implements Loop {
     }
 
     private int encodeBatch() {
-        long startOffset = records.offset();
-        batchOffset = startOffset;
+        batchOffset = records.offset();
         int count = 0;
         int drained;
         do {
             drained = inbox.drain(encode, DRAIN_SLICE);
             count += drained;
-        } while (drained == DRAIN_SLICE && count < BATCH_MOST && records.offset() - startOffset < BATCH_MOST_BYTES);
+        } while (drained == DRAIN_SLICE && count < BATCH_MOST && records.offset() - batchOffset < BATCH_MOST_BYTES);
         return count;
     }
 
@@ -164,7 +170,7 @@ final class LogWriter implements Loop {
             encodeEntry(entries.get(i));
         }
         if (append.hardState().isPresent()) {
-            encodeState(append.hardState().get());
+            changeState(append.hardState().get());
         }
         syncNeeded |= append.mustSync() || !entries.isEmpty();
         onDurable.add(append.onDurable());
@@ -178,35 +184,44 @@ final class LogWriter implements Loop {
         records.entry(entry);
     }
 
-    private void encodeState(HardState next) throws IOException {
+    private void changeState(HardState next) {
         if (next.term() < state.term()) {
             throw new IllegalStateException("hard state goes back from " + state + " to " + next);
         }
         if (!next.equals(HardState.EMPTY)) {
             // A snapshot's record may have moved the commit ahead of the core's when it queued this.
             state = new HardState(next.term(), next.vote(), Math.max(next.commit(), state.commit()));
+            statePending = true;
+        }
+    }
+
+    private void encodePendingState() throws IOException {
+        if (statePending) {
             records.state(state);
+            statePending = false;
         }
     }
 
     /**
      * Writes the record, and a state that covers it: opening the log ignores a record beyond the last commit, and refuses a commit without
-     * its entries or its snapshot, so neither can come first alone.
+     * its entries or its snapshot, so neither can come first alone. The batch ends here, because entries behind the snapshot must follow that state.
      */
     private void encodeMark(Snapshot snapshot, Runnable durable) throws IOException {
         records.message(RecordType.SNAPSHOT, RecordMessages.mark(snapshot));
         offsetIndex.snapshot(snapshot.index(), snapshot.term());
         boolean newTerm = snapshot.term() > state.term();
-        encodeState(new HardState(newTerm ? snapshot.term() : state.term(), newTerm ? 0 : state.vote(), Math.max(state.commit(), snapshot.index())));
+        changeState(new HardState(newTerm ? snapshot.term() : state.term(), newTerm ? 0 : state.vote(), Math.max(state.commit(), snapshot.index())));
         if (snapshot.index() > snapshotIndex) {
             snapshotIndex = snapshot.index();
             snapshotTerm = snapshot.term();
         }
         syncNeeded = true;
         onDurable.add(durable);
+        commitBatch();
     }
 
     private void commitBatch() throws IOException {
+        encodePendingState();
         long startNanos = resources.loops().nowNanos();
         records.flush();
         long writtenNanos = resources.loops().nowNanos();
@@ -228,11 +243,24 @@ final class LogWriter implements Loop {
         if (records.offset() >= location.segmentBytes()) {
             beginSegment();
         }
+        batchOffset = records.offset();
     }
 
+    /** Makes the current segment durable, and records that. */
     private void sync() throws IOException {
+        syncFile();
+        markSynced();
+    }
+
+    private void syncFile() throws IOException {
         if (location.sync()) {
             file.sync();
+        }
+    }
+
+    private void markSynced() throws IOException {
+        if (location.sync()) {
+            syncMark.write(segment, records.offset(), offsetIndex.lastIndex());
         }
     }
 
@@ -242,7 +270,7 @@ final class LogWriter implements Loop {
      */
     private void beginSegment() throws IOException {
         file.truncate(records.offset());
-        sync();
+        syncFile();
         file.close();
         Segment next = new Segment(location.walDirectory(), segment.sequence() + 1, offsetIndex.lastIndex() + 1);
         SegmentPreallocator.Prepared prepared = preallocator.take(next.sequence());
@@ -254,11 +282,12 @@ final class LogWriter implements Loop {
             records.state(state);
         }
         records.flush();
-        sync();
+        syncFile();
         segment = next; // before the next steps, whose errors name it
         disk.rename(prepared.path(), segment.path());
         disk.syncDirectory(location.walDirectory());
         segmentPurger.hold(new Segment.Locked(segment, prepared.lock()));
+        markSynced();
     }
 
     private void releaseSegments() throws IOException {
@@ -290,7 +319,7 @@ final class LogWriter implements Loop {
 
     private void closeFiles() throws IOException {
         closed = true;
-        try {
+        try (syncMark) {
             file.close();
             preallocator.close();
         } finally {

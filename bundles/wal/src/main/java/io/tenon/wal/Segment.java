@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -32,12 +33,17 @@ record Segment(Path directory, long sequence, long firstIndex) {
         return directory.resolve(name());
     }
 
+    /** Empty if this is not the name of a segment. */
+    static Optional<Segment> named(Path directory, String fileName) {
+        Matcher name = NAME.matcher(fileName);
+        return name.matches() ? Optional.of(new Segment(directory, Long.parseUnsignedLong(name.group(1), 16), Long.parseUnsignedLong(name.group(2), 16)))
+                : Optional.empty();
+    }
+
     /** The segments in a directory, oldest first; none when there is no log. */
     static List<Segment> in(WalDisk disk, Path directory) throws LogException {
         try {
-            return disk.names(directory).stream().map(NAME::matcher).filter(Matcher::matches)
-                    .map(name -> new Segment(directory, Long.parseUnsignedLong(name.group(1), 16), Long.parseUnsignedLong(name.group(2), 16)))
-                    .sorted(Comparator.comparingLong(Segment::sequence)).toList();
+            return disk.names(directory).stream().flatMap(name -> named(directory, name).stream()).sorted(Comparator.comparingLong(Segment::sequence)).toList();
         } catch (IOException failed) {
             throw LogErrors.io("list", directory, failed);
         }

@@ -96,16 +96,17 @@ final class SnapshotFiles {
         return snapshot.newBuilder().setCrc(checksum(data)).setData(data).build().toByteString();
     }
 
-    /** Reads one; a damaged file is renamed to {@code *.broken} and counts as missing. */
+    /** Reads one; empty if it is damaged. */
     Optional<Snapshot> load(SnapshotName name) throws IOException {
+        return decode(read(directory.resolve(name.toString()))).filter(found -> found.index() == name.index() && found.term() == name.term());
+    }
+
+    /** Renames a damaged file to {@code *.broken}. */
+    void setAside(SnapshotName name) throws IOException {
         Path path = directory.resolve(name.toString());
-        Optional<Snapshot> content = decode(read(path)).filter(found -> found.index() == name.index() && found.term() == name.term());
-        if (content.isEmpty()) {
-            LOG.warn("snapshot file is damaged, renamed it to *.broken file={}", path);
-            disk.rename(path, directory.resolve(name + ".broken"));
-            disk.syncDirectory(directory);
-        }
-        return content;
+        LOG.warn("snapshot file is damaged, renamed it to *.broken file={}", path);
+        disk.rename(path, directory.resolve(name + ".broken"));
+        disk.syncDirectory(directory);
     }
 
     private ByteString read(Path path) throws IOException {

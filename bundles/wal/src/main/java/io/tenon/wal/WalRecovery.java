@@ -1,10 +1,13 @@
 package io.tenon.wal;
 
+import io.tenon.api.consensus.Entry;
 import io.tenon.api.consensus.Snapshot;
+import io.tenon.spi.log.InspectedLog;
 import io.tenon.spi.log.LogException;
 import io.tenon.spi.log.LogIdentity;
 import io.tenon.spi.log.LogLocation;
 import io.tenon.spi.log.LogRecovery;
+import io.tenon.spi.log.LogSession;
 import io.tenon.wal.disk.DiskFile;
 import io.tenon.wal.disk.WalDisk;
 import java.io.IOException;
@@ -14,66 +17,119 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Opens an existing log: finds where to begin, replays the records from there, repairs the end. */
-final class WalRecovery {
+/**
+ * Opens an existing log in two steps. The constructor finds where to begin and replays the records from there, without changing a file. {@link #open}
+ * repairs the end.
+ */
+final class WalRecovery implements InspectedLog {
     private static final Logger LOG = LoggerFactory.getLogger(WalRecovery.class);
     private static final int COPY_BYTES = 1 << 20;
 
     private final WalDisk disk;
     private final LogLocation location;
+    private final Function<RecoveredLog, LogSession> sessions;
     private final SnapshotFiles snapshots;
     private final List<Segment> segments;
     private final List<Segment.Locked> held = new ArrayList<>();
+    private final List<SnapshotFiles.SnapshotName> damagedSnapshots = new ArrayList<>();
+    private final Beginning beginning;
+    private final OffsetIndex offsetIndex;
+    private final LogIdentity identity;
 
     /** Where reading begins, and the result of reading from there. */
     private record Beginning(Snapshot snapshot, int place, LogScan scan) {
     }
 
-    WalRecovery(WalDisk disk, LogLocation location) throws LogException {
+    /** @param sessions makes the session for the repaired log */
+    WalRecovery(WalDisk disk, LogLocation location, Function<RecoveredLog, LogSession> sessions) throws LogException {
         this.disk = disk;
         this.location = location;
+        this.sessions = sessions;
         snapshots = new SnapshotFiles(disk, location.snapshotDirectory());
         segments = Segment.in(disk, location.walDirectory());
         if (segments.isEmpty()) {
             throw new LogException("there is no log in " + location.walDirectory());
         }
-    }
-
-    RecoveredLog run() throws LogException {
-        Path last = segments.getLast().path();
         try {
             // A process that uses the log holds the lock of its last segment: take it before reading or repairing anything.
-            held.add(new Segment.Locked(segments.getLast(), disk.lock(last)));
-            return recover();
+            held.add(new Segment.Locked(segments.getLast(), disk.lock(segments.getLast().path())));
+            beginning = findBeginning();
+            identity = beginning.scan().identity(segments.getLast());
+            requireSyncedRecords();
+            offsetIndex = replay(beginning.snapshot(), beginning.scan());
         } catch (IOException | RuntimeException failed) {
-            release();
-            throw failed instanceof IOException io ? LogErrors.io("open the log at", last, io)
-                    : new LogException("the log in " + location.walDirectory() + " cannot be used: " + failed.getMessage(), failed);
+            throw failure(failed);
         }
     }
 
-    private RecoveredLog recover() throws IOException {
+    private LogException failure(Exception cause) {
+        close();
+        return cause instanceof IOException io ? LogErrors.io("open the log at", segments.getLast().path(), io)
+                : new LogException(LogErrors.unusable(location.walDirectory(), cause.getMessage()).getMessage(), cause);
+    }
+
+    /** A member that has lost records which it acknowledged must not vote or be counted again: its votes could elect a leader that lacks them. */
+    private void requireSyncedRecords() throws IOException {
+        Optional<SyncMark> mark = SyncMark.read(disk, location.walDirectory()).filter(found -> found.identity().equals(identity));
+        if (mark.isPresent() && mark.get().isBeyond(segments.getLast(), beginning.scan().endOffset())) {
+            throw LogErrors.lostSyncedRecords(segments.getLast(), beginning.scan().endOffset(), mark.get());
+        }
+    }
+
+    @Override
+    public LogIdentity identity() {
+        return identity;
+    }
+
+    @Override
+    public LogRecovery recovery() {
+        return new LogRecovery(beginning.snapshot(), beginning.scan().hardState(), offsetIndex.firstIndex(), offsetIndex.lastIndex(), offsetIndex.lastTerm(),
+                beginning.scan().lostBytes());
+    }
+
+    @Override
+    public boolean beginsWithRestore() {
+        return beginning.scan().hasRestoredSnapshot();
+    }
+
+    @Override
+    public List<Entry> read(long fromIndex, long toIndexExclusive, long maxBytes) throws LogException {
+        return new LogReader(disk, offsetIndex.view(), toIndexExclusive, maxBytes).readFrom(fromIndex);
+    }
+
+    @Override
+    public LogSession open() throws LogException {
+        try {
+            return sessions.apply(repair());
+        } catch (IOException | RuntimeException failed) {
+            throw failure(failed);
+        }
+    }
+
+    /** The result takes over the locks. */
+    private RecoveredLog repair() throws IOException {
         // The file names may only have been in memory, and a file's content is lost with its name.
         disk.syncDirectory(location.walDirectory());
         syncAbove();
         removeLeftovers();
-        Beginning beginning = findBeginning();
-        LogScan scan = beginning.scan();
-        OffsetIndex offsetIndex = replay(beginning.snapshot(), scan);
-        LogIdentity identity = scan.identity(segments.getLast());
+        for (SnapshotFiles.SnapshotName damaged : damagedSnapshots) {
+            snapshots.setAside(damaged);
+        }
         for (Segment segment : segments.subList(beginning.place(), segments.size() - 1).reversed()) {
             held.addFirst(new Segment.Locked(segment, disk.lock(segment.path())));
         }
-        RecoveredLog.Tail tail = prepareTail(scan);
-        LogRecovery recovery = new LogRecovery(beginning.snapshot(), scan.hardState(), offsetIndex.firstIndex(), offsetIndex.lastIndex(),
-                offsetIndex.lastTerm(), scan.lostBytes());
+        RecoveredLog.Tail tail = prepareTail(beginning.scan());
+        LogRecovery recovery = recovery();
         LOG.info("log opened member={} snapshot={} term={} commit={} first={} last={} segments={}", Long.toHexString(identity.memberId()),
                 recovery.snapshot().index(), recovery.hardState().term(), recovery.hardState().commit(), recovery.firstIndex(),
                 recovery.lastIndex(), segments.size());
-        return new RecoveredLog(identity, recovery, offsetIndex, tail, held, new ArrayList<>(segments.subList(0, beginning.place())));
+        RecoveredLog recovered = new RecoveredLog(identity, recovery, offsetIndex, tail, List.copyOf(held), segments.subList(0, beginning.place()));
+        held.clear();
+        return recovered;
     }
 
     /** The folder above may be on another file system, one that cannot sync folders. */
@@ -105,12 +161,14 @@ final class WalRecovery {
             OptionalInt place = Segment.firstNeeded(segments, name.index());
             Optional<Snapshot> snapshot = place.isPresent() ? snapshots.load(name) : Optional.empty();
             if (snapshot.isPresent()) {
-                Beginning beginning = scan(snapshot.get(), place.getAsInt(), scanned);
-                if (beginning.scan().confirms(name.index(), name.term())) {
-                    return beginning;
+                Beginning candidate = scan(snapshot.get(), place.getAsInt(), scanned);
+                if (candidate.scan().confirms(name.index(), name.term())) {
+                    return candidate;
                 }
-                scanned = Optional.of(beginning);
+                scanned = Optional.of(candidate);
                 LOG.warn("snapshot file ignored, the log has not committed it file={}", name);
+            } else if (place.isPresent()) {
+                damagedSnapshots.add(name);
             }
         }
         if (segments.getFirst().firstIndex() != 0) {
@@ -118,11 +176,11 @@ final class WalRecovery {
                     + ", and no valid snapshot file in "
                     + location.snapshotDirectory() + " belongs to it");
         }
-        Beginning beginning = scan(Snapshot.EMPTY, 0, scanned);
-        if (!beginning.scan().confirms(0, 0)) {
+        Beginning first = scan(Snapshot.EMPTY, 0, scanned);
+        if (!first.scan().confirms(0, 0)) {
             throw LogErrors.unusable(location.walDirectory(), "snapshot not found: no snapshot record at 0");
         }
-        return beginning;
+        return first;
     }
 
     private Beginning scan(Snapshot snapshot, int place, Optional<Beginning> scanned) throws LogException {
@@ -184,6 +242,9 @@ final class WalRecovery {
             // pages for saved: no later sync saves them unless they are written again.
             copy(file, file, scan.endOffset());
             file.sync();
+            try (SyncMark.Writer mark = new SyncMark.Writer(disk, location.walDirectory(), identity)) {
+                mark.write(segments.getLast(), scan.endOffset(), offsetIndex.lastIndex());
+            }
             return new RecoveredLog.Tail(file, scan.endOffset(), scan.crc(), Optional.empty());
         } catch (IOException failed) {
             file.close();
@@ -208,7 +269,8 @@ final class WalRecovery {
         }
     }
 
-    private void release() {
+    @Override
+    public void close() {
         for (Segment.Locked segment : held) {
             try {
                 segment.lock().close();
@@ -216,5 +278,6 @@ final class WalRecovery {
                 LOG.warn("cannot release the lock of {}", segment.segment().path(), failed);
             }
         }
+        held.clear();
     }
 }

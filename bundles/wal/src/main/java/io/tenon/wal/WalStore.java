@@ -5,6 +5,7 @@ import io.tenon.api.consensus.HardState;
 import io.tenon.api.loop.LoopHost;
 import io.tenon.api.metrics.MetricSink;
 import io.tenon.api.metrics.MetricSource;
+import io.tenon.spi.log.InspectedLog;
 import io.tenon.spi.log.LogBeginning;
 import io.tenon.spi.log.LogException;
 import io.tenon.spi.log.LogIdentity;
@@ -71,6 +72,11 @@ public final class WalStore implements LogStore, MetricSource {
     private void createDirectory(Path directory, LogBeginning beginning) throws IOException {
         Path unfinished = directory.resolve("0.tmp");
         disk.createDirectories(directory);
+        if (disk.names(directory).contains(SyncMark.FILE)) {
+            // It belongs to segments that were removed.
+            disk.delete(directory.resolve(SyncMark.FILE));
+            disk.syncDirectory(directory);
+        }
         try (DiskFile file = disk.create(unfinished)) {
             RecordWriter records = new RecordWriter(file, 0, 0);
             records.anchor();
@@ -92,7 +98,12 @@ public final class WalStore implements LogStore, MetricSource {
 
     @Override
     public LogSession open(LogLocation location, LoopHost loops) throws LogException {
-        return begin(new WalRecovery(disk, location).run(), location, loops);
+        return inspect(location, loops).open();
+    }
+
+    @Override
+    public InspectedLog inspect(LogLocation location, LoopHost loops) throws LogException {
+        return new WalRecovery(disk, location, recovered -> begin(recovered, location, loops));
     }
 
     @Override

@@ -25,7 +25,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A random load of appends, overwrites, states, snapshots, cuts, releases and new sessions, crashed at every single operation of the disk. What
- * comes back must be the log as it was after some record, and not before the last one that was reported as durable.
+ * comes back must be the log as it was after some record, and not before the last one that was reported as durable. A batch has its state at its end, so
+ * the state may be that of an earlier record, but not of one before the last durable one.
  */
 class CrashTest {
     private static final int SEGMENT_BYTES = 1500;
@@ -278,8 +279,10 @@ class CrashTest {
 
         private void check(LogSession log, String place) throws LogException {
             assertEquals(WalHarness.IDENTITY, log.identity());
+            boolean stateIsKnown = false;
             for (Expected expected : history.subList(acknowledged, history.size())) {
-                if (matches(log, expected)) {
+                stateIsKnown |= log.recovery().hardState().equals(expected.state());
+                if (stateIsKnown && matches(log, expected)) {
                     return;
                 }
             }
@@ -287,8 +290,8 @@ class CrashTest {
         }
 
         private static boolean matches(LogSession log, Expected expected) throws LogException {
-            boolean same = log.recovery().hardState().equals(expected.state()) && log.recovery().snapshot().equals(expected.snapshot())
-                    && log.lastIndex() == expected.last() && log.firstIndex() > expected.base() && log.firstIndex() <= expected.snapshot().index() + 1;
+            boolean same = log.recovery().snapshot().equals(expected.snapshot()) && log.lastIndex() == expected.last()
+                    && log.firstIndex() > expected.base() && log.firstIndex() <= expected.snapshot().index() + 1;
             return same && WalHarness.readAll(log)
                     .equals(expected.entries().subList((int) (log.firstIndex() - expected.base() - 1), expected.entries().size()));
         }

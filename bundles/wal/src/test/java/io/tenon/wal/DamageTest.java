@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.api.consensus.Entry;
 import io.tenon.api.consensus.HardState;
+import io.tenon.api.consensus.LogMark;
+import io.tenon.spi.log.InspectedLog;
 import io.tenon.spi.log.LogBeginning;
 import io.tenon.spi.log.LogException;
 import io.tenon.spi.log.LogIdentity;
@@ -23,6 +25,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
@@ -71,6 +74,7 @@ class DamageTest {
                 }
             }
             Files.write(walHarness.segment(0, 0), some);
+            forgetLastSync(walHarness);
             try (LogSession again = walHarness.open()) {
                 assertTrue(again.lastIndex() >= 3 && again.lastIndex() < 6, "lost " + lost + " last " + again.lastIndex());
                 assertEquals(List.of(WalHarness.entries(1, 1, 4)), again.read(1, 4, WalHarness.ALL_BYTES));
@@ -81,10 +85,107 @@ class DamageTest {
         }
     }
 
+    /** The log then is as one of Go etcd, or as if its last batches had never been synced. */
+    private static void forgetLastSync(WalHarness walHarness) throws IOException {
+        Files.deleteIfExists(walHarness.location.walDirectory().resolve(SyncMark.FILE));
+    }
+
+    /** A log without a record of its last sync, whose 300 entries each have a batch of their own. */
+    private WalHarness writtenByEtcd() throws IOException {
+        WalHarness walHarness = written(1 << 16, 300);
+        forgetLastSync(walHarness);
+        return walHarness;
+    }
+
+    @Test
+    void zeroedSectorBeforeSyncedRecordsIsRefused() throws IOException {
+        WalHarness walHarness = writtenByEtcd();
+        byte[] whole = Files.readAllBytes(walHarness.segment(0, 0));
+        for (int sector = 512; sector < offsets(whole).getLast() - 1024; sector += 512) {
+            byte[] damaged = whole.clone();
+            Arrays.fill(damaged, sector, sector + 512, (byte) 0);
+            Files.write(walHarness.segment(0, 0), damaged);
+            assertRefused(walHarness::open, "tenon util rescue");
+            assertEquals(-1, Arrays.mismatch(damaged, Files.readAllBytes(walHarness.segment(0, 0))), "a refused log is not touched");
+        }
+    }
+
+    @Test
+    void logCutBeforeItsLastSyncIsRefused() throws IOException {
+        WalHarness walHarness = written(1 << 12, 4);
+        byte[] whole = Files.readAllBytes(walHarness.segment(0, 0));
+        List<Integer> offsets = offsets(whole);
+        for (int end = offsets.get(3); end < offsets.get(offsets.size() - 2); end++) {
+            Files.write(walHarness.segment(0, 0), Arrays.copyOf(Arrays.copyOf(whole, end), end % 2 == 0 ? whole.length : end));
+            assertRefused(walHarness::open, "is damaged at byte offset");
+            assertFalse(DamagedLog.read(walHarness.location.walDirectory()).endIsKnown(), "cut at " + end);
+        }
+    }
+
+    @Test
+    void removedLastSegmentIsRefused() throws IOException {
+        WalHarness walHarness = written(1024, 60);
+        Files.delete(walHarness.segments().getLast());
+        assertRefused(walHarness::open, "it is the last segment, but the log was synced up to segment");
+        assertEquals(60, DamagedLog.read(walHarness.location.walDirectory()).lastKnownIndex());
+    }
+
+    @Test
+    void inspectionLeavesATornTail() throws IOException {
+        WalHarness walHarness = written(1 << 12, 4);
+        int end = offsets(Files.readAllBytes(walHarness.segment(0, 0))).getLast();
+        poke(walHarness.segment(0, 0), end, 200);
+        byte[] torn = Files.readAllBytes(walHarness.segment(0, 0));
+        List<String> names = walHarness.disk.names(walHarness.location.walDirectory());
+        try (InspectedLog log = walHarness.store.inspect(walHarness.location, walHarness.loops)) {
+            assertEquals(1, log.recovery().repaired());
+            assertEquals(4, log.read(1, 5, WalHarness.ALL_BYTES).size());
+            assertRefused(walHarness::open, "is locked");
+        }
+        assertEquals(-1, Arrays.mismatch(torn, Files.readAllBytes(walHarness.segment(0, 0))));
+        assertEquals(names, walHarness.disk.names(walHarness.location.walDirectory()));
+        assertTrue(DamagedLog.read(walHarness.location.walDirectory()).endIsKnown());
+        walHarness.open().close();
+    }
+
+    @Test
+    void entriesReplacedByASnapshotAreNotRescued() throws IOException {
+        WalHarness walHarness = new WalHarness(new LocalDisk(), directory, 1 << 16);
+        try (LogSession log = walHarness.createWithTen()) {
+            walHarness.write(log, WalHarness.entries(1, 11, 21));
+            walHarness.save(log, WalHarness.snapshot(15, 2));
+            walHarness.write(log, WalHarness.entries(2, 16, 18));
+        }
+        assertEquals(List.of(new DamagedLog.Span(1, 9), new DamagedLog.Span(16, 17)), DamagedLog.read(walHarness.location.walDirectory()).spans());
+    }
+
+    /** As an earlier version left it, which took the damage for a torn tail. */
+    @Test
+    void copyOfACutSegmentIsRead() throws IOException {
+        WalHarness walHarness = writtenByEtcd();
+        Path segment = walHarness.segment(0, 0);
+        byte[] damaged = Files.readAllBytes(segment);
+        int gap = offsets(damaged).get(100);
+        Arrays.fill(damaged, gap, gap + 512, (byte) 0);
+        Files.write(segment.resolveSibling(segment.getFileName() + ".broken"), damaged);
+        Files.write(segment, Arrays.copyOf(damaged, gap));
+        DamagedLog log = DamagedLog.read(walHarness.location.walDirectory());
+        assertEquals(new LogMark(1, 300), log.last());
+        assertEquals(2, log.spans().size());
+        assertEquals(Optional.of(WalHarness.entry(1, 300, "value 300")), log.entry(300));
+
+        // A member that went on after the cut has replaced those entries.
+        try (LogSession continued = walHarness.open()) {
+            walHarness.write(continued, WalHarness.entry(2, continued.lastIndex() + 1, "later"));
+        }
+        assertEquals(List.of(), DamagedLog.read(walHarness.location.walDirectory()).copies());
+    }
+
     private static void checkTorn(WalHarness walHarness, byte[] bytes, int endOffset, boolean nothingLost) throws IOException {
         Path broken = walHarness.location.walDirectory().resolve("0000000000000000-0000000000000000.wal.broken");
         Files.deleteIfExists(broken);
         Files.write(walHarness.segment(0, 0), bytes);
+        forgetLastSync(walHarness);
         int entries = (int) offsets(bytes).stream().filter(offset -> offset < endOffset && isEntry(bytes, offset)).count();
         try (LogSession log = walHarness.open()) {
             assertEquals(entries, log.lastIndex(), "torn at " + endOffset);

@@ -53,8 +53,9 @@ class GoldenFilesTest {
                 case HardState state -> walHarness.queue(log, Optional.of(state));
                 default -> { } // written by creating the log
             }
+            // Each in a batch of its own: a batch keeps only its last state.
+            walHarness.loops.stepUntilIdle();
         }
-        walHarness.loops.stepUntilIdle();
         byte[] expected = file(frames);
         byte[] written = Files.readAllBytes(walHarness.segment(0, 0));
         assertArrayEquals(expected, Arrays.copyOf(written, expected.length));
@@ -98,6 +99,17 @@ class GoldenFilesTest {
         assertTrue(hex.startsWith(facts.get("first")), hex);
         assertTrue(hex.endsWith(facts.get("last")), hex);
         assertEquals(Optional.of(snapshot), SnapshotFiles.decode(file));
+    }
+
+    @Test
+    void syncMarkOfFormat1IsWrittenAndRead() throws IOException {
+        SyncMark mark = new SyncMark(WalHarness.IDENTITY, 3, 4096, 77);
+        byte[] golden = HexFormat.of().parseHex(new String(resource("SYNCED.txt"), StandardCharsets.US_ASCII).strip());
+        try (SyncMark.Writer writer = new SyncMark.Writer(new LocalDisk(), directory, mark.identity())) {
+            writer.write(new Segment(directory, mark.sequence(), 50), mark.offset(), mark.lastIndex());
+        }
+        assertArrayEquals(golden, Files.readAllBytes(directory.resolve(SyncMark.FILE)));
+        assertEquals(Optional.of(mark), SyncMark.read(new LocalDisk(), directory));
     }
 
     private static <T> List<T> all(Class<T> kind, List<Frame> frames) {

@@ -350,7 +350,7 @@ class WalSessionTest {
         long writes = memory.writes();
         long syncs = memory.syncs();
         walHarness.loops.stepUntilIdle();
-        assertEquals(1, memory.writes() - writes);
+        assertEquals(2, memory.writes() - writes, "the batch, and the record of its sync");
         assertEquals(1, memory.syncs() - syncs);
         assertEquals(1000, walHarness.durable().size());
         assertEquals(walHarness.durable().stream().sorted().toList(), walHarness.durable());

@@ -13,6 +13,8 @@ import java.util.Arrays;
  * its sectors missing. So a broken record is torn when one of its sectors is still all zeros (etcd's rule), or when it lacks its end
  * and nothing follows. Everything else is damage, the last segment's last record included. Only the last segment can be torn: a segment is synced
  * before the next one gets its name.
+ *
+ * <p>A disk that loses a sector later leaves the same zeros. The two cases differ in the records behind the gap: see {@link #precedesSyncedRecords}.
  */
 public final class TornTail {
     private static final int SECTOR_BYTES = 512;
@@ -77,6 +79,38 @@ public final class TornTail {
             case DATA -> broken.endOffset() > fileBytes || lostSector(offset, broken.endOffset())
                     || dataEnd < broken.endOffset() - paddingOf(offset);
         };
+    }
+
+    /**
+     * True if the valid records behind a gap prove that the log was synced after the gap's bytes were written. A batch has at most one state record, as its
+     * last, and a batch with an entry is synced before the next one is written; Go etcd writes in the same order. So an entry, a later state, and any record
+     * behind that state cannot all be part of the one batch that a crash interrupted.
+     *
+     * @param gap the offset of the first frame that cannot be read
+     */
+    public boolean precedesSyncedRecords(long gap) throws IOException {
+        RecordReader reader = new RecordReader(file, RecordReader.SCAN_BYTES);
+        RecordSearch search = new RecordSearch(file, reader, endOfData(gap));
+        boolean hasEntry = false;
+        boolean synced = false;
+        for (long broken = gap; search.continueBehind(broken); broken = reader.offset()) {
+            while (hasNext(reader)) {
+                if (synced) {
+                    return true;
+                }
+                hasEntry |= reader.type() == RecordType.ENTRY;
+                synced = hasEntry && reader.type() == RecordType.STATE;
+            }
+        }
+        return false;
+    }
+
+    private static boolean hasNext(RecordReader reader) throws IOException {
+        try {
+            return reader.next();
+        } catch (BrokenRecordException anotherGap) {
+            return false;
+        }
     }
 
     private int paddingOf(long offset) throws IOException {

@@ -25,6 +25,15 @@ public interface LogStore {
     LogSession open(LogLocation location, LoopHost loops) throws LogException;
 
     /**
+     * The first half of {@link #open}: reads and checks the log, and changes no file. Providers older than this method repair the log at once.
+     *
+     * @param loops for the session that {@link InspectedLog#open} makes
+     */
+    default InspectedLog inspect(LogLocation location, LoopHost loops) throws LogException {
+        return InspectedLog.of(open(location, loops));
+    }
+
+    /**
      * Opens the log as {@link #open} does, but continues with the state that its last session, perhaps of another version, has
      * {@link LogSession#handOver handed over}: it does not read the whole log. The log has to be as that session left it, which is checked at its end.
      *

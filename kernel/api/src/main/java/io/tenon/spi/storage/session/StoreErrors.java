@@ -51,7 +51,7 @@ public final class StoreErrors {
     }
 
     private static String withRemedy(String damage, Path store) {
-        return damage + "; the store " + store + " is damaged: check the disk, move the data directory away and restart the member empty so that it"
-                + " gets the data from the leader, or restore a snapshot";
+        return damage + "; the store " + store + " is damaged: check the disk. If other members serve, remove this member and add it again with an empty "
+                + "data directory. Otherwise run \"tenon util rescue\" on the data directory, or restore a snapshot";
     }
 }

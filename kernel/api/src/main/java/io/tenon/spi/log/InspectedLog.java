@@ -1,0 +1,75 @@
+package io.tenon.spi.log;
+
+import io.tenon.api.consensus.Entry;
+import java.util.List;
+import org.osgi.annotation.versioning.ProviderType;
+
+/**
+ * A log that was read and checked, and whose files are unchanged so far. The kernel compares it with the store before it lets {@link #open} cut a torn
+ * tail, and tools that only read never call that method. The log is locked against other processes until it is closed. One thread; calls block on the disk.
+ */
+@ProviderType
+public interface InspectedLog extends AutoCloseable {
+
+    /** The member that the log belongs to. */
+    LogIdentity identity();
+
+    /** The state that {@link #open} will report; {@link LogRecovery#repaired} is the size of the torn tail that it will cut. */
+    LogRecovery recovery();
+
+    /**
+     * True if the log is known to begin with a restored snapshot. Its entries then do not contain the restored data, although it goes back to its first
+     * entry.
+     */
+    boolean beginsWithRestore();
+
+    /** As {@link LogSession#read}. */
+    List<Entry> read(long fromIndex, long toIndexExclusive, long maxBytes) throws LogException;
+
+    /** Repairs the log as {@link LogStore#open} does, and passes it and its lock on to a session. Called at most once. */
+    LogSession open() throws LogException;
+
+    /** Releases the lock, unless a session has it. Idempotent. */
+    @Override
+    void close();
+
+    /** For a log that is open already: a new one, or one of a provider that can only open and repair in one step. */
+    static InspectedLog of(LogSession session) {
+        return new InspectedLog() {
+            private boolean passedOn;
+
+            @Override
+            public LogIdentity identity() {
+                return session.identity();
+            }
+
+            @Override
+            public LogRecovery recovery() {
+                return session.recovery();
+            }
+
+            @Override
+            public boolean beginsWithRestore() {
+                return false;
+            }
+
+            @Override
+            public List<Entry> read(long fromIndex, long toIndexExclusive, long maxBytes) throws LogException {
+                return session.read(fromIndex, toIndexExclusive, maxBytes);
+            }
+
+            @Override
+            public LogSession open() {
+                passedOn = true;
+                return session;
+            }
+
+            @Override
+            public void close() {
+                if (!passedOn) {
+                    session.close();
+                }
+            }
+        };
+    }
+}
