@@ -23,6 +23,10 @@
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-tls</artifactId></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-cluster</artifactId></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-mvcc</artifactId></dependency>
+    <dependency><groupId>io.tenon</groupId><artifactId>tenon-lease</artifactId></dependency>
+    <dependency><groupId>io.tenon</groupId><artifactId>tenon-auth</artifactId></dependency>
+    <dependency><groupId>io.tenon</groupId><artifactId>tenon-v2store</artifactId></dependency>
+    <dependency><groupId>io.tenon</groupId><artifactId>tenon-raft</artifactId></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-wal</artifactId></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-storage-bolt</artifactId></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-storage-mvstore</artifactId></dependency>

@@ -1,6 +1,9 @@
 package io.tenon.members;
 
+import io.tenon.runtime.member.folder.DataDirectory;
+import io.tenon.runtime.member.folder.LocalEngineDirectory;
 import io.tenon.runtime.member.storage.EngineDirectory;
+import io.tenon.runtime.member.storage.LogFingerprint;
 import io.tenon.runtime.member.storage.Manifest;
 import io.tenon.spi.storage.session.DiskSpace;
 import java.io.IOException;
@@ -58,6 +61,22 @@ final class CrashingDirectory implements EngineDirectory {
     @Override
     public void replaceManifest(Manifest next) throws IOException {
         between("MANIFEST", () -> replacing.manifest(next, engines));
+    }
+
+    @Override
+    public Optional<LogFingerprint> fingerprint() throws IOException {
+        return LogFingerprint.read(engines);
+    }
+
+    @Override
+    public void replaceFingerprint(LogFingerprint next) throws IOException {
+        next.write(engines);
+    }
+
+    @Override
+    public Path displace(List<Path> others) throws IOException {
+        Path member = engines.getParent();
+        return new LocalEngineDirectory(new DataDirectory(data, member.resolve("wal"), member.resolve("snap"), engines)).displace(others);
     }
 
     @Override

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.cluster.EtcdDatabase;
+import io.tenon.runtime.member.bootstrap.StartRefusedException;
 import io.tenon.spi.storage.EngineOptions;
 import io.tenon.spi.storage.EngineSession;
 import io.tenon.spi.storage.EngineView;
@@ -135,14 +136,14 @@ class EtcdDirectoryTest {
         Files.write(database, whole);
         String damaged = assertThrows(IOException.class, () -> start(base, "damaged")).getMessage();
         assertTrue(damaged.contains("cannot be imported: page 2"), damaged);
-        // Its log ends long before the database of another member's life.
+        // A new log would end long before the database.
         CrashingDirectory.removeAll(base.resolve("c").resolve("member").resolve("wal"), () -> { });
         whole[2 * 4096 + 8] ^= 8;
         Files.write(database, whole);
         Path foreignFolder = folder.resolve("foreign");
         CrashingDirectory.copy(base, foreignFolder);
-        String foreign = assertThrows(IOException.class, () -> new ManualCluster(foreignFolder, engine, List.of("c"))).getMessage();
-        assertTrue(foreign.contains("but the log beside it"), foreign);
+        String foreign = assertThrows(StartRefusedException.class, () -> new ManualCluster(foreignFolder, engine, List.of("c"))).getMessage();
+        assertTrue(foreign.contains("there is no log in") && foreign.contains("snapshot restore"), foreign);
     }
 
     @Test

@@ -6,7 +6,7 @@ import io.tenon.api.consensus.Entry;
 import io.tenon.api.consensus.EntryType;
 import io.tenon.api.consensus.Snapshot;
 import io.tenon.runtime.member.proposal.RequestCodec;
-import io.tenon.spi.log.LogSession;
+import io.tenon.spi.log.InspectedLog;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineView;
 import java.io.IOException;
@@ -48,7 +48,8 @@ final class CheckCommand extends CommandGroup {
             boolean[] found = {false};
             try (MemberStore store = MemberStore.open(folder); EngineView view = store.session().view()) {
                 byte[] first = (KEYS + "/").getBytes(StandardCharsets.US_ASCII);
-                view.scan(Bucket.TENON_V2, first, new byte[0], (_, _) -> {
+                // Only the rows of nodes begin with a slash.
+                view.scan(Bucket.TENON_V2, first, new byte[] {'/' + 1}, (_, _) -> {
                     found[0] = true;
                     return false;
                 });
@@ -59,8 +60,8 @@ final class CheckCommand extends CommandGroup {
         /** etcd has these keys in the message of a snapshot, and in the entries behind it. */
         private static boolean isInLog(MemberFolder folder) throws IOException {
             try (OfflineLog log = OfflineLog.open(folder.log())) {
-                var snapshot = log.session().recovery().snapshot();
-                return isIn(snapshot) || isInEntries(log.session(), snapshot.index() + 1);
+                var snapshot = log.inspected().recovery().snapshot();
+                return isIn(snapshot) || isInEntries(log.inspected(), snapshot.index() + 1);
             }
         }
 
@@ -79,10 +80,10 @@ final class CheckCommand extends CommandGroup {
             return keys.flatMap(directory -> directory.object("Children")).filter(children -> !children.names().isEmpty()).isPresent();
         }
 
-        private static boolean isInEntries(LogSession log, long first) throws IOException {
+        private static boolean isInEntries(InspectedLog log, long first) throws IOException {
             long next = first;
-            while (next <= log.lastIndex()) {
-                var entries = log.read(next, log.lastIndex() + 1, MOST_BYTES_AT_ONCE);
+            while (next <= log.recovery().lastIndex()) {
+                var entries = log.read(next, log.recovery().lastIndex() + 1, MOST_BYTES_AT_ONCE);
                 if (entries.stream().anyMatch(V2Store::writesKey)) {
                     return true;
                 }

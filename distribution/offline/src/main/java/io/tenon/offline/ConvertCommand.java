@@ -118,9 +118,9 @@ final class ConvertCommand implements Callable<Integer> {
         /** etcd 3.6 and later crash when they read an entry of the v2 API, also one about the cluster. */
         private void requireReadable(OfflineLog log, LogMark applied) throws IOException {
             long next = applied.index() + 1;
-            long end = log.session().lastIndex() + 1;
+            long end = log.inspected().recovery().lastIndex() + 1;
             while (target.atLeast(Compat.V3_6) && next < end) {
-                List<Entry> entries = log.session().read(next, end, MOST_BYTES_AT_ONCE);
+                List<Entry> entries = log.inspected().read(next, end, MOST_BYTES_AT_ONCE);
                 if (entries.stream().anyMatch(Conversion::isOfV2)) {
                     throw new CommandException("the log ends with " + (end - applied.index() - 1) + " entries that are not applied, and etcd "
                             + target.minorVersion() + " cannot read them all: start the member once, stop it and try again");

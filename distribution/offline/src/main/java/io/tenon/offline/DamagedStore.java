@@ -27,13 +27,20 @@ sealed interface DamagedStore {
     /** Passes on every row that can be read, and names the others. Finds the same each time. */
     void read(StoreFindings findings) throws IOException;
 
+    /** Adds rows to those that could be read. */
+    @FunctionalInterface
+    interface Filling {
+        void addTo(EngineSession session) throws IOException;
+    }
+
     /** Writes the rows into a new database of etcd, and returns how many cannot be kept, because later versions of their keys are missing. */
-    default long writeTo(Path database) throws IOException {
+    default long writeTo(Path database, Filling filling) throws IOException {
         long leftOut;
         try (EngineSession session = new BoltEngine().open(database.resolveSibling("rescued"), Engines.OPTIONS)) {
             BatchWriter batches = new BatchWriter(session);
             read(new StoreFindings(batches::put));
             batches.commit();
+            filling.addTo(session);
             leftOut = KeyHistories.removeBeforeGaps(session);
             session.flush();
             session.inUse(database);
@@ -71,7 +78,7 @@ sealed interface DamagedStore {
     record Empty() implements DamagedStore {
         @Override
         public String name() {
-            return "none, because the log goes back to its first entry";
+            return "the log from its first entry on";
         }
 
         @Override
@@ -111,7 +118,7 @@ sealed interface DamagedStore {
                 }
             });
             long intact = pages.intact().cardinality();
-            findings.extent(String.format(Locale.ROOT, "%,d of %,d pages", intact, intact + pages.damaged()));
+            findings.extent(String.format(Locale.ROOT, "%,d pages read, %,d damaged", intact, pages.damaged()));
             if (!gaps.isEmpty()) {
                 fill(gaps, pages, findings);
             }

@@ -1,8 +1,8 @@
 package io.tenon.offline;
 
-import io.tenon.api.consensus.EntryType;
 import io.tenon.bolt.DamagedBoltFile;
 import io.tenon.bolt.Meta;
+import io.tenon.runtime.member.storage.LogFingerprint;
 import io.tenon.runtime.member.storage.Manifest;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineCorruptException;
@@ -15,8 +15,6 @@ import io.tenon.wal.DamagedLog;
 import io.tenon.wal.DamagedLog.Span;
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -30,23 +28,38 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The stores of a damaged data directory: that in use, and what is left of others. Changes none of them: engines get a copy. One thread. */
+/**
+ * The stores of a damaged data directory: that in use, what is left of others, and snapshots. Changes none of them: engines get a {@link StoreCopy}. One
+ * thread.
+ */
 final class DamagedStores implements Closeable {
     private static final Pattern GENERATION = Pattern.compile("([0-9]{1,18})-([a-z0-9]+)");
     /** Old states of a file whose metas are lost. */
     private static final int MOST_ROOTS = 3;
-    /** At once. */
-    private static final int COPIED_BYTES = 1 << 20;
 
     private final MemberFolder folder;
     private final Path scratch;
     private final List<Closeable> open = new ArrayList<>();
-    private final List<Choice> judged = new ArrayList<>();
-    private final List<String> unreadable = new ArrayList<>();
+    private final List<Found> found = new ArrayList<>();
+    private final List<String> unusable = new ArrayList<>();
+    /** What is missing whichever store is chosen. */
+    private final List<String> missing = new ArrayList<>();
+    private DamagedLog log;
+    /** The last entry that the member is known to have had, by any of its files. */
+    private long lastKnownIndex;
 
     /** A way to get at stores. */
     private interface Opening {
         List<DamagedStore> open() throws IOException;
+    }
+
+    /**
+     * A store that was read.
+     *
+     * @param place    its last entry in the member's log; empty if that is unknown
+     * @param snapshot its file, if it is a snapshot
+     */
+    private record Found(DamagedStore store, StoreFindings findings, OptionalLong place, Optional<Path> snapshot) {
     }
 
     /** A store, and the entries of the log that follow it. */
@@ -60,19 +73,26 @@ final class DamagedStores implements Closeable {
         long size() {
             return findings.rows() + Math.max(0, rest.last - rest.first + 1);
         }
+
+        String describe() {
+            return store instanceof DamagedStore.Empty ? "made again from " + store.name() : store.name() + ": " + findings.summary();
+        }
     }
 
     /**
-     * Entries {@code [first, last]} of the log, which a start adds to the store.
+     * Entries {@code [first, last]} of the log, which are applied to the store.
      *
      * @param missing entries that follow and cannot be added, a line each
      */
     record Rest(long first, long last, List<String> missing, String summary) {
 
-        /** @param place the last entry that the store has applied; if that is unknown no entry can follow */
-        static Rest behind(OptionalLong place, DamagedLog log) {
+        /**
+         * @param place          the last entry that the store has applied; if that is unknown no entry can follow
+         * @param lastKnownIndex the last entry that the log has had
+         */
+        static Rest behind(OptionalLong place, DamagedLog log, long lastKnownIndex) {
             if (place.isEmpty()) {
-                return new Rest(1, 0, List.of(), "not used");
+                return new Rest(1, 0, List.of("log: all changes after this store, whose place in the log is unknown"), "not used");
             }
             long applied = place.getAsLong();
             List<Span> spans = log.spans();
@@ -92,12 +112,11 @@ final class DamagedStores implements Closeable {
                 }
                 known = span.last();
             }
-            if (log.commit() > known) {
-                missing.add("log: entries " + (known + 1) + " to " + log.commit());
+            if (lastKnownIndex > known) {
+                missing.add("log: entries " + (known + 1) + " to " + lastKnownIndex);
             }
-            long end = Math.max(spans.isEmpty() ? 0 : spans.getLast().last(), log.commit());
-            if (!log.endIsKnown() || end < applied) {
-                missing.add("log: entries after " + Math.max(known, log.commit()) + ", if there were any");
+            if (!log.endIsKnown() || Math.max(log.last().index(), log.commit()) < lastKnownIndex) {
+                missing.add("log: entries after " + Math.max(known, lastKnownIndex) + ", if there were any");
             }
             if (!missing.isEmpty()) {
                 log.damage().forEach(damage -> missing.add("log: " + damage));
@@ -109,38 +128,170 @@ final class DamagedStores implements Closeable {
         }
     }
 
-    private DamagedStores(MemberFolder folder, Path scratch) {
+    /** @param scratch for copies */
+    DamagedStores(MemberFolder folder, Path scratch, DamagedLog log) {
         this.folder = folder;
         this.scratch = scratch;
+        this.log = log;
     }
 
-    /** @param scratch for copies */
-    static DamagedStores in(MemberFolder folder, Path scratch) {
-        return new DamagedStores(folder, scratch);
-    }
-
-    /** The first complete store, or else the most recent one; of several, that with most rows and entries. */
-    Choice best(DamagedLog log) throws IOException {
-        for (Opening way : ways(log)) {
-            try {
-                for (DamagedStore store : way.open()) {
-                    StoreFindings findings = new StoreFindings((bucket, key, value) -> { });
-                    store.read(findings);
-                    Choice choice = new Choice(store, findings, Rest.behind(findings.applied(), log));
-                    judged.add(choice);
-                    if (choice.isComplete()) {
-                        return choice;
-                    }
-                }
-            } catch (CommandException refused) {
-                throw refused;
-            } catch (IOException damaged) {
-                unreadable.add(String.valueOf(damaged.getMessage()));
+    /** Reads the member's own stores, and the newest of these snapshots that is undamaged and does not contradict them. */
+    void readAll(List<Path> snapshots, ProgressLine progress) throws IOException {
+        List<Path> generations = generations();
+        for (Path generation : generations) {
+            if (!engineOf(generation).equals("bolt")) {
+                read(() -> engine(generation));
             }
         }
-        return judged.stream().filter(choice -> choice.size() > 0).max(Comparator.comparingLong(this::lastEntry).thenComparingLong(Choice::size))
-                .orElseThrow(() -> new CommandException("nothing can be read in " + folder.root() + unreadable.stream().map(each -> "; " + each)
+        List<Path> files = new ArrayList<>(snapshots);
+        List<Path> databases = new ArrayList<>(databases(generations));
+        if (!generations.isEmpty() && generations.stream().noneMatch(generation -> engineOf(generation).equals("bolt"))
+                && databases.remove(folder.database())) {
+            // No engine of this member has written the file, so it was copied there.
+            files.add(folder.database());
+        }
+        for (Path file : databases) {
+            read(() -> states(file, generations));
+        }
+        compareWithFingerprint();
+        if (reachesBack()) {
+            read(() -> List.of(new DamagedStore.Empty()));
+        }
+        if (choices().noneMatch(Choice::isComplete)) {
+            for (Path file : databases) {
+                read(() -> roots(file, generations));
+            }
+        }
+        for (Path file : files) {
+            if (readSnapshot(file, progress)) {
+                break;
+            }
+        }
+    }
+
+    private void read(Opening way) throws IOException {
+        try {
+            for (DamagedStore store : way.open()) {
+                StoreFindings findings = findingsOf(store);
+                found.add(new Found(store, findings, findings.applied(), Optional.empty()));
+                lastKnownIndex = Math.max(lastKnownIndex, findings.applied().orElse(0));
+                if (findings.isComplete()) {
+                    // The others are earlier states of the same file.
+                    return;
+                }
+            }
+        } catch (CommandException refused) {
+            throw refused;
+        } catch (IOException damaged) {
+            unusable.add(String.valueOf(damaged.getMessage()));
+        }
+    }
+
+    private static StoreFindings findingsOf(DamagedStore store) throws IOException {
+        StoreFindings findings = new StoreFindings((_, _, _) -> { });
+        store.read(findings);
+        return findings;
+    }
+
+    /** The entries of another log must not be applied to this member's stores. */
+    private void compareWithFingerprint() throws IOException {
+        Optional<LogFingerprint> fingerprint = LogFingerprint.read(folder.engines());
+        if (fingerprint.isPresent()) {
+            long index = fingerprint.get().entry().index();
+            lastKnownIndex = Math.max(lastKnownIndex, index);
+            if (log.identity().filter(identity -> !identity.equals(fingerprint.get().identity())).isPresent()
+                    || log.entry(index).filter(entry -> !fingerprint.get().matches(entry)).isPresent()) {
+                missing.add("log: " + folder.wal() + " is not the log that the store was made from");
+                log = found.isEmpty() ? log : DamagedLog.none();
+            }
+        }
+        lastKnownIndex = Math.max(lastKnownIndex, log.lastKnownIndex());
+    }
+
+    /** False if the file cannot be used. */
+    private boolean readSnapshot(Path file, ProgressLine progress) {
+        try {
+            SnapshotFile snapshot = SnapshotFile.of(file);
+            snapshot.check(progress);
+            DamagedBoltFile database = DamagedBoltFile.open(file);
+            open.add(database);
+            Meta state = database.states().stream().findFirst().orElseThrow(() -> new IOException("it is not a database of etcd"));
+            DamagedStore store = new DamagedStore.Database(file.toString(), database, state, DamagedBoltFile.PageTest.NONE, List.of());
+            StoreFindings findings = findingsOf(store);
+            if (!findings.isComplete()) {
+                throw new IOException("it is damaged: " + String.join("; ", findings.losses()));
+            }
+            Optional<Found> own = found.stream().max(Comparator.comparingLong(each -> each.findings.lastRevision()));
+            if (own.isPresent() && SnapshotSources.relation(file, own.get().store) == SnapshotSources.Relation.CONFLICTS) {
+                throw new IOException("it is from another cluster, or from before a restore");
+            }
+            // Without its hash, a changed byte of a value would go unnoticed.
+            boolean continues = snapshot.hashed() && SnapshotSources.isOfLog(findings, log);
+            found.add(new Found(store, findings, continues ? findings.applied() : OptionalLong.empty(), Optional.of(file)));
+            return true;
+        } catch (IOException damaged) {
+            String reason = String.valueOf(damaged.getMessage());
+            unusable.add(file + ": " + (reason.startsWith("expected sha256") ? "its hash does not match" : reason));
+            return false;
+        }
+    }
+
+    /** The log whose entries follow the stores. */
+    DamagedLog log() {
+        return log;
+    }
+
+    private Choice choice(Found store) {
+        Rest rest = Rest.behind(store.place, log, lastKnownIndex);
+        return new Choice(store.store, store.findings, new Rest(rest.first, rest.last, Stream.concat(rest.missing.stream(), missing.stream()).toList(),
+                rest.summary));
+    }
+
+    /** The member's own stores, and a snapshot that the log continues; in the order in which they were read. */
+    private Stream<Choice> choices() {
+        return found.stream().filter(store -> store.snapshot.isEmpty() || store.place.isPresent()).map(this::choice);
+    }
+
+    /** The first complete choice, or else the most recent one; of several, an undamaged one, or that with most rows and entries. */
+    Choice best() throws IOException {
+        return choices().filter(Choice::isComplete).findFirst()
+                .or(() -> choices().filter(choice -> choice.size() > 0).max(Comparator.comparingLong(this::lastEntry)
+                        .thenComparing(choice -> choice.findings.isComplete()).thenComparingLong(Choice::size)))
+                .or(() -> unplacedSnapshot().map(this::choice))
+                .orElseThrow(() -> new CommandException("nothing can be read in " + folder.root() + unusable.stream().map(each -> "; " + each)
                         .reduce("", String::concat)));
+    }
+
+    private Optional<Found> unplacedSnapshot() {
+        return found.stream().filter(store -> store.snapshot.isPresent() && store.place.isEmpty()).findFirst();
+    }
+
+    /** The most recent undamaged state, to fill the gaps of a damaged one. */
+    Optional<Choice> olderState(Choice damaged) {
+        return found.stream().filter(store -> store.findings.isComplete() && store.store != damaged.store).map(this::choice)
+                .filter(choice -> choice.size() > 0)
+                .max(Comparator.comparingLong(choice -> Math.max(choice.rest.last, choice.findings.applied().orElse(0))));
+    }
+
+    /**
+     * A snapshot with a higher revision than the result of a choice. A result that is complete by the member's own files gives way only to a snapshot that has
+     * its newest row: any other may be from before a restore.
+     */
+    Optional<Choice> snapshotBeyond(Choice chosen, Path result) throws IOException {
+        Optional<Found> snapshot = unplacedSnapshot().filter(store -> store.store != chosen.store);
+        if (snapshot.isEmpty()) {
+            return Optional.empty();
+        }
+        try (DamagedBoltFile file = DamagedBoltFile.open(result)) {
+            DamagedStore rescued = new DamagedStore.Database("", file, file.states().getFirst(), DamagedBoltFile.PageTest.NONE, List.of());
+            boolean newer = snapshot.get().findings.lastRevision() > findingsOf(rescued).lastRevision()
+                    && switch (SnapshotSources.relation(snapshot.get().snapshot.orElseThrow(), rescued)) {
+                        case CONTAINS -> true;
+                        case UNKNOWN -> !chosen.isComplete();
+                        case CONFLICTS -> false;
+                    };
+            return snapshot.filter(_ -> newer).map(this::choice);
+        }
     }
 
     /**
@@ -151,32 +302,14 @@ final class DamagedStores implements Closeable {
         if (choice.findings.applied().isPresent()) {
             return choice.rest.last;
         }
-        return judged.stream().map(Choice::findings).filter(other -> other.applied().isPresent())
-                .mapToLong(other -> other.applied().getAsLong() + choice.findings.lastRevision() - other.lastRevision()).max().orElse(0);
+        return found.stream().filter(other -> other.place.isPresent())
+                .mapToLong(other -> other.place.getAsLong() + choice.findings.lastRevision() - other.findings.lastRevision()).max().orElse(0);
     }
 
     /** The stores that were read or tried in vain, a line each. */
     List<String> notUsed(Choice best) {
-        return Stream.concat(judged.stream().filter(choice -> choice != best && choice.findings.rows() > 0)
-                .map(choice -> choice.store.name() + ": " + choice.findings.summary()), unreadable.stream()).toList();
-    }
-
-    /** From the likely ones to those that help only if nothing else is left. */
-    private List<Opening> ways(DamagedLog log) throws IOException {
-        List<Opening> ways = new ArrayList<>();
-        List<Path> generations = generations();
-        for (Path generation : generations) {
-            if (!engineOf(generation).equals("bolt")) {
-                ways.add(() -> engine(generation));
-            }
-        }
-        List<Path> databases = databases(generations);
-        databases.forEach(file -> ways.add(() -> states(file, generations)));
-        if (reachesBack(log)) {
-            ways.add(() -> List.of(new DamagedStore.Empty()));
-        }
-        databases.forEach(file -> ways.add(() -> roots(file, generations)));
-        return ways;
+        return Stream.concat(found.stream().filter(store -> store.store != best.store && store.findings.rows() > 0)
+                .map(store -> store.store.name() + ": " + store.findings.summary()), unusable.stream()).toList();
     }
 
     /** The folders of engines: first that of MANIFEST, then the newer ones. */
@@ -188,7 +321,7 @@ final class DamagedStores implements Closeable {
         try {
             inUse = Manifest.read(folder.engines()).map(manifest -> manifest.folder(folder.engines()));
         } catch (IOException damaged) {
-            unreadable.add(damaged.getMessage());
+            unusable.add(damaged.getMessage());
         }
         Optional<Path> first = inUse;
         try (Stream<Path> children = Files.list(folder.engines())) {
@@ -219,43 +352,15 @@ final class DamagedStores implements Closeable {
 
     private List<DamagedStore> engine(Path generation) throws IOException {
         Path copy = scratch.resolve(generation.getFileName());
-        copy(generation, copy);
+        StoreCopy.generation(generation, copy);
         try {
-            EngineSession session = Engines.of(engineOf(generation)).open(copy, Engines.OPTIONS);
+            EngineSession session = StoreCopy.engine(engineOf(generation)).open(copy, Engines.OPTIONS);
             open.add(session::close);
             // A snapshot from the leader has no place in the log before it is complete.
             return session.applied().index() == 0 ? List.of() : List.of(new DamagedStore.Engine(nameOf(generation), session));
         } catch (EngineException | EngineCorruptException | CommandException damaged) {
-            unreadable.add(nameOf(generation) + " cannot be opened: " + String.valueOf(damaged.getMessage()).replace(copy.toString(), generation.toString()));
+            unusable.add(nameOf(generation) + " cannot be opened: " + String.valueOf(damaged.getMessage()).replace(copy.toString(), generation.toString()));
             return List.of();
-        }
-    }
-
-    private static void copy(Path from, Path to) throws IOException {
-        PrivateFiles.create(to);
-        try (Stream<Path> files = Files.walk(from)) {
-            for (Path file : files.filter(file -> !file.equals(from)).toList()) {
-                Path target = to.resolve(from.relativize(file));
-                if (Files.isDirectory(file)) {
-                    PrivateFiles.create(target);
-                } else if (Files.isRegularFile(file)) {
-                    try (InputStream source = Files.newInputStream(file); OutputStream made = Files.newOutputStream(target)) {
-                        copy(source, made);
-                    }
-                }
-            }
-        }
-    }
-
-    /** A source that cannot be read is a damaged store. A target that cannot be written, such as a full disk, ends the command. */
-    static void copy(InputStream source, OutputStream target) throws IOException {
-        byte[] part = new byte[COPIED_BYTES];
-        for (int count = source.read(part); count >= 0; count = source.read(part)) {
-            try {
-                target.write(part, 0, count);
-            } catch (IOException full) {
-                throw new CommandException("the store cannot be copied to a place beside the new directory: " + full.getMessage());
-            }
         }
     }
 
@@ -350,17 +455,14 @@ final class DamagedStores implements Closeable {
         return text.getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** Whether the log has all data: it is undamaged from the first entry on, and the cluster did not begin with a restored snapshot. */
-    private static boolean reachesBack(DamagedLog log) throws IOException {
+    /** Whether the log alone gives a state: it goes back to its first entry, and the cluster did not begin with a restored snapshot. */
+    private boolean reachesBack() throws IOException {
         List<Span> spans = log.spans();
-        if (spans.isEmpty() || spans.getFirst().first() != 1 || !log.damage().isEmpty()) {
+        if (spans.isEmpty() || spans.getFirst().first() != 1 || log.beginsWithRestore()) {
             return false;
         }
-        boolean[] requests = {log.firstSnapshot() == 0};
-        if (log.firstSnapshot() <= spans.getFirst().last()) {
-            log.forEach(1, log.firstSnapshot(), entry -> requests[0] |= entry.type() == EntryType.NORMAL);
-        }
-        return requests[0];
+        // The record of the restore follows the first entries. It may be in a gap, unless the first leader's entry is reached without one.
+        return log.entry(spans.getFirst().last()).filter(entry -> entry.term() > 1).isPresent() || log.damage().isEmpty();
     }
 
     @Override

@@ -21,7 +21,7 @@ final class DefragCommand implements Callable<Integer> {
         MemberFolder folder = directory.folder();
         ProgressLine progress = ProgressLine.onTerminal();
         progress.begin("rewriting the store");
-        try (MemberStore store = MemberStore.open(folder)) {
+        try (MemberStore store = MemberStore.openForChange(folder)) {
             EngineSize before = store.session().size();
             store.session().defragment();
             store.session().flush();

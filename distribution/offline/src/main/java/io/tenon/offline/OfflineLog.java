@@ -5,6 +5,7 @@ import io.tenon.api.consensus.HardState;
 import io.tenon.api.consensus.Snapshot;
 import io.tenon.runtime.member.loop.LoopThreads;
 import io.tenon.runtime.member.loop.ThreadPlan;
+import io.tenon.spi.log.InspectedLog;
 import io.tenon.spi.log.LogAppend;
 import io.tenon.spi.log.LogBeginning;
 import io.tenon.spi.log.LogLocation;
@@ -16,31 +17,32 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
-/** A member's log while no node runs. It is locked, so no node can start meanwhile. One thread. */
+/** A member's log while no node runs. It is locked, so no node can start meanwhile, and it stays unchanged until it is written. One thread. */
 final class OfflineLog implements AutoCloseable {
-    private final LogSession session;
+    private final InspectedLog inspected;
     private final LoopThreads threads;
     private final CompletableFuture<Void> failure;
+    private Optional<LogSession> session = Optional.empty();
 
-    private OfflineLog(LogSession session, LoopThreads threads, CompletableFuture<Void> failure) {
-        this.session = session;
+    private OfflineLog(InspectedLog inspected, LoopThreads threads, CompletableFuture<Void> failure) {
+        this.inspected = inspected;
         this.threads = threads;
         this.failure = failure;
     }
 
     /** Opens or creates a log. */
     private interface Opening {
-        LogSession with(LoopThreads threads) throws IOException;
+        InspectedLog with(LoopThreads threads) throws IOException;
     }
 
     /** Makes a log. */
     static OfflineLog create(LogLocation location, LogBeginning beginning) throws IOException {
-        return of(threads -> new WalStore().create(location, beginning, threads));
+        return of(threads -> InspectedLog.of(new WalStore().create(location, beginning, threads)));
     }
 
-    /** Opens the existing log as a start does: a torn end is repaired. */
+    /** Reads and checks the existing log. */
     static OfflineLog open(LogLocation location) throws IOException {
-        return of(threads -> new WalStore().open(location, threads));
+        return of(threads -> new WalStore().inspect(location, threads));
     }
 
     private static OfflineLog of(Opening opening) throws IOException {
@@ -54,21 +56,30 @@ final class OfflineLog implements AutoCloseable {
         }
     }
 
-    LogSession session() {
-        return session;
+    /** The log as it was found; for use before it is written. */
+    InspectedLog inspected() {
+        return inspected;
+    }
+
+    /** The first call cuts a torn end, as a start does. */
+    private LogSession session() throws IOException {
+        if (session.isEmpty()) {
+            session = Optional.of(inspected.open());
+        }
+        return session.get();
     }
 
     /** Durable on return. */
     void save(Snapshot snapshot) throws IOException {
         CompletableFuture<Void> saved = new CompletableFuture<>();
-        session.saveSnapshot(snapshot, () -> saved.complete(null));
+        session().saveSnapshot(snapshot, () -> saved.complete(null));
         await(saved);
     }
 
     /** Durable on return. */
     void append(List<Entry> entries, HardState state) throws IOException {
         CompletableFuture<Void> written = new CompletableFuture<>();
-        if (!session.append(new LogAppend(entries, Optional.of(state), true, () -> written.complete(null)))) {
+        if (!session().append(new LogAppend(entries, Optional.of(state), true, () -> written.complete(null)))) {
             throw new IOException("the log takes no more entries");
         }
         await(written);
@@ -87,7 +98,8 @@ final class OfflineLog implements AutoCloseable {
 
     @Override
     public void close() {
-        session.close();
+        session.ifPresent(LogSession::close);
+        inspected.close();
         threads.close();
     }
 }

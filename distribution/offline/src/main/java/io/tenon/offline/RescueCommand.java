@@ -1,18 +1,19 @@
 package io.tenon.offline;
 
-import io.tenon.api.consensus.EntryType;
-import io.tenon.runtime.member.proposal.RequestCodec;
-import io.tenon.wal.DamagedLog;
-import java.io.Closeable;
+import io.tenon.runtime.member.folder.OfflineStore;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.Writer;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -21,11 +22,13 @@ import picocli.CommandLine.Spec;
 
 @Command(name = "rescue", sortOptions = false, exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:the new directory has all data", "1:nothing could be read or written", "2:data are missing, as printed"},
-        description = "Reads what is left of a damaged data directory of Tenon or etcd, and makes a new one from it, on which a cluster of one member starts. "
-                + "The last resort: if other members serve, replace this one; if there is a snapshot, restore it. The damaged directory is not changed.")
+        description = "Reads what is left of a damaged data directory of Tenon or etcd: its stores, its log and its snapshots. Makes a new directory with the "
+                + "most recent state among them, on which a cluster of one member starts. If other members serve, replace this one instead. The damaged "
+                + "directory is not changed.")
 final class RescueCommand implements Callable<Integer> {
     private static final int INCOMPLETE = 2;
-    private static final String V2_KEYS = "keys of the v2 API, which are not copied";
+    private static final int MAX_PRINTED_KEYS = 20;
+    private static final String KEYS_FILE = "lost-keys.txt";
 
     @Spec
     private CommandSpec command;
@@ -46,8 +49,27 @@ final class RescueCommand implements Callable<Integer> {
             description = "Its peer URL (default: ${DEFAULT-VALUE}).")
     private String peerUrl;
 
+    @Option(names = "--snapshot", paramLabel = "FILE|DIR", description = "A snapshot of this cluster, or a folder of scheduled snapshots, to use as well; may "
+            + "be repeated. Those in DIR/snapshots are always used.")
+    private List<Path> snapshots = new ArrayList<>();
+
+    @Option(names = "--bump-revision", paramLabel = "N", description = "Increase the latest revision by this much, so that watchers and caches notice "
+            + "that data are missing. Needs --mark-compacted.")
+    private long bump;
+
+    @Option(names = "--mark-compacted", description = "Mark the latest revision as compacted. Only with --bump-revision.")
+    private boolean marksCompacted;
+
     @Override
     public Integer call() throws IOException {
+        if (bump != 0 != marksCompacted) {
+            throw new CommandException("--bump-revision and --mark-compacted must be given together");
+        }
+        for (Path snapshot : snapshots) {
+            if (!Files.exists(snapshot)) {
+                throw new NoSuchFileException(snapshot.toString());
+            }
+        }
         MemberFolder damaged = new MemberFolder(directory, walDirectory);
         if (!Files.isDirectory(damaged.member())) {
             throw new CommandException(directory + " is not a data directory: it has no folder member");
@@ -58,25 +80,14 @@ final class RescueCommand implements Callable<Integer> {
         ProgressLine progress = ProgressLine.onTerminal();
         Restoration restoration = new Restoration(new MemberFolder(target, Optional.empty()), Map.of("name", name, "initial-cluster", name + "=" + peerUrl,
                 "initial-cluster-token", "etcd-cluster", "initial-advertise-peer-urls", peerUrl), progress);
-        restoration.requireEmpty();
-        progress.begin("reading the log");
-        DamagedLog log = DamagedLog.read(damaged.wal());
-        // Beside the new directory, where there is enough space.
-        Path parent = Optional.ofNullable(target.toAbsolutePath().getParent()).orElse(Path.of("/"));
-        PrivateFiles.create(parent);
-        Path scratch = Files.createTempDirectory(parent, "tenon-rescue");
-        try (Closeable _ = log.lock().orElse(() -> { }); DamagedStores stores = DamagedStores.in(damaged, scratch)) {
-            progress.begin("reading the store");
-            DamagedStores.Choice best = stores.best(log);
-            // All that can fail comes before the new directory is in its place.
-            Optional<String> v2Keys = v2KeysIn(damaged.snap());
-            Copy copy = new Copy(log, best);
-            restoration.run(new Restoration.Content(best.store().name(), copy::writeTo, copy::appendTo), 0, Optional.empty());
-            return report(stores, copy, v2Keys);
-        } finally {
-            progress.end();
-            PrivateFiles.remove(scratch);
-        }
+        Rescue rescue = new Rescue(damaged, Stream.concat(snapshots.stream(), Stream.of(directory.resolve("snapshots"))).toList(), progress);
+        // The restore removes this folder, also after a failure.
+        Path scratch = target.resolve(OfflineStore.UNFINISHED_RESTORE).resolve("rescue");
+        long revision = restoration.run(new Restoration.Content(directory.toString(), database -> {
+            PrivateFiles.create(scratch);
+            rescue.writeTo(database, scratch);
+        }, Restoration.Entries.NONE), bump, Optional.empty());
+        return report(rescue, revision);
     }
 
     /** Whether the new directory would be in this one. */
@@ -88,65 +99,36 @@ final class RescueCommand implements Callable<Integer> {
         return existing.toRealPath().startsWith(folder.toRealPath());
     }
 
-    /** The line about keys of the v2 API in etcd's newest snapshot file. */
-    private static Optional<String> v2KeysIn(Path snapshots) {
-        try {
-            return DamagedLog.newestSnapshot(snapshots).filter(CheckCommand.V2Store::isIn).map(_ -> V2_KEYS);
-        } catch (IOException unreadable) {
-            return Optional.of("keys of the v2 API, if there were any: a snapshot file cannot be read (" + unreadable.getMessage() + ")");
-        }
-    }
-
-    private int report(DamagedStores stores, Copy copy, Optional<String> v2Keys) {
-        DamagedStores.Choice best = copy.source;
-        List<String> missing = new ArrayList<>(best.findings().losses());
-        if (copy.leftOut > 0) {
-            missing.add("store: " + copy.leftOut + " earlier versions of keys, which cannot be kept without the later ones that are missing");
-        }
-        missing.addAll(best.rest().missing());
-        (best.findings().hasV2Keys() || copy.v2Writes > 0 ? Optional.of(V2_KEYS) : v2Keys).ifPresent(missing::add);
+    private int report(Rescue rescue, long revision) {
         PrintWriter out = command.commandLine().getOut();
-        out.println("store    " + best.store().name() + ": " + best.findings().summary());
-        out.println("log      " + best.rest().summary());
-        stores.notUsed(best).forEach(other -> out.println("not used " + other));
-        missing.forEach(each -> out.println("missing  " + each));
-        out.println("written  " + target + (missing.isEmpty() ? ", complete" : ", incomplete") + "; start it with: bin/tenon --name " + name + " --data-dir "
-                + target);
-        return missing.isEmpty() ? 0 : INCOMPLETE;
+        boolean complete = rescue.missing().isEmpty();
+        rescue.sources().forEach(out::println);
+        rescue.missing().forEach(gap -> out.println("missing  " + gap));
+        rescue.lostKeys().ifPresent(keys -> report(keys, out));
+        out.println("written  " + target + ", " + (complete ? "complete" : "incomplete") + ", at revision " + revision + "; start it with: bin/tenon --name "
+                + name + " --data-dir " + target);
+        return complete ? 0 : INCOMPLETE;
     }
 
-    /** Copies the store, and the entries that follow it: without those about the members of the old cluster. */
-    private static final class Copy {
-        private final DamagedLog log;
-        private final DamagedStores.Choice source;
-        private long leftOut;
-        private long v2Writes;
-
-        Copy(DamagedLog log, DamagedStores.Choice source) {
-            this.log = log;
-            this.source = source;
+    private void report(LostKeys keys, PrintWriter out) {
+        keys.lines().limit(MAX_PRINTED_KEYS).forEach(out::println);
+        out.println("keys     " + keys.count() + " may be affected, as far as the readable records tell" + (keys.count() == 0 ? "" : "; " + save(keys)));
+        if (bump == 0) {
+            out.println("note     clients may have seen later revisions. For Kubernetes and other clients that watch or cache, rescue again with "
+                    + "--bump-revision 1000000000 --mark-compacted");
         }
+    }
 
-        void writeTo(Path database) throws IOException {
-            leftOut = source.store().writeTo(database);
-        }
-
-        void appendTo(LogTail tail) throws IOException {
-            DamagedStores.Rest rest = source.rest();
-            if (rest.last() < rest.first()) {
-                return;
+    /** The new directory is in its place by now, so a failure is only reported. */
+    private String save(LostKeys keys) {
+        Path file = target.resolve(KEYS_FILE);
+        try (Writer lines = Files.newBufferedWriter(Files.createFile(file, PrivateFiles.OWNER_FILE))) {
+            for (Iterator<String> each = keys.lines().iterator(); each.hasNext();) {
+                lines.write(each.next() + "\n");
             }
-            log.forEach(rest.first(), rest.last(), entry -> {
-                if (entry.type() != EntryType.NORMAL || entry.data().isEmpty()) {
-                    return;
-                }
-                var request = RequestCodec.parse(entry.data());
-                switch (RequestCodec.kindOf(request).orElseThrow(() -> new IOException("entry " + entry.index() + " is of a later version of etcd"))) {
-                    case V2 -> v2Writes += CheckCommand.V2Store.isKey(request.getV2().getPath()) ? 1 : 0;
-                    case CLUSTER_VERSION_SET, CLUSTER_MEMBER_ATTR_SET, DOWNGRADE_INFO_SET -> { }
-                    case RANGE, PUT, DELETE_RANGE, TXN, COMPACTION, LEASE_GRANT, LEASE_REVOKE, LEASE_CHECKPOINT, ALARM, AUTH -> tail.add(entry.data());
-                }
-            });
+            return "all are listed in " + file;
+        } catch (IOException failed) {
+            return "the list cannot be written: " + failed;
         }
     }
 }

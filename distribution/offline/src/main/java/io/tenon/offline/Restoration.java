@@ -79,12 +79,18 @@ final class Restoration {
         static Content of(String name, MemberStore store, ProgressLine progress) {
             return new Content(name, database -> {
                 progress.begin("copying the store");
-                try (EngineView view = store.session().view();
-                     FileChannel file = FileChannel.open(database, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), PrivateFiles.OWNER_FILE)) {
-                    new EtcdDatabase().file(ExportSource.of(view)).writeTo(Channels.newOutputStream(file));
-                    file.force(true);
+                try (EngineView view = store.session().view()) {
+                    export(view, database);
                 }
             }, Entries.NONE);
+        }
+
+        /** Writes the rows of a view into a new database of etcd; durable on return. */
+        static void export(EngineView view, Path database) throws IOException {
+            try (FileChannel file = FileChannel.open(database, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), PrivateFiles.OWNER_FILE)) {
+                new EtcdDatabase().file(ExportSource.of(view)).writeTo(Channels.newOutputStream(file));
+                file.force(true);
+            }
         }
     }
 

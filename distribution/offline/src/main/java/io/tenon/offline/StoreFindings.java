@@ -8,10 +8,12 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /** What one pass over a damaged store has found. Rows are checked, counted and passed on. One owner. */
 final class StoreFindings {
@@ -24,11 +26,20 @@ final class StoreFindings {
 
     private final Rows target;
     private final List<String> losses = new ArrayList<>();
+    private final List<Gap> gaps = new ArrayList<>();
+    private final Set<Bucket> bucketsWithRows = EnumSet.noneOf(Bucket.class);
     private String extent = "";
     private long rows;
     private long lastRevision;
     private OptionalLong applied = OptionalLong.empty();
+    private long term;
+    private long compactRevision;
+    private Optional<byte[]> newestPut = Optional.empty();
     private boolean v2Keys;
+
+    /** Rows {@code [from, to)} that cannot be read; without a bucket, whole buckets. */
+    private record Gap(Optional<String> bucket, byte[] from, Optional<byte[]> to) {
+    }
 
     /** Receives rows. */
     @FunctionalInterface
@@ -50,18 +61,28 @@ final class StoreFindings {
             return;
         }
         if (bucket == Bucket.META && isPlace(key)) {
-            if (PLACE_IN_LOG.equals(new String(key, StandardCharsets.US_ASCII)) && value.length == Long.BYTES) {
+            if (value.length == Long.BYTES && PLACE_IN_LOG.equals(new String(key, StandardCharsets.US_ASCII))) {
                 applied = OptionalLong.of(ByteBuffer.wrap(value).getLong());
+            } else if (value.length == Long.BYTES) {
+                term = ByteBuffer.wrap(value).getLong();
             }
             return;
         }
+        if (bucket == Bucket.META && value.length >= Long.BYTES && new String(key, StandardCharsets.US_ASCII).endsWith("CompactRev")) {
+            compactRevision = Math.max(compactRevision, revisionOf(value));
+        }
         if (bucket == Bucket.KEY) {
             if (!isRevision(key, value)) {
+                gaps.add(new Gap(Optional.of(bucket.bucketName()), key, Optional.of(Arrays.copyOf(key, key.length + 1))));
                 lost("a damaged row of key" + (key.length < Long.BYTES ? "" : ", revision " + revisionOf(key)));
                 return;
             }
+            if (revisionOf(key) >= lastRevision && key.length == REVISION_BYTES && value.length > 0) {
+                newestPut = Optional.of(value);
+            }
             lastRevision = Math.max(lastRevision, revisionOf(key));
         }
+        bucketsWithRows.add(bucket);
         rows++;
         target.row(bucket, key, value);
     }
@@ -109,20 +130,30 @@ final class StoreFindings {
      * @param to     empty if there is no bound
      */
     void lost(Optional<String> bucket, byte[] from, Optional<byte[]> to, String reason) {
+        gaps.add(new Gap(bucket, from, to));
         boolean revisions = bucket.equals(Optional.of(Bucket.KEY.bucketName()));
-        String begin = from.length == 0 ? "" : " from " + text(from, revisions);
-        String end = to.map(bound -> " to before " + text(bound, revisions)).orElse("");
-        lost((bucket.isEmpty() ? "buckets" : revisions ? "revisions of keys" : "rows of " + bucket.get()) + begin + end
+        String begin = from.length == 0 ? "" : " from " + (revisions ? Long.toString(boundRevision(from)) : escaped(from));
+        // The bounds of a gap may be within the changes of one revision.
+        String end = to.map(bound -> revisions ? " to " + boundRevision(bound) : " to before " + escaped(bound)).orElse("");
+        lost((bucket.isEmpty() ? "buckets" : revisions ? "changes of keys in revisions" : "rows of " + bucket.get()) + begin + end
                 + (begin.isEmpty() && end.isEmpty() ? ", all of them" : "") + " (" + reason + ")");
     }
 
-    private static String text(byte[] key, boolean revision) {
-        if (revision) {
-            return Long.toString(revisionOf(Arrays.copyOf(key, Math.max(key.length, Long.BYTES))));
-        }
+    private static long boundRevision(byte[] key) {
+        return revisionOf(Arrays.copyOf(key, Math.max(key.length, Long.BYTES)));
+    }
+
+    /** True if a row with this key may have been in a place that cannot be read. */
+    boolean isInGap(Bucket bucket, byte[] key) {
+        return gaps.stream().anyMatch(gap -> gap.bucket.isEmpty() ? !bucketsWithRows.contains(bucket) : gap.bucket.get().equals(bucket.bucketName())
+                && Arrays.compareUnsigned(key, gap.from) >= 0 && gap.to.filter(to -> Arrays.compareUnsigned(key, to) >= 0).isEmpty());
+    }
+
+    /** A key as printable ASCII. */
+    static String escaped(byte[] key) {
         StringBuilder text = new StringBuilder();
         for (byte one : key) {
-            text.append(one > ' ' && one < 127 ? Character.toString(one) : String.format("\\x%02x", one & 0xff));
+            text.append(one > ' ' && one < 127 && one != '\\' ? Character.toString(one) : String.format("\\x%02x", one & 0xff));
         }
         return text.toString();
     }
@@ -146,6 +177,21 @@ final class StoreFindings {
 
     long lastRevision() {
         return lastRevision;
+    }
+
+    /** The revision of the last compaction; 0 if there was none, or if it cannot be read. */
+    long compactRevision() {
+        return compactRevision;
+    }
+
+    /** The term of the last applied entry; 0 if the store's rows do not say it. */
+    long term() {
+        return term;
+    }
+
+    /** The newest version of a key that is not a deletion. */
+    Optional<StoredKeyValue> newestPut() {
+        return newestPut.map(StoredKeyValue::parse);
     }
 
     boolean hasV2Keys() {

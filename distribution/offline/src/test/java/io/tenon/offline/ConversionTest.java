@@ -10,7 +10,6 @@ import io.tenon.api.consensus.EntryType;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.api.consensus.Snapshot;
 import io.tenon.runtime.member.proposal.RequestCodec;
-import io.tenon.spi.log.LogAppend;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineView;
 import io.tenon.wire.etcdserverpb.InternalRaftRequest;
@@ -23,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -53,14 +51,14 @@ class ConversionTest {
 
     private Snapshot logged() throws IOException {
         try (OfflineLog log = OfflineLog.open(data.log())) {
-            return log.session().recovery().snapshot();
+            return log.inspected().recovery().snapshot();
         }
     }
 
     /** etcd 3.5 promotes a learner, or removes a member, in its v2 store, and may leave the rows as they were. */
     @Test
     void memberRowsMatchTheLog() throws IOException {
-        try (MemberStore store = MemberStore.open(data)) {
+        try (MemberStore store = MemberStore.openForChange(data)) {
             RowChanges stale = new RowChanges();
             stale.put(Bucket.MEMBERS, TestSnapshots.utf8(SELF),
                     TestSnapshots.utf8("{\"id\":10276657743932975437,\"peerURLs\":[\"http://localhost:2380\"],\"isLearner\":true}"));
@@ -93,7 +91,7 @@ class ConversionTest {
         Files.createDirectory(data.engines().resolve("7-bolt"));
         UtilResult.of("convert", data.root(), "--to", "3.5").ok();
         try (Stream<Path> left = Files.list(data.engines())) {
-            assertEquals(List.of("8-bolt", "MANIFEST"), left.map(path -> path.getFileName().toString()).sorted().toList());
+            assertEquals(List.of("8-bolt", "FINGERPRINT", "MANIFEST"), left.map(path -> path.getFileName().toString()).sorted().toList());
         }
         assertTrue(Files.exists(data.database()));
         assertEquals(hash, UtilResult.of("hashkv", data.root()).ok());
@@ -105,9 +103,7 @@ class ConversionTest {
         Request put = Request.newBuilder().setMethod("PUT").setPath("/1/a").setVal("b").build();
         Entry entry = new Entry(1, 2, EntryType.NORMAL, new RequestCodec(Compat.V3_5).encode(InternalRaftRequest.newBuilder().setV2(put).build(), 7));
         try (OfflineLog log = OfflineLog.open(data.log())) {
-            CompletableFuture<Void> written = new CompletableFuture<>();
-            assertTrue(log.session().append(new LogAppend(List.of(entry), Optional.empty(), true, () -> written.complete(null))));
-            written.join();
+            log.append(List.of(entry), log.inspected().recovery().hardState());
         }
         assertEquals(new UtilResult(1, "", "Error: detected custom content in v2store"), UtilResult.of("check", "v2store", "--data-dir", data.root()));
         UtilResult refused = UtilResult.of("convert", data.root(), "--to", "3.6");

@@ -14,6 +14,7 @@ import io.tenon.mvcc.StoredHash;
 import io.tenon.mvcc.read.RowKeys;
 import io.tenon.mvcc.read.StoredKeyValue;
 import io.tenon.offline.SnapshotFile.HashCheck;
+import io.tenon.runtime.member.folder.OfflineStore;
 import io.tenon.runtime.member.proposal.RequestCodec;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineView;
@@ -46,6 +47,7 @@ class RescueTest {
     private static final int CASES = Boolean.getBoolean("tenon.test.long") ? 300 : 12;
     private static final int ENTRIES = 40;
     private static final int PAGE_BYTES = 4096;
+    private static final ByteString VALUE = ByteString.copyFromUtf8("value ".repeat(30));
     private static final String LOG = "member/wal/0000000000000000-0000000000000000.wal";
     private static final String DATABASE = "member/snap/db";
 
@@ -54,7 +56,7 @@ class RescueTest {
     private Path damaged;
     private Path rescued;
 
-    /** The content of a directory: rows of the keyspace by revision, and the keys that entries behind them put. */
+    /** The content of a directory: rows of the keyspace by revision, and the keys that {@link #put} requests put, applied or not. */
     private record Content(Map<Long, ByteString> rows, List<String> puts) {
     }
 
@@ -78,7 +80,7 @@ class RescueTest {
 
     private static ByteString put(String key) {
         return InternalRaftRequest.newBuilder().setID(1).setPut(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key))
-                .setValue(ByteString.copyFromUtf8("value ".repeat(30)))).build().toByteString();
+                .setValue(VALUE)).build().toByteString();
     }
 
     /** Lets another engine keep the data, as a start of Tenon does. */
@@ -95,14 +97,16 @@ class RescueTest {
         UtilResult result = UtilResult.of("rescue", damaged, "--to", rescued);
         assertEquals(before, hashes(damaged), "the damaged directory has changed");
         assertEquals(result.exit() != 1, Files.exists(rescued), result.toString());
-        try (Stream<Path> left = Files.list(folder)) {
-            assertFalse(left.anyMatch(file -> file.getFileName().toString().startsWith("tenon-rescue")));
-        }
+        assertFalse(Files.exists(rescued.resolve(OfflineStore.UNFINISHED_RESTORE)));
         return result;
     }
 
-    private static Map<String, Integer> hashes(Path directory) throws IOException {
+    /** The hash of each file in a folder, which may be missing. */
+    static Map<String, Integer> hashes(Path directory) throws IOException {
         Map<String, Integer> hashes = new HashMap<>();
+        if (Files.notExists(directory)) {
+            return hashes;
+        }
         try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.toList()) {
                 hashes.put(file.toString(), Files.isDirectory(file) ? 0 : Arrays.hashCode(Files.readAllBytes(file)));
@@ -116,11 +120,15 @@ class RescueTest {
         Content content = new Content(new TreeMap<>(), new ArrayList<>());
         MemberFolder member = new MemberFolder(directory, Optional.empty());
         try (MemberStore store = MemberStore.open(member); EngineView view = store.session().view()) {
-            view.scanVerified(Bucket.KEY, (key, value) -> content.rows.put(StoreFindings.revisionOf(key), ByteString.copyFrom(value)) == null);
+            view.scanVerified(Bucket.KEY, (key, value) -> {
+                StoredKeyValue stored = StoredKeyValue.parse(value);
+                return stored.valueSlice().equals(VALUE) ? content.puts.add(ByteString.copyFrom(stored.keyBytes()).toStringUtf8())
+                        : content.rows.put(StoreFindings.revisionOf(key), ByteString.copyFrom(value)) == null;
+            });
             StoredHash.of(view, 0);
         }
         try (OfflineLog log = OfflineLog.open(member.log())) {
-            for (Entry entry : log.session().read(log.session().firstIndex(), log.session().lastIndex() + 1, Long.MAX_VALUE)) {
+            for (Entry entry : log.inspected().read(1, Long.MAX_VALUE, Long.MAX_VALUE)) {
                 if (entry.type() == EntryType.NORMAL) {
                     content.puts.add(RequestCodec.parse(entry.data()).getPut().getKey().toStringUtf8());
                 }
@@ -222,7 +230,7 @@ class RescueTest {
         MemberFolder member = new MemberFolder(damaged, Optional.empty());
         Files.copy(member.database(), member.snap().resolve("db.imported"));
         long revision = 2L + TestSnapshots.KEYS;
-        try (MemberStore store = MemberStore.open(member)) {
+        try (MemberStore store = MemberStore.openForChange(member)) {
             RowChanges newer = new RowChanges();
             newer.put(Bucket.KEY, RowKeys.put(revision, 0), StoredKeyValue.encode(TestSnapshots.utf8("new"),
                     new StoredKeyValue.Numbers(revision, revision, 1, 0), ByteString.EMPTY));
@@ -245,7 +253,7 @@ class RescueTest {
                 throw new IOException("No space left on device");
             }
         };
-        assertThrows(CommandException.class, () -> DamagedStores.copy(new ByteArrayInputStream(new byte[1]), full));
+        assertThrows(CommandException.class, () -> StoreCopy.copy(new ByteArrayInputStream(new byte[1]), full));
     }
 
     @ParameterizedTest
@@ -310,7 +318,7 @@ class RescueTest {
     void lostReplacementOfAnEntryIsAGap() throws IOException {
         MemberFolder member = new MemberFolder(damaged, Optional.empty());
         try (OfflineLog log = OfflineLog.open(member.log())) {
-            long last = log.session().lastIndex();
+            long last = log.inspected().recovery().lastIndex();
             log.append(List.of(new Entry(1, last + 1, EntryType.NORMAL, put("uncommitted"))), new HardState(1, 0, last));
             log.append(List.of(new Entry(2, last + 1, EntryType.NORMAL, put("replacement"))), new HardState(2, 0, last));
             log.append(List.of(new Entry(2, last + 2, EntryType.NORMAL, put("later"))), new HardState(2, 0, last + 2));

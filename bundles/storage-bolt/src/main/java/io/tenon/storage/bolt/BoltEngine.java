@@ -21,8 +21,8 @@ public final class BoltEngine implements StorageEngine {
         this(FileDisk::open);
     }
 
-    /** Uses other disks, for tests with failures and crashes. */
-    BoltEngine(StoreDisk.Opener disks) {
+    /** Uses other disks: for tools that must not change the file, and for tests with failures and crashes. */
+    public BoltEngine(StoreDisk.Opener disks) {
         this.disks = disks;
     }
 

@@ -1,6 +1,7 @@
 package io.tenon.simulator.disk;
 
 import io.tenon.runtime.member.storage.EngineDirectory;
+import io.tenon.runtime.member.storage.LogFingerprint;
 import io.tenon.runtime.member.storage.Manifest;
 import io.tenon.simulator.world.RandomStream;
 import io.tenon.wal.CrashDisk;
@@ -88,6 +89,7 @@ public final class SimulatedMachine {
     private final class Engines implements EngineDirectory {
         private final TreeSet<Path> folders = new TreeSet<>();
         private Optional<Manifest> manifest = Optional.empty();
+        private Optional<LogFingerprint> fingerprint = Optional.empty();
 
         @Override
         public void prepare() {
@@ -103,6 +105,22 @@ public final class SimulatedMachine {
         public void replaceManifest(Manifest next) throws IOException {
             checkPower();
             manifest = Optional.of(next);
+        }
+
+        @Override
+        public Optional<LogFingerprint> fingerprint() {
+            return fingerprint;
+        }
+
+        @Override
+        public void replaceFingerprint(LogFingerprint next) throws IOException {
+            checkPower();
+            fingerprint = Optional.of(next);
+        }
+
+        @Override
+        public Path displace(List<Path> others) {
+            throw new IllegalStateException("the store was taken for that of another log, although no file of this machine is ever replaced");
         }
 
         /** Without power the disk refuses writes of a process that still runs. */

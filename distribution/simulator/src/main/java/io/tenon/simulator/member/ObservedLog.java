@@ -6,6 +6,7 @@ import io.tenon.api.loop.LoopHost;
 import io.tenon.simulator.check.LogModel;
 import io.tenon.simulator.check.ObservedCluster;
 import io.tenon.simulator.world.EventTrace;
+import io.tenon.spi.log.InspectedLog;
 import io.tenon.spi.log.LogAppend;
 import io.tenon.spi.log.LogBeginning;
 import io.tenon.spi.log.LogException;
@@ -50,6 +51,12 @@ final class ObservedLog implements LogStore {
     @Override
     public LogSession open(LogLocation location, LoopHost loops) throws LogException {
         return observed(log.open(small(location), loops));
+    }
+
+    @Override
+    public InspectedLog inspect(LogLocation location, LoopHost loops) throws LogException {
+        return Interception.of(InspectedLog.class, log.inspect(small(location), loops),
+                (method, _, target) -> method.equals("open") ? observed((LogSession) target.call()) : target.call());
     }
 
     @Override

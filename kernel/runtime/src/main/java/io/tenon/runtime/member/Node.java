@@ -23,6 +23,7 @@ import io.tenon.spi.consensus.CommitSink;
 import io.tenon.spi.consensus.ConsensusProvider;
 import io.tenon.spi.consensus.ConsensusStart;
 import io.tenon.spi.election.ElectionRule;
+import io.tenon.spi.log.InspectedLog;
 import io.tenon.spi.log.LogBeginning;
 import io.tenon.spi.log.LogLocation;
 import io.tenon.spi.log.LogSession;
@@ -83,8 +84,8 @@ public final class Node {
         return engines.engineId();
     }
 
-    /** True if the data is still a database of etcd, which has to be imported first. */
-    public boolean needsDatabaseForm() throws IOException {
+    /** True if there is a database of etcd, which a start may have to read. */
+    public boolean needsDatabaseForm() {
         return engines.needsDatabaseForm();
     }
 
@@ -112,9 +113,17 @@ public final class Node {
         environment.engines().prepare();
         environment.databaseFiles().removeLeftovers();
         boolean hadLog = !isNew(from.log());
-        LogSession log = openLog(from.log());
-        EngineSession session = engines.openFor(log, from.engine());
-        HardState hardState = RecoveryCheck.check(log.recovery(), session.applied(), from.engine().id());
+        LogSession log;
+        EngineOpener.CheckedStore store;
+        // The log is repaired only when the store agrees with it: a refused start leaves every record for a rescue.
+        try (InspectedLog inspected = inspectLog(from)) {
+            store = engines.openFor(inspected, from.engine());
+            log = inspected.open();
+        }
+        EngineSession session = store.session();
+        LOG.info("opened the log member={} cluster={} first-index={} last-index={} repaired-bytes={}",
+                Long.toHexString(log.identity().memberId()), Long.toHexString(log.identity().clusterId()), log.recovery().firstIndex(),
+                log.recovery().lastIndex(), log.recovery().repaired());
         engines.removeLeftovers(from.engine());
         if (hasAppliedNothing(log, session)) {
             environment.bootstrap().resume(log.identity());
@@ -122,8 +131,9 @@ public final class Node {
         NodeParts parts = new NodeParts(config, environment, log, engines.generations(), session);
         R wired = wiring.apply(parts);
         restore(from.machines(), session, parts.machines());
+        parts.applyLoop().onTick(new FingerprintWriter(parts, store.fingerprint().entry().index())::check);
         startApplying(parts, session instanceof SharedStore shared && shared.changedByOthers());
-        startConsensus(parts, from.consensus(), from.rules(), hadLog ? restart(parts, hardState) : firstStart(parts, hardState));
+        startConsensus(parts, from.consensus(), from.rules(), hadLog ? restart(parts, store.hardState()) : firstStart(parts, store.hardState()));
         return wired;
     }
 
@@ -131,20 +141,17 @@ public final class Node {
         return session.applied().index() == 0 && log.recovery().snapshot().isEmpty();
     }
 
-    private LogSession openLog(LogStore store) throws IOException, StartRefusedException {
+    private InspectedLog inspectLog(Providers from) throws IOException, StartRefusedException {
         LogLocation location = DataDirectory.of(config).logLocation(config);
-        if (isNew(store)) {
-            LogBeginning beginning = environment.bootstrap().decide();
-            LogSession log = store.create(location, beginning, host);
-            LOG.info("made a new log member={} cluster={} data-dir={}", Long.toHexString(beginning.identity().memberId()),
-                    Long.toHexString(beginning.identity().clusterId()), config.dataDirectory());
-            return log;
+        if (!isNew(from.log())) {
+            return from.log().inspect(location, host);
         }
-        LogSession log = store.open(location, host);
-        LOG.info("opened the log member={} cluster={} first-index={} last-index={} repaired-bytes={}",
-                Long.toHexString(log.identity().memberId()), Long.toHexString(log.identity().clusterId()), log.recovery().firstIndex(),
-                log.recovery().lastIndex(), log.recovery().repaired());
-        return log;
+        LogBeginning beginning = environment.bootstrap().decide();
+        engines.beforeNewLog();
+        LogSession log = from.log().create(location, beginning, host);
+        LOG.info("made a new log member={} cluster={} data-dir={}", Long.toHexString(beginning.identity().memberId()),
+                Long.toHexString(beginning.identity().clusterId()), config.dataDirectory());
+        return InspectedLog.of(log);
     }
 
     private void restore(List<StateMachine> machines, EngineSession session, StateMachines into) {

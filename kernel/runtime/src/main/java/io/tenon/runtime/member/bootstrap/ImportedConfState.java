@@ -10,7 +10,7 @@ import io.tenon.api.consensus.EntryType;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.api.consensus.Snapshot;
 import io.tenon.runtime.member.apply.ConfChangeParser;
-import io.tenon.spi.log.LogSession;
+import io.tenon.spi.log.InspectedLog;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
@@ -29,14 +29,14 @@ public final class ImportedConfState {
     private static final long MOST_BYTES_AT_ONCE = 4L << 20;
     private static final Logger LOG = LoggerFactory.getLogger(ImportedConfState.class);
 
-    private final LogSession log;
+    private final InspectedLog log;
     private final Set<Long> members;
     private final TreeSet<Long> voters = new TreeSet<>(Long::compareUnsigned);
     private final TreeSet<Long> learners = new TreeSet<>(Long::compareUnsigned);
     /** Members in the log's snapshot that were not removed since: the database must name these. */
     private final Set<Long> certain = new TreeSet<>();
 
-    private ImportedConfState(LogSession log, Set<Long> members) {
+    private ImportedConfState(InspectedLog log, Set<Long> members) {
         this.log = log;
         this.members = members;
     }
@@ -45,23 +45,23 @@ public final class ImportedConfState {
      * @param members ids of the members that the database names
      * @throws IOException the member cannot continue from this position; the message says why and what to do
      */
-    public static ConfState configuration(LogSession log, LogMark database, Set<Long> members) throws IOException {
+    public static ConfState configuration(InspectedLog log, LogMark database, Set<Long> members) throws IOException {
         refuseUnusable(log, database);
         return new ImportedConfState(log, members).at(database.index());
     }
 
-    private static void refuseUnusable(LogSession log, LogMark database) throws IOException {
+    private static void refuseUnusable(InspectedLog log, LogMark database) throws IOException {
         Snapshot snapshot = log.recovery().snapshot();
         if (database.term() == 0) {
             throw new IOException("it does not say the term of its last entry, so it was written by an etcd before 3.5; start the member once "
                     + "with etcd 3.5");
         }
-        if (database.index() < snapshot.index() || database.index() < log.firstIndex() - 1) {
+        if (database.index() < snapshot.index() || database.index() < log.recovery().firstIndex() - 1) {
             throw new IOException("it stands at index " + database.index() + ", but the log beside it begins behind a snapshot at "
-                    + Math.max(snapshot.index(), log.firstIndex() - 1) + "; remove the member and add it again, or restore it from a backup");
+                    + Math.max(snapshot.index(), log.recovery().firstIndex() - 1) + "; remove the member and add it again, or restore it from a backup");
         }
-        if (database.index() > log.lastIndex()) {
-            throw new IOException("it stands at index " + database.index() + ", but the log beside it ends at " + log.lastIndex()
+        if (database.index() > log.recovery().lastIndex()) {
+            throw new IOException("it stands at index " + database.index() + ", but the log beside it ends at " + log.recovery().lastIndex()
                     + "; give the --wal-dir that belongs to it, or restore the member from a backup");
         }
     }

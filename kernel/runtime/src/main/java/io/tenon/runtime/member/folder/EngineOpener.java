@@ -1,6 +1,7 @@
 package io.tenon.runtime.member.folder;
 
 import io.tenon.api.config.NodeConfig;
+import io.tenon.api.consensus.HardState;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.api.consensus.Snapshot;
 import io.tenon.runtime.member.bootstrap.ImportedConfState;
@@ -9,13 +10,17 @@ import io.tenon.runtime.member.snapshot.EtcdDatabaseFiles;
 import io.tenon.runtime.member.snapshot.EtcdDatabaseImport;
 import io.tenon.runtime.member.storage.EngineDirectory;
 import io.tenon.runtime.member.storage.EngineGenerations;
+import io.tenon.runtime.member.storage.LogFingerprint;
 import io.tenon.runtime.member.storage.Manifest;
-import io.tenon.spi.log.LogSession;
+import io.tenon.spi.log.InspectedLog;
+import io.tenon.spi.storage.EngineCorruptException;
 import io.tenon.spi.storage.EngineOptions;
 import io.tenon.spi.storage.EngineSession;
+import io.tenon.spi.storage.SharedStore;
 import io.tenon.spi.storage.StorageEngine;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,12 +32,14 @@ public final class EngineOpener {
     private final EngineDirectory directory;
     private final EtcdDatabaseFiles databaseFiles;
     private final EngineGenerations generations;
+    private final DirectoryCheck check;
 
     public EngineOpener(NodeConfig config, EngineDirectory directory, EtcdDatabaseFiles databaseFiles) {
         this.config = config;
         this.directory = directory;
         this.databaseFiles = databaseFiles;
         generations = new EngineGenerations(directory, new EngineOptions(config.storage().cacheBytes(), config.storage().sync()));
+        check = new DirectoryCheck(config, directory, databaseFiles);
     }
 
     public EngineGenerations generations() {
@@ -49,22 +56,95 @@ public final class EngineOpener {
         Optional<Path> other = directory.folders().stream().findFirst();
         if (other.isPresent()) {
             throw new StartRefusedException("MANIFEST is missing in " + folder.getParent() + ", but there is data in " + other.get()
-                    + " and not in " + folder + "; restore MANIFEST from a backup");
+                    + " and not in " + folder + "; restore MANIFEST from a backup, or run \"tenon util rescue\" on the data directory");
         }
     }
 
+    /** Called before a log is created: refuses, or moves aside, the data that belong to an earlier log. */
+    public void beforeNewLog() throws IOException, StartRefusedException {
+        check.beforeNewLog();
+    }
+
     /**
-     * As {@link #open}. Also finishes the installation of a snapshot that a crash interrupted: the log already names the snapshot, but
-     * MANIFEST does not name its generation yet.
+     * A store that fits its log.
+     *
+     * @param hardState   to start consensus with
+     * @param fingerprint the recorded one
      */
-    public EngineSession openFor(LogSession log, StorageEngine engine) throws IOException, StartRefusedException {
+    public record CheckedStore(EngineSession session, HardState hardState, LogFingerprint fingerprint) {
+    }
+
+    /** Opens the store for a log whose end is not repaired yet, and checks the two against each other. After a refusal the store is closed. */
+    public CheckedStore openFor(InspectedLog log, StorageEngine engine) throws IOException, StartRefusedException {
         if (!engine.id().equals(config.storage().engine())) {
             // As after a swap: nothing is wrong.
             LOG.info("the data directory keeps its storage engine engine={} of-new-directories={}", engine.id(), config.storage().engine());
         }
-        Snapshot logged = log.recovery().snapshot();
+        displaceStoreOfOtherLog(log, engine);
         inherit(log, engine);
-        EngineSession session = open(engine);
+        if (directory.manifest().isEmpty() && directory.folders().isEmpty()) {
+            check.requireCompleteLog(log);
+        }
+        EngineSession session = finishInstallation(log.recovery().snapshot(), engine, open(engine));
+        try {
+            return checked(log, engine, session);
+        } catch (IOException | StartRefusedException | RuntimeException refused) {
+            try (session) {
+                throw refused;
+            }
+        }
+    }
+
+    /** A log that came with its own database replaces the store. Any other log that the store was not made from is refused. */
+    private void displaceStoreOfOtherLog(InspectedLog log, StorageEngine engine) throws IOException, StartRefusedException {
+        Optional<String> mismatch = check.mismatch(log);
+        if (mismatch.isEmpty()) {
+            return;
+        }
+        if (!check.hasDatabaseFor(log) || ownsDatabase(engine)) {
+            throw check.otherLog(mismatch.get());
+        }
+        check.displace("member/wal and member/snap were replaced: " + mismatch.get(), List.of());
+    }
+
+    /** True if the file at etcd's path was written by this member's own engine. */
+    private boolean ownsDatabase(StorageEngine engine) throws IOException, StartRefusedException {
+        Optional<Manifest> manifest = directory.manifest().filter(named -> directory.exists(directory.folder(named)));
+        if (manifest.isEmpty() || !engine.keepsEtcdDatabase()) {
+            return manifest.isPresent() && generations.hasReplaced(manifest.get());
+        }
+        try (EngineSession session = open(engine)) {
+            return !(session instanceof SharedStore shared && shared.changedByOthers());
+        } catch (EngineCorruptException otherFile) {
+            // The engine refuses a file that is older than its checksums. The import checks the file again.
+            return false;
+        }
+    }
+
+    private CheckedStore checked(InspectedLog log, StorageEngine engine, EngineSession session) throws IOException, StartRefusedException {
+        long snapshotIndex = log.recovery().snapshot().index();
+        Optional<Path> database = databaseFiles.inherited(snapshotIndex);
+        // Beside an older generation, the file is that of the previous engine, which a crash kept from being removed.
+        if (database.isPresent() && !engine.keepsEtcdDatabase() && !generations.hasReplaced(directory.manifest().orElseThrow())) {
+            check.requireImported(database.get(), session.applied());
+            databaseFiles.setInheritedAside(snapshotIndex);
+        }
+        check.requireContinued(log, session);
+        if (session.applied().index() == 0) {
+            check.requireCompleteLog(log);
+        }
+        HardState state = RecoveryCheck.check(log.recovery(), session.applied(), engine.id());
+        Optional<LogFingerprint> recorded = directory.fingerprint();
+        LogFingerprint fingerprint = recorded.orElse(LogFingerprint.of(log.identity()));
+        if (recorded.isEmpty()) {
+            directory.replaceFingerprint(fingerprint);
+        }
+        // Without this, --force-new-cluster could discard the fingerprint's entry as one that was never committed.
+        return new CheckedStore(session, new HardState(state.term(), state.vote(), Math.max(state.commit(), fingerprint.entry().index())), fingerprint);
+    }
+
+    /** Finishes the installation of a snapshot that a crash interrupted: the log already names the snapshot, but MANIFEST does not name its generation yet. */
+    private EngineSession finishInstallation(Snapshot logged, StorageEngine engine, EngineSession session) throws IOException {
         if (logged.index() <= session.applied().index()) {
             return session;
         }
@@ -86,15 +166,11 @@ public final class EngineOpener {
      * is moved aside. A crash before leaves a generation without a log position, which is filled again. An engine that keeps etcd's database
      * format replaces the inherited file with its own.
      */
-    private void inherit(LogSession log, StorageEngine engine) throws IOException, StartRefusedException {
+    private void inherit(InspectedLog log, StorageEngine engine) throws IOException, StartRefusedException {
         long snapshotIndex = log.recovery().snapshot().index();
         Optional<Manifest> there = directory.manifest();
         if (there.isPresent() && engine.keepsEtcdDatabase()) {
             databaseFiles.putReceivedInPlace(snapshotIndex);
-            return;
-        }
-        if (there.isPresent() && generations.hasReplaced(there.get())) {
-            // The folder of the previous engine, which a crash kept from being removed; it stays until it is certain that it is not needed.
             return;
         }
         Optional<Path> database = databaseFiles.inherited(snapshotIndex);
@@ -110,13 +186,13 @@ public final class EngineOpener {
                 }
             }
             directory.replaceManifest(first);
+            databaseFiles.setInheritedAside(snapshotIndex);
         }
-        databaseFiles.setInheritedAside(snapshotIndex);
     }
 
-    /** True if the data is still a database of etcd, which has to be imported first. */
-    public boolean needsDatabaseForm() throws IOException {
-        return databaseFiles.anyInherited() && directory.manifest().isEmpty();
+    /** True if there is a database of etcd, which a start may have to read. */
+    public boolean needsDatabaseForm() {
+        return databaseFiles.anyInherited();
     }
 
     /** Log and engine agree: no other generation is needed. */
@@ -139,7 +215,8 @@ public final class EngineOpener {
         Path folder = directory.folder(manifest);
         if (!directory.exists(folder)) {
             if (there.isPresent()) {
-                throw new StartRefusedException("MANIFEST names " + folder + ", which is not there; restore it from a backup");
+                throw new StartRefusedException("MANIFEST names " + folder + ", which is not there; restore it from a backup, replace the member, or run "
+                        + "\"tenon util rescue\" on the data directory");
             }
             refuseOtherFolders(folder);
             directory.create(folder);

@@ -2,15 +2,18 @@ package io.tenon.runtime.member.folder;
 
 import io.tenon.runtime.member.storage.EngineDirectory;
 import io.tenon.runtime.member.storage.GradualDeletion;
+import io.tenon.runtime.member.storage.LogFingerprint;
 import io.tenon.runtime.member.storage.Manifest;
 import io.tenon.spi.storage.session.DiskSpace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** {@code member/tenon} on a real disk. */
@@ -34,6 +37,35 @@ public final class LocalEngineDirectory implements EngineDirectory {
     @Override
     public void replaceManifest(Manifest next) throws IOException {
         next.write(data.engines());
+    }
+
+    @Override
+    public Optional<LogFingerprint> fingerprint() throws IOException {
+        return LogFingerprint.read(data.engines());
+    }
+
+    @Override
+    public void replaceFingerprint(LogFingerprint next) throws IOException {
+        next.write(data.engines());
+    }
+
+    @Override
+    public Path displace(List<Path> others) throws IOException {
+        Path kept = IntStream.iterate(1, number -> number + 1).mapToObj(number -> data.engines().resolve("displaced-" + number)).filter(Files::notExists)
+                .findFirst().orElseThrow();
+        create(kept);
+        List<Path> moved = new ArrayList<>(others);
+        // The records of deletions and the recycle bin have revisions of the old store.
+        moved.add(data.engines().resolve("history"));
+        moved.addAll(folders());
+        moved.add(data.engines().resolve(Manifest.FILE));
+        moved.add(data.engines().resolve(LogFingerprint.FILE));
+        for (Path path : moved.stream().filter(Files::exists).toList()) {
+            Files.move(path, kept.resolve(path.getFileName()));
+            DataDirectory.syncNames(kept);
+            DataDirectory.syncNames(path.toAbsolutePath().getParent());
+        }
+        return kept;
     }
 
     @Override

@@ -8,7 +8,7 @@ import io.tenon.runtime.member.storage.EngineGenerations;
 import io.tenon.runtime.member.storage.ImportBatch;
 import io.tenon.runtime.member.storage.Manifest;
 import io.tenon.runtime.member.storage.RowCursor;
-import io.tenon.spi.log.LogSession;
+import io.tenon.spi.log.InspectedLog;
 import io.tenon.spi.storage.EngineException;
 import io.tenon.spi.storage.EngineSession;
 import io.tenon.spi.storage.EngineView;
@@ -39,23 +39,13 @@ public final class OfflineStore implements AutoCloseable {
      * @param engine the one that MANIFEST names, or that is to keep the data from now on
      * @throws StartRefusedException no node could start on this directory; the message says why
      */
-    public static OfflineStore open(NodeConfig config, LogSession log, StorageEngine engine, DatabaseForm form) throws IOException, StartRefusedException {
+    public static OfflineStore open(NodeConfig config, InspectedLog log, StorageEngine engine, DatabaseForm form) throws IOException, StartRefusedException {
         DataDirectory data = DataDirectory.of(config);
         data.create();
         EtcdDatabaseFiles databaseFiles = EtcdDatabaseFiles.in(data.snap());
         databaseFiles.form(Optional.of(form));
         EngineOpener folder = new EngineOpener(config, new LocalEngineDirectory(data), databaseFiles);
-        EngineSession session = folder.openFor(log, engine);
-        boolean fits = false;
-        try {
-            RecoveryCheck.check(log.recovery(), session.applied(), engine.id());
-            fits = true;
-            return new OfflineStore(folder, session);
-        } finally {
-            if (!fits) {
-                session.close();
-            }
-        }
+        return new OfflineStore(folder, folder.openFor(log, engine).session());
     }
 
     /** The open session; another one after {@link #moveTo}. */

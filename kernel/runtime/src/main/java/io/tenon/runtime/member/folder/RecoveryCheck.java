@@ -7,6 +7,8 @@ import io.tenon.spi.log.LogRecovery;
 
 /** Checks that log and engine are consistent before a node starts. */
 public final class RecoveryCheck {
+    private static final String REMEDY = "If other members serve, remove this member and add it again with an empty data directory. Otherwise run "
+            + "\"tenon util rescue\" on the data directory, or restore a snapshot";
 
     private RecoveryCheck() {
     }
@@ -18,17 +20,16 @@ public final class RecoveryCheck {
     public static HardState check(LogRecovery log, LogMark applied, String engineId) throws StartRefusedException {
         if (applied.index() > log.lastIndex()) {
             throw new StartRefusedException("engine " + engineId + " has applied index " + applied.index() + " but the log ends at "
-                    + log.lastIndex() + ": the log lost entries that were durable. Restore the member from a snapshot, or remove it and add "
-                    + "it again");
+                    + log.lastIndex() + ": the log lost entries that were durable. " + REMEDY);
         }
         if (applied.index() < log.firstIndex() - 1) {
             throw new StartRefusedException("engine " + engineId + " has applied index " + applied.index() + " but the log begins at "
-                    + log.firstIndex() + ": the engine lost what was saved. Restore the member from a snapshot, or remove it and add it again");
+                    + log.firstIndex() + ": the engine lost what was saved. " + REMEDY);
         }
         HardState state = log.hardState();
         if (state.commit() > log.lastIndex()) {
             throw new StartRefusedException("the log ends at " + log.lastIndex() + " but its hard state has commit " + state.commit()
-                    + ": committed entries are missing. Restore the member from a snapshot, or remove it and add it again");
+                    + ": committed entries are missing. " + REMEDY);
         }
         return new HardState(state.term(), state.vote(), Math.max(state.commit(), applied.index()));
     }

@@ -1,14 +1,20 @@
 package io.tenon.runtime.member.snapshot;
 
+import io.tenon.api.consensus.LogMark;
 import io.tenon.runtime.member.storage.GradualDeletion;
+import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.export.DatabaseForm;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -124,6 +130,22 @@ public final class EtcdDatabaseFiles {
                 .filter(Files::isRegularFile);
     }
 
+    /** The place in the log of a database; reads the whole file. */
+    public LogMark placeOf(Path database) throws IOException {
+        Map<String, Long> numbers = new HashMap<>();
+        try {
+            form().read(database, (bucket, key, value) -> {
+                if (bucket == Bucket.META && value.length == Long.BYTES) {
+                    numbers.put(new String(key, StandardCharsets.ISO_8859_1), ByteBuffer.wrap(value).getLong());
+                }
+            });
+        } catch (IOException unreadable) {
+            throw new IOException("etcd's database " + database + " cannot be read: " + unreadable.getMessage()
+                    + "; remove it if it was copied there by mistake, or run \"tenon util rescue\" on the data directory", unreadable);
+        }
+        return new LogMark(numbers.getOrDefault("term", 0L), numbers.getOrDefault("consistent_index", 0L));
+    }
+
     /** True when etcd's own database is there. */
     public boolean anyInherited() {
         return allInherited(0).findAny().isPresent();
@@ -150,7 +172,8 @@ public final class EtcdDatabaseFiles {
 
     /** Moves etcd's databases aside after their import into Tenon's engine; they are kept for a return to etcd. */
     public void setInheritedAside(long snapshotIndex) throws IOException {
-        for (Path file : allInherited(snapshotIndex).toList()) {
+        // The imported file is renamed last, so the start after a crash still finds it first.
+        for (Path file : allInherited(snapshotIndex).toList().reversed()) {
             Path aside = file.resolveSibling(file.getFileName() + ".imported");
             Files.move(file, aside, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
             LOG.info("etcd's database was imported and renamed; it may be removed file={}", aside);

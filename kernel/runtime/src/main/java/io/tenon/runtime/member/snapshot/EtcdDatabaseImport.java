@@ -54,7 +54,8 @@ public final class EtcdDatabaseImport {
             LogMark mark = new StoreImport(session, this::progress).read(new IncomingDatabase(databaseFiles.form(), file, configuration, tree));
             LOG.info("imported etcd's database file={} applied-index={} applied-term={}", file, mark.index(), mark.term());
         } catch (IOException | EngineCorruptException refused) {
-            throw new IOException("etcd's database " + file + " cannot be imported: " + refused.getMessage(), refused);
+            throw new IOException("etcd's database " + file + " cannot be imported: " + refused.getMessage()
+                    + "; \"tenon util rescue\" reads what is left of a damaged data directory", refused);
         }
     }
 

@@ -21,6 +21,21 @@ public interface EngineDirectory {
      */
     void replaceManifest(Manifest next) throws IOException;
 
+    /** The fingerprint of the log that the store belongs to; empty in a new directory, and in one of etcd or of an earlier version. */
+    Optional<LogFingerprint> fingerprint() throws IOException;
+
+    /** Replaces the fingerprint in one step; durable on return. May be called while another thread calls the other methods. */
+    void replaceFingerprint(LogFingerprint next) throws IOException;
+
+    /**
+     * Moves the store and all that belongs to it into a new folder, so that the directory has no store; durable on return. The fingerprint is moved last, so
+     * the start after a crash decides the same again.
+     *
+     * @param others further files to move there
+     * @return the new folder
+     */
+    Path displace(List<Path> others) throws IOException;
+
     /** The folder of the engine that a manifest names. */
     Path folder(Manifest manifest);
 

@@ -21,7 +21,7 @@ import java.util.zip.CRC32C;
  * @param generation grows with each engine the node had
  */
 public record Manifest(String engine, int formatVersion, long generation) {
-    private static final String FILE = "MANIFEST";
+    public static final String FILE = "MANIFEST";
     private static final String FIRST_LINE = "tenon manifest 1";
 
     /** The folder of the engine's files below the manifest's. */
@@ -39,7 +39,7 @@ public record Manifest(String engine, int formatVersion, long generation) {
         int crcLine = text.lastIndexOf("crc32c=");
         if (!text.startsWith(FIRST_LINE + "\n") || crcLine < 0 || !text.substring(crcLine).strip().equals("crc32c=" + crc(text.substring(0, crcLine)))) {
             throw new IOException(file + " is damaged: its checksum does not match. It names the storage engine and its folder; "
-                    + "restore it from a backup, or write a new one if the folders beside it leave only one choice");
+                    + "restore it from a backup, write a new one if the folders beside it leave only one choice, or run \"tenon util rescue\"");
         }
         return Optional.of(parse(file, text));
     }

@@ -13,6 +13,7 @@ import io.tenon.api.consensus.EntryType;
 import io.tenon.api.consensus.HardState;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.api.consensus.Snapshot;
+import io.tenon.spi.log.InspectedLog;
 import io.tenon.spi.log.LogAppend;
 import io.tenon.spi.log.LogIdentity;
 import io.tenon.spi.log.LogRecovery;
@@ -56,7 +57,7 @@ final class ImportedConfStateTest {
 
     /** Behind a snapshot with voters 1, 2 and learner 3. */
     private ConfState configuration(Long... members) throws IOException {
-        return ImportedConfState.configuration(new ReadLog(entries), new LogMark(TERM, FIRST + entries.size() - 1), Set.of(members));
+        return ImportedConfState.configuration(InspectedLog.of(new ReadLog(entries)), new LogMark(TERM, FIRST + entries.size() - 1), Set.of(members));
     }
 
     private static ConfState of(List<Long> voters, List<Long> learners) {
@@ -99,7 +100,7 @@ final class ImportedConfStateTest {
     void changesAfterDatabaseAreIgnored() throws IOException {
         add(4).add(5);
         assertEquals(of(List.of(1L, 2L, 4L), List.of(3L)),
-                ImportedConfState.configuration(new ReadLog(entries), new LogMark(TERM, FIRST), Set.of(1L, 2L, 3L, 4L)));
+                ImportedConfState.configuration(InspectedLog.of(new ReadLog(entries)), new LogMark(TERM, FIRST), Set.of(1L, 2L, 3L, 4L)));
     }
 
     @Test

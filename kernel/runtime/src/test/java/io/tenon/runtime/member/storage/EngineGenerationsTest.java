@@ -34,6 +34,21 @@ class EngineGenerationsTest {
         }
 
         @Override
+        public Optional<LogFingerprint> fingerprint() {
+            throw new AssertionError("not asked for in these tests");
+        }
+
+        @Override
+        public void replaceFingerprint(LogFingerprint next) {
+            throw new AssertionError("not asked for in these tests");
+        }
+
+        @Override
+        public Path displace(List<Path> others) {
+            throw new AssertionError("not asked for in these tests");
+        }
+
+        @Override
         public void replaceManifest(Manifest next) {
             throw new AssertionError("not asked for in these tests");
         }
