@@ -21,15 +21,11 @@ final class DiskFiller {
 
     /** Leaves no free space. */
     void fill() {
-        try {
-            long allocated = file.getParent().toFile().getUsableSpace() - WRITTEN_BYTES;
-            if (allocated > 0) {
-                // Not an error if a member was faster: the rest is written.
-                SystemCommand.whyNot("", "fallocate", "--length", Long.toString(allocated), file.toString())
-                        .ifPresent(reason -> System.out.println("  filled by writing: " + reason));
-            }
-        } catch (IOException failure) {
-            throw new UncheckedIOException(failure);
+        long allocated = file.getParent().toFile().getUsableSpace() - WRITTEN_BYTES;
+        if (allocated > 0) {
+            // Not an error if a member was faster: the rest is written.
+            SystemCommand.whyNot("", "fallocate", "--length", Long.toString(allocated), file.toString())
+                    .ifPresent(reason -> System.out.println("  filled by writing: " + reason));
         }
         try (OutputStream out = Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
             byte[] zeroes = new byte[PIECE_BYTES];
