@@ -301,6 +301,11 @@ final class ManualCluster {
         }
 
         @Override
+        public boolean acceptsProposalTerms(long member) {
+            return true;
+        }
+
+        @Override
         public boolean reaches(long member) {
             return ManualCluster.this.reaches(from, member);
         }

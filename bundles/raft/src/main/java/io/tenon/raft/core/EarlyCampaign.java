@@ -59,7 +59,7 @@ final class EarlyCampaign {
     void answered(Message preVoteResponse) {
         if (preVoteResponse.reject()) {
             awaited.clear();
-        } else if (awaited.remove(preVoteResponse.from()) && awaited.isEmpty()) {
+        } else if (awaited.remove(preVoteResponse.from()) && awaited.isEmpty() && member.mayCampaign()) {
             member.becomeCandidate(CampaignType.ELECTION);
         }
     }

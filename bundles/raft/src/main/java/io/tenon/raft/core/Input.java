@@ -70,6 +70,14 @@ public sealed interface Input {
     record StepDown() implements Input {
     }
 
+    /** The member is about to stop or to replace a part: it ends its campaign, and begins none until {@link EndLeaving}. */
+    record BeginLeaving() implements Input {
+    }
+
+    /** The member may campaign again, after a whole election timeout. */
+    record EndLeaving() implements Input {
+    }
+
     /** Campaign now, as if the election timer had fired. */
     record Campaign() implements Input {
     }

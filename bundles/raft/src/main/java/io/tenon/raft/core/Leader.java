@@ -406,6 +406,9 @@ final class Leader implements Role {
         if (progress.match() < log.lastIndex() || progress.phase() instanceof Probing) {
             trySend(message.from(), progress, Empty.SEND);
         }
+        if (message.from() == transferee && progress.match() == log.lastIndex() && member.options().has(RaftFeature.REPEAT_TIMEOUT_NOW)) {
+            sendTimeoutNow();
+        }
         if (!message.context().isEmpty()) {
             reads.acknowledged(message.from(), message.context(), member.configuration().voters())
                     .forEach(answer -> answer(answer.request(), answer.index()));

@@ -33,6 +33,8 @@ final class Member {
     private long electionElapsedTicks;
     /** Drawn from {@code electionTicks} up to twice as many, so that timers of equal members rarely fire together. */
     private int electionTimeoutTicks;
+    /** The member is about to stop, or to replace a part that a leader needs. */
+    private boolean leaving;
 
     Member(CoreOptions options, InitialState start, RaftLog log) {
         this.options = options;
@@ -238,9 +240,25 @@ final class Member {
         electionTimeoutTicks = options.electionTicks() + random.nextInt(options.electionTicks());
     }
 
-    /** A member that is no voter, or whose log waits for a snapshot, cannot win. */
+    /** A member that is no voter, or whose log waits for a snapshot, cannot win. One that is leaving must not, unless no other member can. */
     private boolean isPromotable() {
-        return configuration.isVoter(id()) && log.restoring().isEmpty();
+        return configuration.isVoter(id()) && log.restoring().isEmpty() && (!leaving || configuration.isSoleVoter(id()));
+    }
+
+    void beginLeaving() {
+        leaving = true;
+        if (role instanceof Candidate && !isPromotable()) {
+            // The vote for itself stays, so it votes for no other member in this term.
+            becomeFollower(term, 0);
+        }
+    }
+
+    void endLeaving() {
+        if (leaving && role instanceof Follower) {
+            // Without a transport it has heard no leader, which is no reason to depose one.
+            restartElectionTimer();
+        }
+        leaving = false;
     }
 
     // --- Changes of role.

@@ -50,6 +50,8 @@ public final class RaftCore {
             case Input.ApplyConfChange applied -> member.applyConfChange(applied.index(), applied.change());
             case Input.RulesChanged changed -> member.changeRules(changed.rules());
             case Input.Campaign campaign -> member.campaign();
+            case Input.BeginLeaving _ -> member.beginLeaving();
+            case Input.EndLeaving _ -> member.endLeaving();
             case Input.TransferLeader transfer -> member.role().transferLeader(transfer.target());
             case Input.ElectionTimeout timeout -> member.setElectionTimeout(timeout.ticks());
             case Input.SnapshotTaken taken -> member.snapshotTaken(taken.snapshot());

@@ -19,5 +19,10 @@ public enum RaftFeature {
      * A follower does not answer an append that only tells it a new commit index, when it has acknowledged all entries up to there before. If that
      * acknowledgement was lost, the leader learns of it after the next heartbeat. etcd's library answers each append.
      */
-    QUIET_COMMITS
+    QUIET_COMMITS,
+    /**
+     * A leader sends TimeoutNow again whenever the target of its transfer answers a heartbeat: the first may be lost, or ignored by a member that was
+     * leaving. etcd's library sends it once.
+     */
+    REPEAT_TIMEOUT_NOW
 }

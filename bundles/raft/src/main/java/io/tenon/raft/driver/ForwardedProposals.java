@@ -1,56 +1,101 @@
 package io.tenon.raft.driver;
 
+import io.tenon.api.consensus.ConsensusStatus;
 import io.tenon.api.consensus.Message;
 import io.tenon.api.consensus.MessageType;
 import io.tenon.raft.core.Input;
 import io.tenon.raft.core.RaftCore;
-import io.tenon.raft.core.StepResult;
 import java.util.ArrayDeque;
+import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Proposals that other members forwarded during a leadership transfer. The sender cannot know that they were refused and must not send them
- * twice, so they are retried at each tick, for at most an election timeout; etcd loses them. Owned by the raft loop.
+ * Proposals that other members forwarded while this one transferred leadership, or knew no leader; etcd loses them. They are offered again as soon as they can
+ * be taken. One that names a term is for the leader of that term alone: it is logged if the transfer is given up, and otherwise its sender proposes it
+ * again. One without a term, from Go etcd or an earlier version, is passed on to the next leader. Owned by the raft loop.
  */
 final class ForwardedProposals {
-    /** Messages that may be kept; each holds its entries. */
-    static final int MOST_KEPT = 256;
+    /** The limit of the kept entries, each with {@link #ENTRY_OVERHEAD_BYTES}; exceeded by one message at most. */
+    static final long MAX_KEPT_BYTES = 16 << 20;
+    private static final int ENTRY_OVERHEAD_BYTES = 128;
+    /** Longer than a transfer and the elections after it. With the default timing, the senders' clients time out at this age. */
+    private static final int MAX_AGE_ELECTIONS = 7;
 
     private final RaftCore core;
-    private final int patienceTicks;
+    private final long maxAgeTicks;
     private final ArrayDeque<Kept> kept = new ArrayDeque<>();
+    private final LongAdder dropped = new LongAdder();
+    private volatile long keptBytes;
     private long tick;
 
-    private record Kept(Message message, long untilTick) {
+    private record Kept(Message message, long sizeBytes, long untilTick) {
     }
 
-    ForwardedProposals(RaftCore core, int patienceTicks) {
+    ForwardedProposals(RaftCore core, int electionTicks) {
         this.core = core;
-        this.patienceTicks = patienceTicks;
+        maxAgeTicks = (long) MAX_AGE_ELECTIONS * electionTicks;
     }
 
-    /** Gives any message to the core, and keeps proposals that it refuses for now. */
+    /** Gives any message to the core, and keeps a proposal that it refuses for now. */
     void receive(Message message) {
-        offer(new Kept(message, tick + patienceTicks));
+        if (message.type() != MessageType.PROPOSE) {
+            core.step(new Input.Receive(message));
+        } else if (!offer(message)) {
+            keep(message);
+        }
     }
 
-    private void offer(Kept one) {
-        StepResult result = core.step(new Input.Receive(one.message));
-        boolean mayBeTakenLater = switch (result) {
-            case TRANSFERRING, NO_LEADER -> true;
-            case TAKEN, TOO_MUCH_UNCOMMITTED, UNKNOWN_PEER -> false;
+    private void keep(Message proposal) {
+        if (keptBytes >= MAX_KEPT_BYTES) {
+            dropped.add(proposal.entries().size());
+            return;
+        }
+        long sizeBytes = proposal.entries().stream().mapToLong(entry -> entry.data().size() + ENTRY_OVERHEAD_BYTES).sum();
+        kept.add(new Kept(proposal, sizeBytes, tick + maxAgeTicks));
+        keptBytes += sizeBytes;
+    }
+
+    /** False if the proposal may be taken later. */
+    private boolean offer(Message proposal) {
+        if (proposal.term() != 0) {
+            ConsensusStatus now = core.status();
+            if (!now.isLeader() || now.term() != proposal.term()) {
+                // This member never leads in that term again, so the sender will learn of a later one.
+                return true;
+            }
+        }
+        return switch (core.step(new Input.Receive(proposal))) {
+            case TRANSFERRING, NO_LEADER -> false;
+            case TAKEN -> true;
+            case TOO_MUCH_UNCOMMITTED, UNKNOWN_PEER -> {
+                dropped.add(proposal.entries().size());
+                yield true;
+            }
         };
-        if (mayBeTakenLater && one.message.type() == MessageType.PROPOSE && kept.size() < MOST_KEPT) {
-            kept.add(one);
+    }
+
+    /** Offers the kept proposals, up to the first that still has to wait. */
+    void offerKept() {
+        while (!kept.isEmpty() && offer(kept.peek().message)) {
+            keptBytes -= kept.remove().sizeBytes;
         }
     }
 
     void tick() {
         tick++;
-        for (int left = kept.size(); left > 0; left--) {
-            Kept one = kept.poll();
-            if (one.untilTick > tick) {
-                offer(one);
-            }
+        while (!kept.isEmpty() && kept.peek().untilTick <= tick) {
+            Kept expired = kept.remove();
+            keptBytes -= expired.sizeBytes;
+            dropped.add(expired.message.entries().size());
         }
+    }
+
+    /** Thread-safe. */
+    long keptBytes() {
+        return keptBytes;
+    }
+
+    /** Entries that were dropped although their sender cannot know it. Thread-safe. */
+    long dropped() {
+        return dropped.sum();
     }
 }

@@ -93,7 +93,7 @@ public final class RaftDriver implements Consensus {
     private static CoreOptions options(ConsensusStart start) {
         var limits = new CoreOptions.Limits(APPEND_BYTES, INFLIGHT_MESSAGES, 0, APPLYING_BYTES, Long.MAX_VALUE, CACHE_BYTES, 0);
         return new CoreOptions(start.id(), start.electionTicks(), 1, start.random().nextLong(), limits,
-                Set.of(RaftFeature.HAND_OUT_DURABLE_ONLY, RaftFeature.QUIET_COMMITS));
+                Set.of(RaftFeature.HAND_OUT_DURABLE_ONLY, RaftFeature.QUIET_COMMITS, RaftFeature.REPEAT_TIMEOUT_NOW));
     }
 
     /** Reads only the entries behind the commit index; committed ones are paged in as they are applied. */
@@ -172,6 +172,21 @@ public final class RaftDriver implements Consensus {
     }
 
     @Override
+    public void beginLeaving(Runnable confirmed) {
+        request(() -> loop.beginLeaving(confirmed));
+    }
+
+    @Override
+    public void endLeaving() {
+        request(() -> loop.input(new Input.EndLeaving()));
+    }
+
+    @Override
+    public boolean holdsForwardedProposals() {
+        return loop.forwarded().keptBytes() > 0;
+    }
+
+    @Override
     public void progress(Consumer<SortedMap<Long, PeerProgress>> told) {
         // Clients can cause any number of these too: if the inbox is full, the answer is empty.
         if (!offer(() -> told.accept(loop.progress()))) {
@@ -225,6 +240,10 @@ public final class RaftDriver implements Consensus {
     /** Thread-safe. */
     void report(MetricSink sink) {
         sink.counter("etcd_server_heartbeat_send_failures_total", "Heartbeats that this member sent too late as the leader.", loop.lateHeartbeats());
+        sink.gauge("tenon_raft_forwarded_waiting_bytes", "Bytes of other members' proposals that wait here for a change of leader to end.",
+                loop.forwarded().keptBytes());
+        sink.counter("tenon_raft_forwarded_dropped_total", "Proposals of other members that were dropped here; their clients time out.",
+                loop.forwarded().dropped());
         waiting(sink, "proposals", inboxes.proposals);
         waiting(sink, "reads", inboxes.reads);
         waiting(sink, "messages", inboxes.messages);

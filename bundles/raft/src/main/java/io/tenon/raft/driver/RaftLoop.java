@@ -9,6 +9,7 @@ import io.tenon.api.consensus.EntryType;
 import io.tenon.api.consensus.HardState;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.api.consensus.Message;
+import io.tenon.api.consensus.MessageType;
 import io.tenon.api.consensus.PeerProgress;
 import io.tenon.api.consensus.Proposal;
 import io.tenon.api.consensus.Proposal.DropReason;
@@ -112,6 +113,8 @@ final class RaftLoop implements Loop {
     private final List<Proposal> proposals = new ArrayList<>();
     private List<ByteString> payloads = new ArrayList<>();
     private long proposalBytes;
+    /** Callbacks that wait for the status at the end of this step. */
+    private final List<Runnable> behindStatus = new ArrayList<>();
     /** Committed entries that the apply loop has refused. The core hands out no more than {@link RaftDriver#APPLYING_BYTES} before some are applied. */
     private final ArrayDeque<List<Entry>> refusedCommits = new ArrayDeque<>();
     /** Configuration changes that the apply loop has and has not applied, oldest first. */
@@ -209,6 +212,10 @@ final class RaftLoop implements Loop {
         }
         work += callBack();
         publishStatus();
+        if (!behindStatus.isEmpty()) {
+            behindStatus.forEach(Runnable::run);
+            behindStatus.clear();
+        }
         // Entries to load are work for the next step.
         return work + (mayLoad() ? 1 : 0);
     }
@@ -272,6 +279,15 @@ final class RaftLoop implements Loop {
         applied.accept(core.configurationAt(index).toConfState());
     }
 
+    void beginLeaving(Runnable confirmed) {
+        core.step(new Input.BeginLeaving());
+        behindStatus.add(confirmed);
+    }
+
+    ForwardedProposals forwarded() {
+        return forwarded;
+    }
+
     /** Runs {@code then} when the messages that are in the inbox now are taken in. */
     void afterReceived(Runnable then) {
         behindMessages.add(then);
@@ -312,6 +328,7 @@ final class RaftLoop implements Loop {
             behindOutbox.addAll(behindMessages);
             behindMessages.clear();
         }
+        forwarded.offerKept();
         work += takeProposals();
         // While all rounds are in use, reads wait and share the next one.
         if (reads.hasRoom()) {
@@ -359,7 +376,7 @@ final class RaftLoop implements Loop {
             // Earlier proposals keep their place in the order.
             proposeGathered();
             proposals.add(proposal);
-            answerProposals(core.step(new Input.ProposeConfChange(proposal.type(), proposal.data())));
+            propose(new Input.ProposeConfChange(proposal.type(), proposal.data()));
         }
     }
 
@@ -367,7 +384,30 @@ final class RaftLoop implements Loop {
         if (!proposals.isEmpty()) {
             List<ByteString> step = payloads;
             payloads = new ArrayList<>(step.size());
-            answerProposals(core.step(new Input.Propose(step)));
+            propose(new Input.Propose(step));
+        }
+    }
+
+    /** The core forwards proposals as etcd does. A leader that accepts their term gets them from here, so that a change of leader loses none (ADR 46). */
+    private void propose(Input gathered) {
+        ConsensusStatus now = core.status();
+        if (now.isLeader() || now.leader() == 0) {
+            answerProposals(core.step(gathered));
+            return;
+        }
+        switch (peers.forwardingTo(now.leader())) {
+            case UNREACHABLE -> answerProposals(StepResult.NO_LEADER);
+            case WITHOUT_TERM -> answerProposals(core.step(gathered));
+            case WITH_TERM -> {
+                List<Entry> entries = new ArrayList<>(proposals.size());
+                for (Proposal proposal : proposals) {
+                    entries.add(new Entry(0, 0, proposal.type(), proposal.data()));
+                    proposal.forwarded(now.term());
+                }
+                proposals.clear();
+                peers.send(List.of(new Message(MessageType.PROPOSE, now.leader(), id, now.term(), 0, 0, entries, 0, Snapshot.EMPTY, false, 0,
+                        ByteString.EMPTY)));
+            }
         }
     }
 

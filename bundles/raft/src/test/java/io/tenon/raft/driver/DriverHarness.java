@@ -40,6 +40,7 @@ final class DriverHarness implements CommitSink, MessageSink {
     final List<Message> sent = new ArrayList<>();
     boolean sinkFull;
     int offers;
+    Forwarding forwarding = Forwarding.WITHOUT_TERM;
 
     RaftDriver start(ConfState confState, LogMark applied) {
         HardState state = log.durableState;
@@ -139,10 +140,16 @@ final class DriverHarness implements CommitSink, MessageSink {
         sent.addAll(messages);
     }
 
+    @Override
+    public Forwarding forwardingTo(long leader) {
+        return forwarding;
+    }
+
     /** A proposal that remembers its outcome. */
     static final class RecordedProposal implements Proposal {
         final List<LogMark> accepted = new ArrayList<>();
         final List<DropReason> dropped = new ArrayList<>();
+        final List<Long> forwardedTerms = new ArrayList<>();
         private final EntryType type;
         private final ByteString data;
         OptionalLong onlyInTerm = OptionalLong.empty();
@@ -174,6 +181,11 @@ final class DriverHarness implements CommitSink, MessageSink {
         @Override
         public void accepted(LogMark mark) {
             accepted.add(mark);
+        }
+
+        @Override
+        public void forwarded(long term) {
+            forwardedTerms.add(term);
         }
 
         @Override

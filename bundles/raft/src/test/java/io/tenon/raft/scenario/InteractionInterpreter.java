@@ -86,6 +86,8 @@ final class InteractionInterpreter implements ScenarioTest.Interpreter {
             case "change-rules" -> step(command.id(0), new Input.RulesChanged(ScenarioNode.rules(command.words().subList(1, command.words().size()))));
             case "read-index" -> step(command.id(0), new Input.ReadIndex(ByteString.copyFromUtf8(command.text(1))));
             case "step-down" -> step(command.id(0), new Input.StepDown());
+            case "begin-leaving" -> step(command.id(0), new Input.BeginLeaving());
+            case "end-leaving" -> step(command.id(0), new Input.EndLeaving());
             case "report-snapshot" -> step(command.id(0), new Input.ReportSnapshot(command.id(1), command.isSet("failed")
                     ? SnapshotOutcome.FAILED : SnapshotOutcome.DELIVERED));
             default -> "unknown command " + command.name();

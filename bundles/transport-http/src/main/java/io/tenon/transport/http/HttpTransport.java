@@ -177,6 +177,12 @@ public final class HttpTransport implements PeerTransport, MetricSource, AutoClo
         return !closed && peerRegistry.find(member).isPresent();
     }
 
+    /** Every version of Tenon announces itself by its form of snapshots, and drops a message of an earlier term, also a proposal. */
+    @Override
+    public boolean acceptsProposalTerms(long member) {
+        return peerRegistry.find(member).filter(Peer::takesCanonicalSnapshots).isPresent();
+    }
+
     /** True if streams to and from this member are up. */
     boolean isConnected(long member) {
         return !closed && peerRegistry.findMember(member).filter(Peer::isConnected).isPresent();

@@ -93,6 +93,11 @@ public final class LocalTransport implements PeerTransport, AutoCloseable {
         return find(member).isPresent();
     }
 
+    @Override
+    public boolean acceptsProposalTerms(long member) {
+        return true;
+    }
+
     private Optional<Mailbox> find(long member) {
         return closed ? Optional.empty() : mailboxRegistry.find(member);
     }

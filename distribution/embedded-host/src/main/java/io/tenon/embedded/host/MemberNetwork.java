@@ -95,6 +95,11 @@ final class MemberNetwork {
         }
 
         @Override
+        public boolean acceptsProposalTerms(long other) {
+            return true;
+        }
+
+        @Override
         public boolean reaches(long member) {
             return inbox(member).isPresent();
         }

@@ -80,8 +80,7 @@ final class LifecycleThread implements WaitStrategy {
         }
     }
 
-    @Override
-    public void pause(Duration time) {
+    private void pause(Duration time) {
         requireProcess();
         host.after(time.toNanos(), this::goOn);
         standsStill.release();

@@ -137,6 +137,11 @@ final class ObservedConsensus implements ConsensusProvider {
             messages.forEach(message -> cluster.tell(each -> each.sent(start.id(), message)));
             start.peers().send(messages);
         }
+
+        @Override
+        public Forwarding forwardingTo(long leader) {
+            return start.peers().forwardingTo(leader);
+        }
     }
 
     private record Commits(ConsensusStart start, Step step, ObservedCluster cluster) implements CommitSink {

@@ -183,6 +183,11 @@ final class SimulatedBundles implements DeployedProviders {
         }
 
         @Override
+        public boolean acceptsProposalTerms(long other) {
+            return true;
+        }
+
+        @Override
         public boolean reaches(long other) {
             return true;
         }

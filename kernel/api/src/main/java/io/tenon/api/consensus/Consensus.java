@@ -34,6 +34,26 @@ public interface Consensus extends AutoCloseable {
     void transferLeadership(long target);
 
     /**
+     * This member is about to stop, or to replace a part that a leader needs. Until {@link #endLeaving} it does not campaign or accept leadership, unless it
+     * is the only voter. It still votes, and a leader still leads until it is told to transfer. Providers older than this method only call back.
+     *
+     * @param confirmed called on the raft loop when this holds and {@link #status()} shows the role at that moment; returns at once; never called once this
+     *                  is closed
+     */
+    default void beginLeaving(Runnable confirmed) {
+        confirmed.run();
+    }
+
+    /** Undoes {@link #beginLeaving}. */
+    default void endLeaving() {
+    }
+
+    /** True while proposals of other members wait here for the end of a transfer, or for a leader; closing would lose them. A volatile read. */
+    default boolean holdsForwardedProposals() {
+        return false;
+    }
+
+    /**
      * Reports the progress of all members, by ascending id; empty unless this member leads, and when it is overloaded.
      *
      * @param told called on the raft loop, or by this call when the queue is full; returns at once; never called once this is closed

@@ -6,7 +6,8 @@ import java.util.List;
 /**
  * One message between members; fields that a type does not use are zero or empty.
  *
- * @param term      the sender's term; in polls and votes the requested term; 0 for forwarded proposals and read requests
+ * @param term      the sender's term; in polls and votes the requested term; 0 for read requests, and for forwarded proposals that any
+ *                  leader may log
  * @param logTerm   term of the entry at {@code index}
  * @param index     entry before {@code entries}, or the index that a response is about
  * @param rejectHint where a follower's log may agree, with {@code logTerm} its term

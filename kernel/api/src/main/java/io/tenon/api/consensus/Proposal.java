@@ -21,6 +21,14 @@ public interface Proposal {
     /** Taken into this leader's log at this place, or sent to the leader ({@link LogMark#ZERO}). Not yet durable, not yet committed. */
     void accepted(LogMark mark);
 
+    /**
+     * Sent to the leader of this term, which alone may log it, and only in that term. So once an entry of a later term is applied, a proposal that was not
+     * applied never will be, and may be proposed again (ADR 46). Called in the place of {@link #accepted}.
+     */
+    default void forwarded(long term) {
+        accepted(LogMark.ZERO);
+    }
+
     /** Not taken; nothing was logged and it may be proposed again. */
     void dropped(DropReason reason);
 

@@ -14,4 +14,19 @@ public interface MessageSink {
      * newest one, with the state, and reports the outcome to {@link io.tenon.api.consensus.Consensus#snapshotSent}.
      */
     void send(List<Message> messages);
+
+    /** How proposals can be forwarded to this member now. */
+    default Forwarding forwardingTo(long leader) {
+        return Forwarding.WITHOUT_TERM;
+    }
+
+    /** The ways to forward a proposal. */
+    enum Forwarding {
+        /** No transport reaches the member: the message would be dropped. */
+        UNREACHABLE,
+        /** As in etcd: the member may pass the proposal on, and any later leader may log it. */
+        WITHOUT_TERM,
+        /** The member logs a proposal that names a term only if it leads in that term. */
+        WITH_TERM
+    }
 }

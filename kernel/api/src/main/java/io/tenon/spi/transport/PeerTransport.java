@@ -36,6 +36,11 @@ public interface PeerTransport {
         return reaches(member) ? OptionalLong.of(Long.MAX_VALUE) : OptionalLong.empty();
     }
 
+    /** True if the member is known to be one of Tenon, which logs a proposal with a term only in that term (ADR 46). A cheap read. Thread-safe. */
+    default boolean acceptsProposalTerms(long member) {
+        return false;
+    }
+
     /** Sends a snapshot apart from the messages, so that it delays none; returns at once. Thread-safe. */
     void sendSnapshot(OutgoingSnapshot snapshot);
 }

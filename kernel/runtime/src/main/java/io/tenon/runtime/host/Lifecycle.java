@@ -25,6 +25,7 @@ import io.tenon.runtime.member.bootstrap.StartRefusedException;
 import io.tenon.runtime.member.consensus.ElectionOptions;
 import io.tenon.runtime.member.folder.DataDirectory;
 import io.tenon.runtime.member.folder.LocalEngineDirectory;
+import io.tenon.runtime.member.leader.LeadershipHandover;
 import io.tenon.runtime.member.loop.BlockingWaitStrategy;
 import io.tenon.runtime.member.loop.LoopThreads;
 import io.tenon.runtime.member.peer.PeerAddresses;
@@ -302,8 +303,8 @@ final class Lifecycle implements ProviderTracker.Listener {
         firstStart.giveUp();
         thread.inTurn(() -> {
             discovery.close();
-            if (!shutdown.isFailure()) {
-                handOver();
+            if (!shutdown.isFailure() && state instanceof NodeState.Running running) {
+                running.member().leadership().leave(LeadershipHandover.Reason.STOP);
             }
         });
     }

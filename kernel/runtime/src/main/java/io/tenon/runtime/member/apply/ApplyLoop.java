@@ -296,7 +296,7 @@ public final class ApplyLoop implements Loop, CommitSink {
 
     /** The machines have the state of the snapshot: continues after it. Called on this loop only. */
     public void replaced(LogMark by) {
-        pipeline.overtaken(by.index());
+        pipeline.overtaken(by);
         applied = by;
         replacing = false;
         stale = true;
@@ -471,6 +471,10 @@ public final class ApplyLoop implements Loop, CommitSink {
         LogMark mark = new LogMark(entry.term(), entry.index());
         boolean done = applier.apply(entry, mark, nowNanos);
         if (done) {
+            if (mark.term() != applied.term() && !pipeline.isIdle()) {
+                // Requests that were lost with the previous leader are proposed again at a tick.
+                tickAtNanos = nowNanos;
+            }
             applied = mark;
         }
         return done;
@@ -479,7 +483,7 @@ public final class ApplyLoop implements Loop, CommitSink {
     private void tick() {
         resting = !stopped() && nowNanos - busyAtNanos >= REST_NANOS && machines.areAtRest();
         tickAtNanos = host.nextBeatNanos(nowNanos, resting ? REST_NANOS : TICK_NANOS);
-        pipeline.tick(nowNanos, applied.index());
+        pipeline.tick(nowNanos, applied);
         reads.tick(consensus.get(), nowNanos);
         if (stopped() || applier.awaitsConfState()) {
             return;

@@ -3,94 +3,221 @@ package io.tenon.runtime.member.leader;
 import io.tenon.api.cluster.ClusterMember;
 import io.tenon.api.config.NodeConfig.Timing;
 import io.tenon.api.consensus.Consensus;
+import io.tenon.api.consensus.ConsensusStatus;
 import io.tenon.api.consensus.PeerProgress;
+import io.tenon.api.consensus.ReadIndexReply;
 import io.tenon.runtime.member.NodeParts;
 import io.tenon.runtime.member.loop.WaitStrategy;
 import io.tenon.spi.transport.PeerLinks;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
-import java.util.Map;
+import java.util.EnumSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hands leadership to another member before this one stops or is busy, so that the others need not wait for an election timeout. Used by the
- * lifecycle thread.
+ * Keeps leadership away from a member that is about to stop, or to replace a part that a leader needs. While the member is <em>leaving</em>, for any
+ * {@link Reason}, it does not campaign, ask for leadership or accept it. Every wait is for a condition; the timeouts only bound it. See ADR 46. Used by the
+ * lifecycle thread, except for {@link #askForLeadership}.
  */
 public final class LeadershipHandover {
     private static final Logger LOG = LoggerFactory.getLogger(LeadershipHandover.class);
-    /** After a signal the process has less than two seconds in all. */
-    private static final Duration LONGEST_HAND_OVER = Duration.ofSeconds(1);
+    /** Writes wait during a transfer, and an attempt may take an election timeout: all attempts have to end well before the request timeout. */
+    private static final int MAX_ATTEMPTS = 2;
+    /** A process has compiled its code and filled its caches after about this time. */
+    private static final long WARM_NANOS = Duration.ofMinutes(1).toNanos();
+    /** A voter that lacks no more entries than this catches up within a round trip or two. */
+    private static final long MAX_LAG_ENTRIES = 1_000;
+
+    /** Why a member is leaving. */
+    public enum Reason {
+        /** An update is about to stop a bundle that a leader needs. */
+        UPDATE,
+        /** Consensus or the log is away. */
+        CONSENSUS,
+        /** The last transport is away. */
+        TRANSPORT,
+        /** The process stops. */
+        STOP
+    }
 
     private final NodeParts parts;
     private final PeerLinks links;
     private final Timing timing;
     private final WaitStrategy waits;
+    private final Set<Reason> reasons = EnumSet.noneOf(Reason.class);
+    /** Until then a restarted member does not ask for leadership. */
+    private final long warmAtNanos;
+    /** The member led when it began to leave, or was about to ask for leadership. */
+    private boolean led;
+    private boolean asksAfterwards;
+    /** Set by the lifecycle thread, and removed by either. */
+    private final AtomicReference<Optional<Deputy>> deputy = new AtomicReference<>(Optional.empty());
+    private long successor;
+
+    /** The member that leads in the place of this one, and when this one asks for leadership. */
+    private record Deputy(long id, long untilNanos) {
+    }
 
     public LeadershipHandover(NodeParts parts, PeerLinks links, Timing timing, WaitStrategy waits) {
         this.parts = parts;
         this.links = links;
         this.timing = timing;
         this.waits = waits;
+        // The members of a new cluster are all equally cold.
+        warmAtNanos = parts.host().nowNanos() + (parts.log().recovery().hardState().term() > 1 ? WARM_NANOS : 0);
+        parts.applyLoop().onTick(this::askForLeadership);
     }
 
-    /** For a member that keeps running: it forwards the proposals that others send here until they know the new leader. */
-    public void leave() {
-        boolean led = led().isPresent();
-        handOver();
-        if (led && led().isEmpty()) {
-            waits.pause(timing.heartbeat().multipliedBy(2));
+    /**
+     * Begins to leave, and returns when another member leads and has the proposals that others sent here. The member is leaving until {@link #stay}, whatever
+     * the result.
+     *
+     * @return false if this member still leads, although a quorum is connected
+     */
+    public boolean leave(Reason reason) {
+        if (reasons.isEmpty()) {
+            led = deputy.getAndSet(Optional.empty()).isPresent();
+            asksAfterwards = led;
+        }
+        reasons.add(reason);
+        asksAfterwards |= reason == Reason.CONSENSUS;
+        Optional<Consensus> consensus = parts.consensus().get();
+        if (consensus.isEmpty()) {
+            return true;
+        }
+        CompletableFuture<Void> confirmed = new CompletableFuture<>();
+        consensus.get().beginLeaving(() -> confirmed.complete(null));
+        waits.until(confirmed::isDone, timing.requestTimeout());
+        boolean leads = consensus.get().status().isLeader();
+        led |= leads;
+        if (leads && !transfer(consensus.get())) {
+            return false;
+        }
+        if (leads || consensus.get().holdsForwardedProposals()) {
+            awaitSuccessor(consensus.get());
+        }
+        successor = consensus.get().status().leader();
+        return true;
+    }
+
+    /** Ends leaving for this reason. After an update of consensus, a member that led takes leadership back. */
+    public void stay(Reason reason) {
+        if (!reasons.remove(reason)) {
+            return;
+        }
+        Optional<Consensus> consensus = parts.consensus().get();
+        if (!reasons.isEmpty()) {
+            // A new consensus does not know of the other reasons yet.
+            consensus.ifPresent(now -> now.beginLeaving(() -> { }));
+            return;
+        }
+        consensus.ifPresent(Consensus::endLeaving);
+        long nowNanos = parts.host().nowNanos();
+        if (led && asksAfterwards && successor != parts.identity().memberId() && nowNanos - warmAtNanos >= 0) {
+            deputy.set(Optional.of(new Deputy(successor, nowNanos + timing.election().toNanos())));
         }
     }
 
-    /** Called before the member stops. Returns when another member leads, or waiting for that is useless. */
+    /** Hands leadership over because this member is about to be busy; it may lead again at any time. */
     public void handOver() {
-        led().ifPresent(this::handOver);
+        parts.consensus().get().filter(consensus -> consensus.status().isLeader()).ifPresent(this::transfer);
     }
 
-    /** The consensus if this member leads; otherwise empty. */
-    private Optional<Consensus> led() {
-        return parts.consensus().get().filter(consensus -> consensus.status().isLeader());
+    /** Tries the best successor, and then the next. False if this member still leads, although a quorum is connected. */
+    private boolean transfer(Consensus consensus) {
+        List<Long> tried = new ArrayList<>();
+        while (consensus.status().isLeader() && tried.size() < MAX_ATTEMPTS && hasConnectedQuorum()) {
+            CompletableFuture<SortedMap<Long, PeerProgress>> progress = new CompletableFuture<>();
+            consensus.progress(progress::complete);
+            waits.until(progress::isDone, timing.election());
+            Optional<Long> target = bestSuccessor(progress.getNow(Collections.emptySortedMap()), consensus.status().commit(), tried);
+            tried.add(target.orElse(0L));
+            if (target.isPresent()) {
+                LOG.info("leadership transfer starting to={}", Long.toHexString(target.get()));
+                consensus.transferLeadership(target.get());
+                waits.until(() -> !consensus.status().isLeader() || links.connectedForNanos(target.get()).isEmpty(), timing.election());
+            }
+        }
+        ConsensusStatus now = consensus.status();
+        if (now.isLeader() && !tried.isEmpty()) {
+            // Gives the transfer up, so that proposals are taken again.
+            consensus.transferLeadership(now.id());
+        }
+        LOG.info("leadership before the stop leads={} leader={}", now.isLeader(), Long.toHexString(now.leader()));
+        return !now.isLeader() || !hasConnectedQuorum();
     }
 
-    private void handOver(Consensus consensus) {
-        CompletableFuture<Void> noSuccessor = new CompletableFuture<>();
-        boolean begun = parts.applyLoop().run(() -> {
-            Set<Long> voters = otherVoters();
-            consensus.progress(progress -> successor(voters, progress).ifPresentOrElse(id -> {
-                LOG.info("leadership transfer starting to={}", Long.toHexString(id));
-                consensus.transferLeadership(id);
-            }, () -> noSuccessor.complete(null)));
+    /** Of the connected voters, one that was not tried, has caught up, and has been connected longest: a member that has just started is slow. */
+    private Optional<Long> bestSuccessor(SortedMap<Long, PeerProgress> progress, long commit, List<Long> tried) {
+        return otherVoters().stream().filter(id -> progress.containsKey(id) && links.connectedForNanos(id).isPresent())
+                .max(Comparator.comparing((Long id) -> !tried.contains(id))
+                        .thenComparing(id -> progress.get(id).state() == PeerProgress.State.REPLICATING && progress.get(id).match() >= commit - MAX_LAG_ENTRIES)
+                        .thenComparingLong(id -> TimeUnit.NANOSECONDS.toSeconds(Math.min(links.connectedForNanos(id).orElse(0), WARM_NANOS)))
+                        .thenComparingLong(id -> progress.get(id).match()));
+    }
+
+    private List<Long> otherVoters() {
+        return parts.machines().membershipInPlace().stream().flatMap(membership -> membership.members().stream()).filter(member -> !member.learner())
+                .map(ClusterMember::id).filter(id -> id != parts.identity().memberId()).toList();
+    }
+
+    /** True if another member could be elected: there is another voter, and the connected ones are a majority together with this one. */
+    public boolean hasConnectedQuorum() {
+        List<Long> others = otherVoters();
+        long connected = others.stream().filter(id -> links.connectedForNanos(id).isPresent()).count();
+        return connected > 0 && 2 * (connected + 1) > others.size() + 1;
+    }
+
+    /**
+     * Members of Go etcd cannot propose again, so their proposals are passed on from here. A read request follows them on the same connection: its answer
+     * shows that they have arrived.
+     */
+    private void awaitSuccessor(Consensus consensus) {
+        BooleanSupplier passedOn = () -> consensus.status().leader() != 0 && !consensus.holdsForwardedProposals();
+        waits.until(() -> passedOn.getAsBoolean() || !hasConnectedQuorum(), timing.requestTimeout());
+        if (!passedOn.getAsBoolean() || consensus.status().isLeader()) {
+            return;
+        }
+        CompletableFuture<Void> answered = new CompletableFuture<>();
+        consensus.readIndex(new ReadIndexReply() {
+            @Override
+            public void confirmed(long index) {
+                answered.complete(null);
+            }
+
+            @Override
+            public void failed() {
+                answered.complete(null);
+            }
         });
-        if (begun) {
-            waits.until(() -> noSuccessor.isDone() || !consensus.status().isLeader(), longestHandOver());
+        waits.until(() -> answered.isDone() || !hasConnectedQuorum(), timing.requestTimeout());
+    }
+
+    /**
+     * Asks the deputy for leadership an election timeout after the update: by then this member has the entries that it missed, and its new version has passed
+     * its check. If the member leaves again before the answer, it ignores that. Called on the apply loop, at ticks.
+     */
+    private void askForLeadership(long nowNanos) {
+        Optional<Deputy> due = deputy.get();
+        Optional<Consensus> consensus = parts.consensus().get();
+        if (due.isEmpty() || nowNanos - due.get().untilNanos < 0 || consensus.isEmpty() || !deputy.compareAndSet(due, Optional.empty())) {
+            return;
         }
-        LOG.info("leadership before the stop leads={} leader={}", consensus.status().isLeader(), Long.toHexString(consensus.status().leader()));
-    }
-
-    /** Called on the apply loop. */
-    private Set<Long> otherVoters() {
-        if (!parts.machines().complete()) {
-            return Set.of();
+        ConsensusStatus now = consensus.get().status();
+        if (now.leader() != 0 && now.leader() == due.get().id) {
+            LOG.info("takes leadership back from={}", Long.toHexString(now.leader()));
+            consensus.get().transferLeadership(now.id());
         }
-        return parts.machines().membership().members().stream().filter(member -> !member.learner()).map(ClusterMember::id)
-                .filter(id -> id != parts.identity().memberId()).collect(Collectors.toSet());
-    }
-
-    /** The connected voter that has most of the log. Called on the raft loop. */
-    private Optional<Long> successor(Set<Long> voters, SortedMap<Long, PeerProgress> progress) {
-        return progress.entrySet().stream().filter(peer -> voters.contains(peer.getKey()))
-                .filter(peer -> links.connectedForNanos(peer.getKey()).isPresent())
-                .max(Comparator.comparingLong(peer -> peer.getValue().match())).map(Map.Entry::getKey);
-    }
-
-    public Duration longestHandOver() {
-        Duration election = timing.election();
-        return election.compareTo(LONGEST_HAND_OVER) < 0 ? election : LONGEST_HAND_OVER;
     }
 }

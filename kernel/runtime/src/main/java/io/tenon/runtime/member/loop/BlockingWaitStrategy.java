@@ -39,9 +39,4 @@ public enum BlockingWaitStrategy implements WaitStrategy {
         }
         return true;
     }
-
-    @Override
-    public void pause(Duration time) {
-        LockSupport.parkNanos(time.toNanos());
-    }
 }

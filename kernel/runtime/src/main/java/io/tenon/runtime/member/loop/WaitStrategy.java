@@ -17,6 +17,4 @@ public interface WaitStrategy {
 
     /** Waits until a condition holds, which is looked at every millisecond or so. False when time is up first. */
     boolean until(BooleanSupplier condition, Duration most);
-
-    void pause(Duration time);
 }

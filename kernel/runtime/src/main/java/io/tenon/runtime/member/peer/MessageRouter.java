@@ -41,6 +41,16 @@ public final class MessageRouter implements MessageSink {
     }
 
     @Override
+    public Forwarding forwardingTo(long leader) {
+        for (PeerTransport transport : transports) {
+            if (transport.reaches(leader)) {
+                return transport.acceptsProposalTerms(leader) ? Forwarding.WITH_TERM : Forwarding.WITHOUT_TERM;
+            }
+        }
+        return Forwarding.UNREACHABLE;
+    }
+
+    @Override
     public void send(List<Message> all) {
         List<PeerTransport> now = transports;
         List<Message> messages = withoutSnapshots(all);

@@ -106,8 +106,18 @@ public final class PendingConfChanges {
         }
     }
 
-    /** Proposes dropped changes again, and answers those that waited too long. Called on the apply loop, at every tick. */
-    void tick(long nowNanos, TimeoutCause cause) {
+    /** As {@link ProposalPipeline#overtaken}. */
+    void overtaken(LogMark snapshot) {
+        waiting.values().forEach(change -> change.place.overtakenBy(snapshot));
+    }
+
+    /** As {@link ProposalPipeline#tick}. */
+    void tick(long nowNanos, LogMark applied, TimeoutCause cause) {
+        for (Waiting change : waiting.values()) {
+            if (change.place.takeIfPassed(applied)) {
+                dropped.add(change);
+            }
+        }
         List<Waiting> again = new ArrayList<>();
         for (Waiting change = dropped.poll(); change != null; change = dropped.poll()) {
             again.add(change);
@@ -138,6 +148,7 @@ public final class PendingConfChanges {
         private final ByteString data;
         private final Reply<List<ClusterMember>> reply;
         private final long deadlineNanos;
+        private final ProposalPlace place = new ProposalPlace();
 
         Waiting(long id, ByteString data, Reply<List<ClusterMember>> reply, long deadlineNanos) {
             this.id = id;
@@ -158,8 +169,14 @@ public final class PendingConfChanges {
 
         @Override
         public void accepted(LogMark mark) {
-            // Found again by its id when it is applied. If consensus logged an empty entry instead, because another change is in progress, it
-            // times out, as in etcd.
+            // Only the term counts. If consensus logged an empty entry instead, because another change is in progress, the change is not proposed again
+            // in that term and times out, as in etcd.
+            place.forwarded(mark.term());
+        }
+
+        @Override
+        public void forwarded(long term) {
+            place.forwarded(term);
         }
 
         @Override

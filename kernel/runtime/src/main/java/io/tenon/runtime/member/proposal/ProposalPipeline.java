@@ -243,27 +243,30 @@ public final class ProposalPipeline {
     }
 
     /**
-     * A snapshot replaced the log up to this index. Requests logged there may be in it or lost, which cannot be decided, so they are not
+     * A snapshot replaced the log up to this entry. Requests logged there may be in it or lost, which cannot be decided, so they are not
      * proposed again and time out. Called on the apply loop.
      */
-    public void overtaken(long index) {
+    public void overtaken(LogMark snapshot) {
+        changes.overtaken(snapshot);
         for (PendingRequest pending : waiting.values()) {
-            if (pending.isLoggedUpTo(index)) {
-                pending.loggedIndex = 0;
-            }
+            pending.place.overtakenBy(snapshot);
         }
     }
 
     /**
-     * Proposes requests again that were dropped or overwritten by another leader's entries, and answers those that waited too long. Called on
-     * the apply loop, at every tick.
+     * Proposes requests again that were dropped, or lost in a change of leader, and answers those that waited too long. Called on the apply loop, at every
+     * tick.
      *
-     * @param appliedIndex of the last entry that was applied
+     * @param applied the last entry that was applied
      */
-    public void tick(long nowNanos, long appliedIndex) {
-        changes.tick(nowNanos, cause);
+    public void tick(long nowNanos, LogMark applied) {
+        changes.tick(nowNanos, applied, cause);
         slow.tick(nowNanos);
-        overwritten(appliedIndex);
+        for (PendingRequest pending : waiting.values()) {
+            if (pending.place.takeIfPassed(applied)) {
+                onDropped(pending, DropReason.NO_LEADER);
+            }
+        }
         List<PendingRequest> again = new ArrayList<>();
         while (again.size() < MOST_AGAIN_A_TICK && !dropped.isEmpty()) {
             again.add(dropped.remove());
@@ -283,15 +286,6 @@ public final class ProposalPipeline {
                 failed.increment();
                 slow.answered(pending, SlowRequest.Outcome.TIMED_OUT, nowNanos);
                 pending.refuse(cause.of(pending.proposedNanos(), nowNanos));
-            }
-        }
-    }
-
-    private void overwritten(long appliedIndex) {
-        for (PendingRequest pending : waiting.values()) {
-            if (pending.isLoggedUpTo(appliedIndex)) {
-                pending.loggedIndex = 0;
-                onDropped(pending, DropReason.NO_LEADER);
             }
         }
     }
@@ -350,7 +344,7 @@ public final class ProposalPipeline {
 
     /**
      * A request on its way through the log. It keeps the decoded request, so that this member does not parse it again when it is applied. It is
-     * proposed again only after consensus has reported it as dropped.
+     * proposed again only if consensus has reported it as dropped, or its {@link ProposalPlace} was passed.
      */
     public final class PendingRequest implements Proposal, Reply<Object> {
         private final Content content;
@@ -365,8 +359,7 @@ public final class ProposalPipeline {
         private volatile boolean parked;
         /** Queued here before: queue it again, do not refuse it, when consensus is busy. */
         private volatile boolean hasPlace;
-        /** Its index in the log, if this member knows it; 0 otherwise. */
-        private volatile long loggedIndex;
+        private final ProposalPlace place = new ProposalPlace();
 
         private PendingRequest(Content content, Reply<Object> reply) {
             this.content = content;
@@ -412,15 +405,13 @@ public final class ProposalPipeline {
         @Override
         public void accepted(LogMark mark) {
             acceptedNanos = clockNanos.getAsLong();
-            loggedIndex = mark.index();
+            place.logged(mark);
         }
 
-        /**
-         * True if it was logged at this index or below. If it still waits when that index is applied, another entry has replaced it, and it can
-         * never be applied.
-         */
-        boolean isLoggedUpTo(long index) {
-            return loggedIndex > 0 && loggedIndex <= index;
+        @Override
+        public void forwarded(long term) {
+            acceptedNanos = clockNanos.getAsLong();
+            place.forwarded(term);
         }
 
         @Override

@@ -50,7 +50,7 @@ public final class MemberSeats {
         ConsensusSeat consensus = new ConsensusSeat(node, parts, applyLoop, new KnownLeader(parts, leadership, timing), host);
         events = new EventSeat(parts, host.deployed);
         others = List.of(electionSeat(parts.consensus(), host.options),
-                new TransportSeat(parts, applyLoop, leadership, host), consensus.ofLog(), consensus);
+                new TransportSeat(parts, leadership, timing, host), consensus.ofLog(), consensus);
     }
 
     /** Consensus follows the union of the rules of all options. They are read when a bundle starts, because it may be gone when its option arrives. */

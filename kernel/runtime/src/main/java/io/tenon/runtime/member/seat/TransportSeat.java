@@ -1,10 +1,12 @@
 package io.tenon.runtime.member.seat;
 
+import io.tenon.api.config.NodeConfig.Timing;
 import io.tenon.runtime.member.NodeParts;
 import io.tenon.runtime.member.leader.LeadershipHandover;
 import io.tenon.runtime.member.loop.WaitStrategy;
 import io.tenon.runtime.member.peer.Transports;
 import io.tenon.spi.transport.PeerTransport;
+import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,14 +18,14 @@ final class TransportSeat implements Seat<PeerTransport> {
     private static final Logger LOG = LoggerFactory.getLogger(TransportSeat.class);
 
     private final NodeParts parts;
-    private final ApplyLoopCalls applyLoop;
     private final Transports transports;
     private final LeadershipHandover leadership;
     private final WaitStrategy waits;
+    private final Duration requestTimeout;
 
-    TransportSeat(NodeParts parts, ApplyLoopCalls applyLoop, LeadershipHandover leadership, MemberSeats.Host host) {
+    TransportSeat(NodeParts parts, LeadershipHandover leadership, Timing timing, MemberSeats.Host host) {
         this.parts = parts;
-        this.applyLoop = applyLoop;
+        requestTimeout = timing.requestTimeout();
         transports = host.transports();
         this.leadership = leadership;
         waits = host.waits();
@@ -44,17 +46,20 @@ final class TransportSeat implements Seat<PeerTransport> {
         parts.messageRouter().transports(transports.inOrder());
         if (!transports.inOrder().isEmpty()) {
             parts.consensus().releaseProposals();
+            leadership.stay(LeadershipHandover.Reason.TRANSPORT);
+            // The proposals that waited are sent at a tick.
+            parts.applyLoop().tickSoon();
         }
     }
 
-    /** The last transport stays until leadership is handed over and no proposal is on its way, or a timeout ends the wait. */
+    /** The last transport stays until leadership is handed over and no proposal is on its way, or none can arrive any more. */
     @Override
     public void leave(PeerTransport transport) {
         if (transports.isOnly(transport)) {
-            leadership.leave();
+            leadership.leave(LeadershipHandover.Reason.TRANSPORT);
             if (hasOtherMembers()) {
                 parts.consensus().holdProposals();
-                waits.until(() -> parts.pipeline().underWay() <= 0, leadership.longestHandOver());
+                waits.until(() -> parts.pipeline().underWay() <= 0 || !leadership.hasConnectedQuorum(), requestTimeout);
                 LOG.info("proposals wait for a transport under-way={}", parts.pipeline().underWay());
             }
         }
@@ -63,6 +68,6 @@ final class TransportSeat implements Seat<PeerTransport> {
     }
 
     private boolean hasOtherMembers() {
-        return applyLoop.ask(() -> parts.machines().complete() && parts.machines().membership().members().size() > 1);
+        return parts.machines().membershipInPlace().filter(membership -> membership.members().size() > 1).isPresent();
     }
 }

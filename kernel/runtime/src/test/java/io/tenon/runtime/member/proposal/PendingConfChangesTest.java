@@ -10,6 +10,7 @@ import io.tenon.api.consensus.ConfChange.Kind;
 import io.tenon.api.consensus.ConfChange.Step;
 import io.tenon.api.consensus.Consensus;
 import io.tenon.api.consensus.EntryType;
+import io.tenon.api.consensus.LogMark;
 import io.tenon.api.consensus.Proposal;
 import io.tenon.api.consensus.Proposal.DropReason;
 import io.tenon.runtime.member.consensus.CurrentConsensus;
@@ -59,7 +60,7 @@ class PendingConfChangesTest {
     }
 
     private void tick(long nowNanos) {
-        changes.tick(nowNanos, TestPipeline.UNKNOWN);
+        changes.tick(nowNanos, LogMark.ZERO, TestPipeline.UNKNOWN);
     }
 
     @Test

@@ -7,9 +7,11 @@ import com.google.protobuf.ByteString;
 import io.tenon.api.Refusal;
 import io.tenon.api.Refusals;
 import io.tenon.api.Reply;
+import io.tenon.api.consensus.ConfChange;
 import io.tenon.api.consensus.Consensus;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.api.consensus.Proposal;
+import io.tenon.testkit.state.RecordedReply;
 import io.tenon.wire.etcdserverpb.InternalRaftRequest;
 import io.tenon.wire.etcdserverpb.PutRequest;
 import java.lang.reflect.Proxy;
@@ -50,7 +52,7 @@ class ProposalPipelineTest {
         assertEquals(List.of(Refusals.TOO_MANY_REQUESTS), refusals);
         propose(100);
         assertEquals(1, refusals.size());
-        pipeline.tick(System.nanoTime() + 2_000_000_000L, 0);
+        pipeline.tick(System.nanoTime() + 2_000_000_000L, LogMark.ZERO);
         refusals.clear();
         propose(4000);
         propose(4000);
@@ -75,7 +77,7 @@ class ProposalPipelineTest {
     }
 
     private void tick(long appliedIndex) {
-        pipeline.tick(System.nanoTime(), appliedIndex);
+        pipeline.tick(System.nanoTime(), new LogMark(2, appliedIndex));
     }
 
     @Test
@@ -93,14 +95,68 @@ class ProposalPipelineTest {
     }
 
     @Test
+    void forwardedRequestIsProposedAgainInALaterTerm() {
+        List<Proposal> given = consensus();
+        propose(10);
+        given.getFirst().forwarded(2);
+        tick(1000);
+        assertEquals(1, given.size(), "its leader may still log it");
+        pipeline.tick(System.nanoTime(), new LogMark(3, 1001));
+        pipeline.tick(System.nanoTime(), new LogMark(3, 1002));
+        assertEquals(2, given.size());
+    }
+
+    @Test
+    void requestForwardedWithoutTermIsNotProposedAgain() {
+        List<Proposal> given = consensus();
+        propose(10);
+        given.getFirst().accepted(LogMark.ZERO);
+        pipeline.tick(System.nanoTime(), new LogMark(3, 1001));
+        assertEquals(1, given.size());
+    }
+
+    /** The next leader's log is shorter, and no entry takes the index. */
+    @Test
+    void ownEntryIsProposedAgainInALaterTerm() {
+        List<Proposal> given = consensus();
+        propose(10);
+        given.getFirst().accepted(new LogMark(2, 7));
+        pipeline.tick(System.nanoTime(), new LogMark(3, 5));
+        assertEquals(2, given.size());
+    }
+
+    @Test
+    void forwardedRequestMayBeInASnapshotOfItsTerm() {
+        List<Proposal> given = consensus();
+        propose(10);
+        propose(10);
+        given.get(0).forwarded(2);
+        given.get(1).forwarded(3);
+        pipeline.overtaken(new LogMark(2, 20));
+        pipeline.tick(System.nanoTime(), new LogMark(4, 21));
+        assertEquals(List.of(given.get(1)), given.subList(2, given.size()));
+    }
+
+    @Test
+    void forwardedMemberChangeIsProposedAgainInALaterTerm() {
+        List<Proposal> given = consensus();
+        pipeline.changes().propose(new ConfChange.Step(ConfChange.Kind.REMOVE, 5), "", new RecordedReply<>());
+        given.getFirst().forwarded(2);
+        tick(10);
+        assertEquals(1, given.size());
+        pipeline.tick(System.nanoTime(), new LogMark(3, 11));
+        assertEquals(2, given.size());
+    }
+
+    @Test
     void entryCoveredBySnapshotIsNotProposedAgain() {
         List<Proposal> given = consensus();
         propose(10);
         given.getFirst().accepted(new LogMark(2, 7));
-        pipeline.overtaken(20);
+        pipeline.overtaken(new LogMark(2, 20));
         tick(20);
         assertEquals(1, given.size());
-        pipeline.tick(System.nanoTime() + 2_000_000_000L, 21);
+        pipeline.tick(System.nanoTime() + 2_000_000_000L, new LogMark(3, 21));
         assertEquals(List.of(Refusals.REQUEST_TIMED_OUT), refusals);
     }
 

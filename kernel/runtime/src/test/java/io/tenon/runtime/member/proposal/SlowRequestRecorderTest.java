@@ -108,7 +108,7 @@ class SlowRequestRecorderTest {
         pass(SlowRequestRecorder.window().toMillis() / 2);
         request("younger", 0, 600, 0, 0);
         pass(SlowRequestRecorder.window().toMillis() / 2);
-        pipeline.tick(nowNanos, 0);
+        pipeline.tick(nowNanos, LogMark.ZERO);
         assertEquals(List.of("younger"), keys());
         request("fast", 0, 1, 0, 0);
         assertEquals(List.of("younger", "fast"), keys());
@@ -122,7 +122,7 @@ class SlowRequestRecorderTest {
         pass(10);
         given.getLast().accepted(new LogMark(1, 1));
         pass(8_000);
-        pipeline.tick(nowNanos, 0);
+        pipeline.tick(nowNanos, LogMark.ZERO);
         assertEquals(List.of(Refusals.REQUEST_TIMED_OUT), answers);
         SlowRequest lost = slowest().getFirst();
         assertEquals(SlowRequest.Outcome.TIMED_OUT, lost.outcome());

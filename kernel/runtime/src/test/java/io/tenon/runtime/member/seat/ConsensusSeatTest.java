@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.api.loop.LoopHost;
+import io.tenon.runtime.member.leader.LeadershipHandover.Reason;
 import io.tenon.spi.consensus.ConsensusProvider;
 import io.tenon.spi.election.ElectionOption;
 import io.tenon.spi.election.ElectionRule;
@@ -31,6 +32,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Consensus, the log below it and the election options above it. */
 class ConsensusSeatTest {
+    private static final Duration WARM = Duration.ofHours(1);
+    private static final Duration COLD = Duration.ofSeconds(5);
+
     @TempDir
     Path folder;
 
@@ -126,7 +130,7 @@ class ConsensusSeatTest {
 
     @Test
     void formerLeaderTakesLeadershipBack() throws Exception {
-        member.leader = 1;
+        member.lead(WARM, COLD);
         member.withdraw(member.consensus);
         member.deploy(member.consensus("next"));
         assertEquals(List.of("raft hands over to 2", "raft closed", "log closed", "log opened", "next started with []", "next hears of leader 2"),
@@ -138,13 +142,50 @@ class ConsensusSeatTest {
 
     @Test
     void leadershipIsNotTakenFromAnotherSuccessor() throws Exception {
-        member.leader = 1;
+        member.lead(WARM, COLD);
         member.withdraw(member.consensus);
         member.deploy(member.consensus("next"));
         member.leader = 3;
         member.happened.clear();
         member.pause(Duration.ofSeconds(5));
         assertEquals(List.of(), member.happened);
+    }
+
+    @Test
+    void memberThatHasJustStartedIsNotTheSuccessor() throws Exception {
+        member.lead(COLD, WARM);
+        member.withdraw(member.consensus);
+        assertEquals("raft hands over to 3", member.happened.getFirst());
+    }
+
+    @Test
+    void nextVoterIsTriedAfterAFailedTransfer() {
+        member.lead(WARM, COLD);
+        member.unresponsive.add(2L);
+        assertTrue(member.leadership.leave(Reason.UPDATE));
+        assertEquals(List.of("raft hands over to 2", "raft hands over to 3"), member.happened);
+    }
+
+    @Test
+    void leavingFailsIfNoVoterTakesOver() {
+        member.lead(WARM, COLD);
+        member.unresponsive.addAll(List.of(2L, 3L));
+        assertFalse(member.leadership.leave(Reason.UPDATE));
+        assertEquals("raft gives the transfer up", member.happened.getLast());
+    }
+
+    @Test
+    void leavingMemberDoesNotAskForLeadership() throws Exception {
+        member.lead(WARM, COLD);
+        member.withdraw(member.consensus);
+        member.deploy(member.consensus("next"));
+        member.happened.clear();
+        member.leadership.leave(Reason.TRANSPORT);
+        member.pause(Duration.ofSeconds(5));
+        assertEquals(List.of(), member.happened);
+        member.leadership.stay(Reason.TRANSPORT);
+        member.pause(Duration.ofSeconds(5));
+        assertEquals(List.of("next asks for leadership of 1"), member.happened);
     }
 
     /** After so long, another member may lead in a later term. */

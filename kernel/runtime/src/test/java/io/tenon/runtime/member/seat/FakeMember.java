@@ -10,7 +10,9 @@ import io.tenon.api.consensus.ConsensusStatus.Role;
 import io.tenon.api.consensus.HardState;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.api.consensus.Message;
+import io.tenon.api.consensus.PeerProgress;
 import io.tenon.api.consensus.Proposal;
+import io.tenon.api.consensus.ReadIndexReply;
 import io.tenon.api.consensus.Snapshot;
 import io.tenon.runtime.member.Node;
 import io.tenon.runtime.member.NodeParts;
@@ -19,6 +21,7 @@ import io.tenon.runtime.member.bootstrap.StartRefusedException;
 import io.tenon.runtime.member.consensus.ElectionOptions;
 import io.tenon.runtime.member.folder.DataDirectory;
 import io.tenon.runtime.member.folder.LocalEngineDirectory;
+import io.tenon.runtime.member.leader.LeadershipHandover;
 import io.tenon.runtime.member.loop.WaitStrategy;
 import io.tenon.runtime.member.peer.PeerAddresses;
 import io.tenon.runtime.member.peer.Transports;
@@ -34,6 +37,7 @@ import io.tenon.spi.state.MembershipPort;
 import io.tenon.spi.state.StateMachine;
 import io.tenon.spi.storage.EngineSession;
 import io.tenon.spi.storage.StorageEngine;
+import io.tenon.spi.transport.PeerTransport;
 import io.tenon.testkit.ManualLoopHost;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
@@ -41,12 +45,17 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * A running member whose providers are fakes that record their calls. It uses only the test's thread: while a seat waits, the loops of the
@@ -62,7 +71,10 @@ final class FakeMember implements WaitStrategy, DeployedProviders {
     final ConsensusProvider consensus = consensus("raft");
     final NodeParts parts;
     final Seats seats;
+    final LeadershipHandover leadership;
     final List<ClusterMember> members = new ArrayList<>();
+    /** Members that do not take leadership over. */
+    final Set<Long> unresponsive = new HashSet<>();
     /** Entries that are logged, and applied. */
     private long applied;
     /** The leader that consensus reports. */
@@ -71,7 +83,7 @@ final class FakeMember implements WaitStrategy, DeployedProviders {
     private final FakeEngineSession rows = new FakeEngineSession();
     private final List<Object> deployed = new ArrayList<>();
 
-    private record Made(NodeParts parts, Seats seats) {
+    private record Made(NodeParts parts, MemberSeats seats) {
     }
 
     FakeMember(Path folder) throws IOException, StartRefusedException {
@@ -80,11 +92,12 @@ final class FakeMember implements WaitStrategy, DeployedProviders {
                 machine("mvcc", 30, 1)));
         Node node = new Node(config, new Node.Environment(host, new LocalEngineDirectory(DataDirectory.of(config)), () -> 1_000, () -> 1,
                 new Alone(), new PeerAddresses(), EtcdDatabaseFiles.none(), happened::add));
-        Made made = node.start(new Node.Providers(log, engine, consensus, all(StateMachine.class), Set.of()), started -> new Made(started, new Seats(
+        Made made = node.start(new Node.Providers(log, engine, consensus, all(StateMachine.class), Set.of()), started -> new Made(started,
                 new MemberSeats(node, started, config.timing(), new MemberSeats.Host(this, options, transports, this,
-                        leaving -> happened.add("engine " + leaving.id() + " leaves"))).with(List.of()))));
+                        leaving -> happened.add("engine " + leaving.id() + " leaves")))));
         parts = made.parts();
-        seats = made.seats();
+        seats = new Seats(made.seats().with(List.of()));
+        leadership = made.seats().leadership();
         host.stepUntilIdle();
         happened.clear();
     }
@@ -203,17 +216,47 @@ final class FakeMember implements WaitStrategy, DeployedProviders {
                 case "propose" -> proposed.add((Proposal) arguments[0]) ? null : name;
                 case "changeRules" -> happened.add(name + " goes by " + arguments[0]) ? null : name;
                 case "receive" -> happened.add(name + " hears of leader " + ((Message) arguments[0]).from());
-                case "progress" -> {
-                    // Leadership is handed over at once.
-                    leader = 2;
-                    yield happened.add(name + " hands over to 2") ? null : name;
+                case "progress" -> tellProgress(arguments[0]);
+                case "transferLeadership" -> transfer(name, (Long) arguments[0]);
+                case "readIndex" -> {
+                    ((ReadIndexReply) arguments[0]).confirmed(0);
+                    yield name;
                 }
-                case "transferLeadership" -> happened.add(name + " asks for leadership of " + arguments[0]) ? null : name;
                 case "close" -> happened.add(name + " closed") ? null : name;
                 case "applied" -> null;
                 default -> throw new AssertionError(method);
             }, Consensus.class);
         };
+    }
+
+    @SuppressWarnings("unchecked") // The type of the method's argument.
+    private boolean tellProgress(Object told) {
+        PeerProgress caughtUp = new PeerProgress(0, 1, PeerProgress.State.REPLICATING);
+        ((Consumer<SortedMap<Long, PeerProgress>>) told).accept(new TreeMap<>(Map.of(2L, caughtUp, 3L, caughtUp)));
+        return true;
+    }
+
+    private boolean transfer(String name, long target) {
+        if (target == 1) {
+            return happened.add(name + (leader == 1 ? " gives the transfer up" : " asks for leadership of 1"));
+        }
+        leader = unresponsive.contains(target) ? leader : target;
+        return happened.add(name + " hands over to " + target);
+    }
+
+    /** Makes this member the leader of three, which have been connected for these times. */
+    void lead(Duration second, Duration third) {
+        for (long id = 1; id <= 3; id++) {
+            members.add(ClusterMember.ofBootstrap(id, "m" + id, List.of()));
+        }
+        transports.add((PeerTransport) Proxy.newProxyInstance(FakeMember.class.getClassLoader(), new Class<?>[] {PeerTransport.class},
+                (_, method, arguments) -> switch (method.getName()) {
+                    case "name" -> "connected";
+                    case "order" -> 1;
+                    case "connectedForNanos" -> OptionalLong.of((arguments[0].equals(2L) ? second : third).toNanos());
+                    default -> true;
+                }));
+        leader = 1;
     }
 
     static Object proxy(InvocationHandler handler, Class<?>... contracts) {
@@ -252,8 +295,7 @@ final class FakeMember implements WaitStrategy, DeployedProviders {
         return true;
     }
 
-    @Override
-    public void pause(Duration time) {
+    void pause(Duration time) {
         until(() -> false, time);
     }
 }
