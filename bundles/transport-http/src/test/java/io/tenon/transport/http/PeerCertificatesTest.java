@@ -133,7 +133,7 @@ class PeerCertificatesTest {
         } catch (IOException refused) {
             stream = false;
         }
-        try (HttpCalls calls = new HttpCalls(tls, TestNetwork.CONNECT_LIMIT)) {
+        try (HttpCalls calls = HttpCalls.of(tls, TestNetwork.CONNECT_LIMIT)) {
             assertEquals(stream, PeerCallsTest.call(calls, url, PeerRequest.get(RaftHandler.PROBING)).join().status() == 200);
         }
         return stream;

@@ -81,7 +81,7 @@ final class TestNetwork implements PeerNetwork {
 
     Member start(long member, PeerInbox inbox, NodeControl node, FakePeerBook book) {
         LocalMember self = new LocalMember(member, CLUSTER);
-        HttpCalls calls = new HttpCalls(tls, CONNECT_LIMIT);
+        HttpCalls calls = HttpCalls.of(tls, CONNECT_LIMIT);
         RequestMemory memory = new RequestMemory(32 << 20, RequestMemory.STALL_TIME, System::nanoTime);
         HttpTransport transport = new HttpTransport(new HttpTransport.Kernel(self, inbox, book, node, memory),
                 new Identity(self, Compat.V3_5, urls.get(member).toString()), new PeerDialer(tls, CONNECT_LIMIT), calls,

@@ -71,7 +71,12 @@ public final class HttpCalls implements PeerCalls, AutoCloseable {
         this(tls(config, node), connectLimit(config));
     }
 
-    public HttpCalls(Tls tls, Duration connectLimit) {
+    /** Not a public constructor: Declarative Services tries each one with two parameters, in any order, and logs an error for the wrong one. */
+    public static HttpCalls of(Tls tls, Duration connectLimit) {
+        return new HttpCalls(tls, connectLimit);
+    }
+
+    private HttpCalls(Tls tls, Duration connectLimit) {
         this.tls = tls;
         this.connectLimit = connectLimit;
         AtomicInteger number = new AtomicInteger();
