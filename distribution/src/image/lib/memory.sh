@@ -6,7 +6,8 @@
 MIN_NODE_MIB=240
 MIN_TOOL_HEAP_MIB=16
 
-# Lowers left to the KiB that a cgroup has free. The kernel can drop cached files, so they count as free. $1: folder of the cgroup, $2: its limit in bytes
+# Lowers left to the KiB that a cgroup has free. The kernel can drop cached files and names, so they count as free.
+# $1: folder of the cgroup, $2: its limit in bytes
 apply_group_usage() {
     used=0
     for usage in "$1/memory.current" "$1/memory.usage_in_bytes"; do
@@ -18,7 +19,7 @@ apply_group_usage() {
     if [ -r "$1/memory.stat" ]; then
         while read -r name count; do
             case $name in
-                "${prefix}active_file" | "${prefix}inactive_file") used=$((used - count)) ;;
+                "${prefix}active_file" | "${prefix}inactive_file" | slab_reclaimable) used=$((used - count)) ;;
             esac
         done <"$1/memory.stat"
     fi
@@ -39,6 +40,9 @@ apply_group_limit() {
                 '' | *[!0-9]* | ????????????????*) ;;
                 *)
                     [ "$((bytes / 1024))" -lt "$memory" ] && memory=$((bytes / 1024))
+                    # No process is killed at the high limit, so it sizes the heap and refuses nothing.
+                    [ "$limit" = "$group/memory.high" ] && continue
+                    [ "$((bytes / 1024))" -lt "$hard_limit" ] && hard_limit=$((bytes / 1024))
                     apply_group_usage "$group" "$bytes"
                     ;;
             esac
@@ -86,11 +90,12 @@ read_memory() {
     done <"$1/proc/meminfo"
 }
 
-# Sets memory to the KiB that this process may have at most, and left to the KiB that are free under the limits of its cgroups, or to nothing if they have
-# no limit. $1: in the place of / for tests
+# Sets memory to the KiB that this process should have at most, hard_limit to the KiB at which it is killed, and left to the KiB that are free under the
+# limits of its cgroups, or to nothing if they have no limit. $1: in the place of / for tests
 measure_memory() {
     left=
     read_memory "$1"
+    hard_limit=$memory
     [ -r "$1/proc/self/mountinfo" ] && [ -r "$1/proc/self/cgroup" ] && apply_limits "$1"
 }
 
@@ -105,8 +110,8 @@ choose_heap() {
 
 # Ends the script if the kernel would kill a node soon after it is ready.
 require_node_memory() {
-    [ "$((memory / 1024))" -ge "$MIN_NODE_MIB" ] || [ "$TENON_MEMORY_CHECK" = off ] && return
-    echo "tenon: a node needs at least $MIN_NODE_MIB MiB of memory, and the limit of this container, service or machine is $((memory / 1024)) MiB." \
+    [ "$((hard_limit / 1024))" -ge "$MIN_NODE_MIB" ] || [ "$TENON_MEMORY_CHECK" = off ] && return
+    echo "tenon: a node needs at least $MIN_NODE_MIB MiB of memory, and the limit of this container, service or machine is $((hard_limit / 1024)) MiB." \
         "Raise the limit. TENON_MEMORY_CHECK=off starts the node anyway, and the kernel may then kill it." >&2
     exit 1
 }
@@ -132,6 +137,7 @@ fit_tool() {
     esac
     fitting_mib=$((MIN_TOOL_HEAP_MIB + (left / 1024 - $2) / 2))
     if [ "$heap_mib" -gt "$fitting_mib" ]; then
+        [ -z "$TENON_HEAP" ] || echo "tenon: $1 gets a heap of $fitting_mib MiB in the place of TENON_HEAP=$TENON_HEAP, because no more memory is free." >&2
         heap=${fitting_mib}m
         # The optimizing compiler takes tens of MiB beside the heap.
         tool_options=-XX:TieredStopAtLevel=1

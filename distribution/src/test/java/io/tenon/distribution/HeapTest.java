@@ -7,6 +7,7 @@ import io.tenon.harness.CommandResult;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -91,6 +92,20 @@ class HeapTest {
         assertEquals("36m", run("heap=1g; fit_tool util 80", container(256, 136, 120)).ok());
         assertEquals("32768k", run("heap=32768k; fit_tool util 80", container(256, 136, 120)).ok());
         assertEquals("1000\n2048m", run("fit_tool util 80; cat /proc/self/oom_score_adj", Map.of("proc/meminfo", GIB_16)).ok());
+    }
+
+    @Test
+    void highLimitSizesTheHeapAndRefusesNothing() throws IOException {
+        Map<String, String> files = new HashMap<>(container(1024, 200, 0));
+        files.put("sys/fs/cgroup/memory.high", (220 << 20) + "\n");
+        assertEquals("110m", run("require_node_memory; fit_tool util 80", files).ok());
+    }
+
+    @Test
+    void reclaimableKernelMemoryCountsAsFree() throws IOException {
+        Map<String, String> files = new HashMap<>(container(1024, 980, 0));
+        files.put("sys/fs/cgroup/memory.stat", "slab_reclaimable " + (780 << 20) + "\n");
+        assertEquals("256m", run("fit_tool util 80", files).ok());
     }
 
     @Test
