@@ -145,15 +145,16 @@ final class DamagedStores implements Closeable {
         }
         List<Path> files = new ArrayList<>(snapshots);
         List<Path> databases = new ArrayList<>(databases(generations));
-        if (!generations.isEmpty() && generations.stream().noneMatch(generation -> engineOf(generation).equals("bolt"))
-                && databases.remove(folder.database())) {
+        boolean otherEngine = !generations.isEmpty() && generations.stream().noneMatch(generation -> engineOf(generation).equals("bolt"));
+        if (databases.contains(folder.database()) && (otherEngine || isSnapshot(folder.database()))) {
             // No engine of this member has written the file, so it was copied there.
+            databases.remove(folder.database());
             files.add(folder.database());
         }
+        compareWithFingerprint(databases);
         for (Path file : databases) {
             read(() -> states(file, generations));
         }
-        compareWithFingerprint();
         if (reachesBack()) {
             read(() -> List.of(new DamagedStore.Empty()));
         }
@@ -169,10 +170,25 @@ final class DamagedStores implements Closeable {
         }
     }
 
+    /** True if the file ends with the hash of its content. */
+    private static boolean isSnapshot(Path file) {
+        try {
+            SnapshotFile snapshot = SnapshotFile.of(file);
+            snapshot.check(ProgressLine.onTerminal());
+            return snapshot.hashed();
+        } catch (IOException other) {
+            // It is read as a database then, which reports a lock or damage.
+            return false;
+        }
+    }
+
     private void read(Opening way) throws IOException {
         try {
             for (DamagedStore store : way.open()) {
                 StoreFindings findings = findingsOf(store);
+                if (store instanceof DamagedStore.Database database && database.test() == DamagedBoltFile.PageTest.NONE && !mayBeOwn(database, findings)) {
+                    return;
+                }
                 found.add(new Found(store, findings, findings.applied(), Optional.empty()));
                 lastKnownIndex = Math.max(lastKnownIndex, findings.applied().orElse(0));
                 if (findings.isComplete()) {
@@ -187,6 +203,27 @@ final class DamagedStores implements Closeable {
         }
     }
 
+    /**
+     * A database without Tenon's checksums may have been copied in from a snapshot or a restore. False if the log shows that. If it is only likely, the result
+     * is not called complete.
+     */
+    private boolean mayBeOwn(DamagedStore.Database database, StoreFindings findings) throws IOException {
+        if (findings.applied().isEmpty() || findings.newestPut().isEmpty() || log.spans().isEmpty() || SnapshotSources.isOfLog(findings, log)) {
+            return true;
+        }
+        long place = findings.applied().getAsLong();
+        if (reachesBack() && place <= log.spans().getFirst().last()) {
+            unusable.add(database.name() + ": it has keys that the log has not written");
+            return false;
+        }
+        // After a start of Tenon, an own file without checksums is one that Go etcd has continued.
+        boolean replaced = database.name().equals(nameOf(folder.database())) && !generations().isEmpty();
+        if (replaced || log.entry(place).filter(entry -> entry.term() != findings.term()).isPresent()) {
+            findings.lost("unknown, because the log does not confirm that " + database.name() + " is this member's own file");
+        }
+        return true;
+    }
+
     private static StoreFindings findingsOf(DamagedStore store) throws IOException {
         StoreFindings findings = new StoreFindings((_, _, _) -> { });
         store.read(findings);
@@ -194,7 +231,7 @@ final class DamagedStores implements Closeable {
     }
 
     /** The entries of another log must not be applied to this member's stores. */
-    private void compareWithFingerprint() throws IOException {
+    private void compareWithFingerprint(List<Path> databases) throws IOException {
         Optional<LogFingerprint> fingerprint = LogFingerprint.read(folder.engines());
         if (fingerprint.isPresent()) {
             long index = fingerprint.get().entry().index();
@@ -202,7 +239,7 @@ final class DamagedStores implements Closeable {
             if (log.identity().filter(identity -> !identity.equals(fingerprint.get().identity())).isPresent()
                     || log.entry(index).filter(entry -> !fingerprint.get().matches(entry)).isPresent()) {
                 missing.add("log: " + folder.wal() + " is not the log that the store was made from");
-                log = found.isEmpty() ? log : DamagedLog.none();
+                log = found.isEmpty() && databases.isEmpty() ? log : DamagedLog.none();
             }
         }
         lastKnownIndex = Math.max(lastKnownIndex, log.lastKnownIndex());

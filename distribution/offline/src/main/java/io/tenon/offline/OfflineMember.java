@@ -148,6 +148,8 @@ final class OfflineMember implements NodeControl, AutoCloseable {
             parts().log().close();
             Optional<StorageCoordinator.Detached> store = parts().storage().detach();
             if (store.isPresent()) {
+                // The store waits for the view that readers were shown last.
+                parts().machines().inOrder().forEach(machine -> machine.publish(parts().storage().rows()));
                 store.get().close();
             }
         }

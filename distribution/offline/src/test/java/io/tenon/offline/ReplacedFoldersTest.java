@@ -9,12 +9,14 @@ import io.tenon.offline.MemberHistory.State;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runbooks for etcd copy, replace and empty {@code member/wal} and {@code member/snap}. A start does what the operator meant, or names the command. */
@@ -78,11 +80,18 @@ class ReplacedFoldersTest {
         assertEquals(latest, MemberHistory.served(data));
     }
 
-    @Test
-    void databaseCopiedOverTheStoreIsRefused() throws IOException {
+    /** The log's entries must not be applied to it a second time. Without {@code member/tenon} the directory is one of etcd. */
+    @ParameterizedTest
+    @CsvSource({"restored,member/tenon/history", "restored,member/tenon", "snapshot,member/tenon/history", "snapshot,member/tenon"})
+    void databaseCopiedOverTheStoreIsRefused(String source, String removed) throws IOException {
         make("bolt");
-        replace(restored, "member/snap/db");
+        Files.copy(source.equals("restored") ? restored.resolve("member/snap/db") : data.resolve("snapshots/earlier.db"), data.resolve("member/snap/db"),
+                StandardCopyOption.REPLACE_EXISTING);
+        PrivateFiles.remove(data.resolve(removed));
         assertRefused("tenon util ");
+        UtilResult result = UtilResult.of("rescue", data, "--to", folder.resolve("rescued"));
+        assertEquals(0, result.exit(), result.toString());
+        assertEquals(latest, MemberHistory.served(folder.resolve("rescued")));
     }
 
     /** The other log has the same ids and terms, and is longer. */

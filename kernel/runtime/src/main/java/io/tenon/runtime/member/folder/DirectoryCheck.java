@@ -10,9 +10,12 @@ import io.tenon.runtime.member.storage.LogFingerprint;
 import io.tenon.spi.log.InspectedLog;
 import io.tenon.spi.log.LogIdentity;
 import io.tenon.spi.log.LogRecovery;
+import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineSession;
+import io.tenon.spi.storage.EngineView;
 import io.tenon.spi.storage.SharedStore;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -28,6 +31,9 @@ final class DirectoryCheck {
     private static final Logger LOG = LoggerFactory.getLogger(DirectoryCheck.class);
     /** The term of a new cluster's first entries, and so of every restored database. Leaders have later terms. */
     private static final long BOOTSTRAP_TERM = 1;
+    /** A database consists of whole sectors, and a snapshot has its SHA-256 behind them. */
+    private static final int SECTOR_BYTES = 512;
+    private static final int SNAPSHOT_HASH_BYTES = 32;
 
     private final NodeConfig config;
     private final DataDirectory data;
@@ -115,12 +121,33 @@ final class DirectoryCheck {
         if (!(session instanceof SharedStore shared && shared.changedByOthers())) {
             return;
         }
+        Path database = data.snap().resolve("db");
         LogMark place = session.applied();
         boolean restored = place.term() == BOOTSTRAP_TERM && directory.fingerprint().filter(known -> known.entry().term() > BOOTSTRAP_TERM).isPresent();
         if (restored || place.index() < log.recovery().snapshot().index()) {
-            throw copiedDatabase(data.snap().resolve("db"), "it is at entry " + place.index() + " of another log, or is an older copy. If it is this "
-                    + "member's own file, run: " + moveStoreAway());
+            throw copiedDatabase(database, "it is at entry " + place.index() + " of another log, or is an older copy. " + putBack());
         }
+        requireOfLog(log, database, place);
+    }
+
+    /**
+     * Refuses a database of etcd that is a snapshot or a restored file, if this log has entries to apply to it. The rows are not compared with the log: a
+     * member whose rows are corrupt has to start, so that the cluster's checks can name it.
+     */
+    void requireOfLog(InspectedLog log, Path database, LogMark place) throws IOException, StartRefusedException {
+        if (log.recovery().lastTerm() <= BOOTSTRAP_TERM || place.index() >= log.recovery().lastIndex()) {
+            return;
+        }
+        if (Files.size(database) % SECTOR_BYTES == SNAPSHOT_HASH_BYTES) {
+            throw copiedDatabase(database, "it is a snapshot. " + putBack());
+        }
+        if (place.term() == BOOTSTRAP_TERM && !log.beginsWithRestore() && databaseFiles.hasKeys(database)) {
+            throw copiedDatabase(database, "it is from a restore. " + putBack());
+        }
+    }
+
+    private String putBack() {
+        return "To keep this member's data, put its own file back, or run: " + rescue();
     }
 
     private StartRefusedException copiedDatabase(Path database, String otherwise) {
@@ -135,6 +162,16 @@ final class DirectoryCheck {
                     + (log.beginsWithRestore() ? " begins with a restored snapshot" : " begins at entry " + log.recovery().firstIndex())
                     + ", so it does not have all data. A copy of a member needs member/tenon as well as member/wal and member/snap. If other members "
                     + "serve, remove this member and add it again. Otherwise restore a snapshot, or run: " + rescue());
+        }
+    }
+
+    /** Refuses the rows of an import that was interrupted: they have no place in the log. */
+    void requireNoRows(EngineSession session) throws StartRefusedException {
+        try (EngineView view = session.view()) {
+            if (view.count(Bucket.KEY) > 0) {
+                throw new StartRefusedException("the store in " + data.engines() + " is an incomplete import, and the database "
+                        + data.snap().resolve("db") + " is gone. Put the database back, and run: " + moveStoreAway() + ". Without it, run: " + rescue());
+            }
         }
     }
 

@@ -132,6 +132,7 @@ public final class EngineOpener {
         check.requireContinued(log, session);
         if (session.applied().index() == 0) {
             check.requireCompleteLog(log);
+            check.requireNoRows(session);
         }
         HardState state = RecoveryCheck.check(log.recovery(), session.applied(), engine.id());
         Optional<LogFingerprint> recorded = directory.fingerprint();
@@ -177,16 +178,37 @@ public final class EngineOpener {
         if (database.isPresent() && there.isEmpty()) {
             generations.engine(Optional.of(engine));
             Manifest first = new Manifest(engine.id(), engine.formatVersion(), 1);
-            if (generations.discardUnfinished(first)) {
-                refuseOtherFolders(directory.folder(first));
-                directory.create(directory.folder(first));
-                try (EngineSession session = generations.open(first)) {
-                    new EtcdDatabaseImport(database.get(), databaseFiles).into(session, log.recovery().snapshot().data().toStringUtf8(),
-                            (mark, members) -> ImportedConfState.configuration(log, mark, members));
-                }
+            boolean imports = generations.discardUnfinished(first);
+            if (imports) {
+                importDatabase(log, database.get(), first);
             }
             directory.replaceManifest(first);
-            databaseFiles.setInheritedAside(snapshotIndex);
+            // Beside a store that was complete already, the file may be another one: that is checked when the store is open.
+            if (imports || engine.keepsEtcdDatabase()) {
+                databaseFiles.setInheritedAside(snapshotIndex);
+            }
+        }
+    }
+
+    /** A refused import leaves no folder. */
+    private void importDatabase(InspectedLog log, Path database, Manifest first) throws IOException, StartRefusedException {
+        refuseOtherFolders(directory.folder(first));
+        directory.create(directory.folder(first));
+        try (EngineSession session = generations.open(first)) {
+            new EtcdDatabaseImport(database, databaseFiles).into(session, log.recovery().snapshot().data().toStringUtf8(), (mark, members) -> {
+                try {
+                    check.requireOfLog(log, database, mark);
+                } catch (StartRefusedException refused) {
+                    throw new IOException(refused.getMessage(), refused);
+                }
+                return ImportedConfState.configuration(log, mark, members);
+            });
+        } catch (IOException failed) {
+            generations.discard(first, Optional.empty());
+            if (failed.getCause() != null && failed.getCause().getCause() instanceof StartRefusedException refused) {
+                throw refused;
+            }
+            throw failed;
         }
     }
 

@@ -4,6 +4,7 @@ import io.tenon.api.consensus.LogMark;
 import io.tenon.runtime.member.storage.GradualDeletion;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.export.DatabaseForm;
+import io.tenon.spi.storage.export.ExportedRows;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -133,17 +134,28 @@ public final class EtcdDatabaseFiles {
     /** The place in the log of a database; reads the whole file. */
     public LogMark placeOf(Path database) throws IOException {
         Map<String, Long> numbers = new HashMap<>();
+        read(database, (bucket, key, value) -> {
+            if (bucket == Bucket.META && value.length == Long.BYTES) {
+                numbers.put(new String(key, StandardCharsets.ISO_8859_1), ByteBuffer.wrap(value).getLong());
+            }
+        });
+        return new LogMark(numbers.getOrDefault("term", 0L), numbers.getOrDefault("consistent_index", 0L));
+    }
+
+    /** True if a database has a version of a key; reads the whole file. */
+    public boolean hasKeys(Path database) throws IOException {
+        boolean[] found = {false};
+        read(database, (bucket, _, _) -> found[0] |= bucket == Bucket.KEY);
+        return found[0];
+    }
+
+    private void read(Path database, ExportedRows rows) throws IOException {
         try {
-            form().read(database, (bucket, key, value) -> {
-                if (bucket == Bucket.META && value.length == Long.BYTES) {
-                    numbers.put(new String(key, StandardCharsets.ISO_8859_1), ByteBuffer.wrap(value).getLong());
-                }
-            });
+            form().read(database, rows);
         } catch (IOException unreadable) {
             throw new IOException("etcd's database " + database + " cannot be read: " + unreadable.getMessage()
                     + "; remove it if it was copied there by mistake, or run \"tenon util rescue\" on the data directory", unreadable);
         }
-        return new LogMark(numbers.getOrDefault("term", 0L), numbers.getOrDefault("consistent_index", 0L));
     }
 
     /** True when etcd's own database is there. */
