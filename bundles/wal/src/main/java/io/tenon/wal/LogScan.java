@@ -48,6 +48,7 @@ final class LogScan {
     private long endOffset;
     private int crc;
     private long lostBytes;
+    private boolean endsInRecord;
 
     private Optional<OffsetIndex.Point> runPoint = Optional.empty();
     private long runLast;
@@ -90,6 +91,11 @@ final class LogScan {
     /** Bytes after the last whole record that a crash left there; 0 when there are none. */
     long lostBytes() {
         return lostBytes;
+    }
+
+    /** True if the last segment's file ends inside a record. */
+    boolean endsInRecord() {
+        return endsInRecord;
     }
 
     /** True if the log has a snapshot record for this entry, and had committed it. */
@@ -159,6 +165,7 @@ final class LogScan {
                 throw LogErrors.corrupt(segment.path(), broken);
             }
             lostBytes = tail.endOfData(broken.offset()) - broken.offset();
+            endsInRecord = tail.isCutOff(broken);
         } catch (MalformedRecordException malformed) {
             throw LogErrors.at(segment.path(), reader.offset(), malformed.getMessage());
         }

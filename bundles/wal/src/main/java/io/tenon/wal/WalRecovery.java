@@ -78,6 +78,19 @@ final class WalRecovery implements InspectedLog {
         if (mark.isPresent() && mark.get().isBeyond(segments.getLast(), beginning.scan().endOffset())) {
             throw LogErrors.lostSyncedRecords(segments.getLast(), beginning.scan().endOffset(), mark.get());
         }
+        // A segment has its full size before it is written, unless Go etcd has cut it in a repair, of which it keeps a copy.
+        Segment last = segments.getLast();
+        if (mark.isEmpty() && beginning.scan().endsInRecord() && sizeOf(last) < location.segmentBytes()
+                && !disk.names(location.walDirectory()).contains(last.name() + ".broken")) {
+            throw LogErrors.at(last.path(), beginning.scan().endOffset(), "the file ends inside a record, and is shorter than a segment is made, so it was "
+                    + "truncated");
+        }
+    }
+
+    private long sizeOf(Segment segment) throws IOException {
+        try (DiskFile file = disk.openForReading(segment.path())) {
+            return file.size();
+        }
     }
 
     @Override

@@ -37,9 +37,10 @@ class DamageTest {
 
     @Test
     void anEndTornAtAnyByteIsCutOff() throws IOException {
-        WalHarness walHarness = written(1 << 12, 4);
-        byte[] whole = Files.readAllBytes(walHarness.segment(0, 0));
+        byte[] whole = Files.readAllBytes(written(1 << 12, 4).segment(0, 0));
         List<Integer> offsets = offsets(whole);
+        // A file grows only beyond the size that it was made with.
+        WalHarness walHarness = new WalHarness(new LocalDisk(), directory, 8);
         int from = offsets.get(offsets.size() - 3);
         for (int torn = from; torn < offsets.getLast(); torn++) {
             byte[] zeros = Arrays.copyOf(Arrays.copyOf(whole, torn), whole.length);
@@ -123,6 +124,16 @@ class DamageTest {
     }
 
     @Test
+    void truncatedSegmentOfEtcdIsRefused() throws IOException {
+        WalHarness walHarness = writtenByEtcd();
+        byte[] whole = Files.readAllBytes(walHarness.segment(0, 0));
+        for (int into : List.of(3, 12, 30)) {
+            Files.write(walHarness.segment(0, 0), Arrays.copyOf(whole, offsets(whole).get(101) + into));
+            assertRefused(walHarness::open, "so it was truncated");
+        }
+    }
+
+    @Test
     void removedLastSegmentIsRefused() throws IOException {
         WalHarness walHarness = written(1024, 60);
         Files.delete(walHarness.segments().getLast());
@@ -184,6 +195,9 @@ class DamageTest {
     private static void checkTorn(WalHarness walHarness, byte[] bytes, int endOffset, boolean nothingLost) throws IOException {
         Path broken = walHarness.location.walDirectory().resolve("0000000000000000-0000000000000000.wal.broken");
         Files.deleteIfExists(broken);
+        for (Path later : walHarness.segments()) {
+            Files.delete(later);
+        }
         Files.write(walHarness.segment(0, 0), bytes);
         forgetLastSync(walHarness);
         int entries = (int) offsets(bytes).stream().filter(offset -> offset < endOffset && isEntry(bytes, offset)).count();

@@ -17,6 +17,7 @@ import java.util.BitSet;
 final class CopyOnWriteDisk implements StoreDisk {
     private static final int BLOCK_BYTES = 4096;
 
+    private final Path path;
     private final FileChannel original;
     private final FileChannel changes;
     private final BitSet changedBlocks = new BitSet();
@@ -24,7 +25,8 @@ final class CopyOnWriteDisk implements StoreDisk {
     private long originalBytes;
     private long sizeBytes;
 
-    private CopyOnWriteDisk(FileChannel original, FileChannel changes) throws IOException {
+    private CopyOnWriteDisk(Path path, FileChannel original, FileChannel changes) throws IOException {
+        this.path = path;
         this.original = original;
         this.changes = changes;
         originalBytes = original.size();
@@ -38,7 +40,7 @@ final class CopyOnWriteDisk implements StoreDisk {
         }
         FileChannel original = FileChannel.open(file, StandardOpenOption.READ);
         try {
-            return new CopyOnWriteDisk(original, FileChannel.open(Files.createTempFile(file.getParent(), "changes", ""), StandardOpenOption.READ,
+            return new CopyOnWriteDisk(file, original, FileChannel.open(Files.createTempFile(file.getParent(), "changes", ""), StandardOpenOption.READ,
                     StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE));
         } catch (IOException failed) {
             original.close();
@@ -110,6 +112,12 @@ final class CopyOnWriteDisk implements StoreDisk {
     @Override
     public synchronized long sizeBytes() {
         return sizeBytes;
+    }
+
+    /** Engines name their file by this. */
+    @Override
+    public String toString() {
+        return path.toString();
     }
 
     @Override

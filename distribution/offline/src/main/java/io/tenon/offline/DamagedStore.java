@@ -49,6 +49,11 @@ sealed interface DamagedStore {
         return leftOut;
     }
 
+    /** The message of an engine without its advice to run a rescue. */
+    static String reasonOf(Exception damage) {
+        return String.valueOf(damage.getMessage()).replaceFirst("; the store .* is damaged: .*", "");
+    }
+
     /** Commits rows in batches. */
     final class BatchWriter {
         private static final int MOST_ROWS = 10_000;
@@ -78,7 +83,7 @@ sealed interface DamagedStore {
     record Empty() implements DamagedStore {
         @Override
         public String name() {
-            return "the log from its first entry on";
+            return "the log";
         }
 
         @Override
@@ -188,7 +193,7 @@ sealed interface DamagedStore {
                 } catch (EngineCorruptException damage) {
                     byte[] from = next[0];
                     Optional<byte[]> readable = firstReadable(view, bucket, from);
-                    findings.lost(Optional.of(bucket.bucketName()), from, readable, String.valueOf(damage.getMessage()));
+                    findings.lost(Optional.of(bucket.bucketName()), from, readable, reasonOf(damage));
                     next[0] = readable.orElse(from);
                     whole = readable.isEmpty();
                 } catch (UncheckedIOException failed) {

@@ -75,7 +75,7 @@ final class DamagedStores implements Closeable {
         }
 
         String describe() {
-            return store instanceof DamagedStore.Empty ? "made again from " + store.name() : store.name() + ": " + findings.summary();
+            return store instanceof DamagedStore.Empty ? "the data are made again from " + store.name() : store.name() + ": " + findings.summary();
         }
     }
 
@@ -86,13 +86,18 @@ final class DamagedStores implements Closeable {
      */
     record Rest(long first, long last, List<String> missing, String summary) {
 
+        private static String entries(long first, long last) {
+            return first == last ? "entry " + first : "entries " + first + " to " + last;
+        }
+
         /**
          * @param place          the last entry that the store has applied; if that is unknown no entry can follow
          * @param lastKnownIndex the last entry that the log has had
          */
         static Rest behind(OptionalLong place, DamagedLog log, long lastKnownIndex) {
             if (place.isEmpty()) {
-                return new Rest(1, 0, List.of("log: all changes after this store, whose place in the log is unknown"), "not used");
+                return new Rest(1, 0,
+                        List.of("log: all changes after this store, whose place in the log is unknown; it may also be from before a restore"), "not used");
             }
             long applied = place.getAsLong();
             List<Span> spans = log.spans();
@@ -106,14 +111,14 @@ final class DamagedStores implements Closeable {
                 if (last == applied && span.first() <= applied + 1) {
                     last = span.last();
                 } else {
-                    missing.add(span.first() > known + 1 ? "log: entries " + (known + 1) + " to " + (span.first() - 1)
+                    missing.add(span.first() > known + 1 ? "log: " + entries(known + 1, span.first() - 1)
                             : "log: entries that may have replaced the last ones before " + span.first());
-                    missing.add("log: entries " + span.first() + " to " + span.last() + ", which are there, but cannot be applied without those before");
+                    missing.add("log: " + entries(span.first(), span.last()) + ", which can be read, but not applied without those before");
                 }
                 known = span.last();
             }
             if (lastKnownIndex > known) {
-                missing.add("log: entries " + (known + 1) + " to " + lastKnownIndex);
+                missing.add("log: " + entries(known + 1, lastKnownIndex));
             }
             if (!log.endIsKnown() || Math.max(log.last().index(), log.commit()) < lastKnownIndex) {
                 missing.add("log: entries after " + Math.max(known, lastKnownIndex) + ", if there were any");
@@ -122,7 +127,7 @@ final class DamagedStores implements Closeable {
                 log.damage().forEach(damage -> missing.add("log: " + damage));
             }
             String read = spans.isEmpty() ? "no entries" : "entries " + spans.getFirst().first() + " to " + spans.getLast().last();
-            return new Rest(applied + 1, last, missing, read + (last > applied ? ", of which " + (applied + 1) + " to " + last + " follow the store" : "")
+            return new Rest(applied + 1, last, missing, read + (last > applied ? ", of which " + (applied + 1) + " to " + last + " are applied" : "")
                     + (last > Math.max(applied, log.commit()) ? "; the last " + (last - Math.max(applied, log.commit()))
                     + " may not have been acknowledged to clients" : ""));
         }
@@ -135,7 +140,11 @@ final class DamagedStores implements Closeable {
         this.log = log;
     }
 
-    /** Reads the member's own stores, and the newest of these snapshots that is undamaged and does not contradict them. */
+    /**
+     * Reads the member's own stores, and the snapshots that are undamaged and do not contradict them.
+     *
+     * @param snapshots files, and folders of which the newest such snapshot is read
+     */
     void readAll(List<Path> snapshots, ProgressLine progress) throws IOException {
         List<Path> generations = generations();
         for (Path generation : generations) {
@@ -158,14 +167,16 @@ final class DamagedStores implements Closeable {
         if (reachesBack()) {
             read(() -> List.of(new DamagedStore.Empty()));
         }
-        if (choices().noneMatch(Choice::isComplete)) {
+        if (found.stream().noneMatch(store -> store.findings.isComplete() && store.findings.rows() > 0)) {
             for (Path file : databases) {
                 read(() -> roots(file, generations));
             }
         }
-        for (Path file : files) {
-            if (readSnapshot(file, progress)) {
-                break;
+        for (Path place : files) {
+            for (Path file : SnapshotSources.in(place)) {
+                if (readSnapshot(file, progress)) {
+                    break;
+                }
             }
         }
     }
@@ -264,7 +275,14 @@ final class DamagedStores implements Closeable {
             }
             // Without its hash, a changed byte of a value would go unnoticed.
             boolean continues = snapshot.hashed() && SnapshotSources.isOfLog(findings, log);
-            found.add(new Found(store, findings, continues ? findings.applied() : OptionalLong.empty(), Optional.of(file)));
+            OptionalLong place = continues ? findings.applied() : OptionalLong.empty();
+            if (found.isEmpty() && !continues && log.beginsWithRestore() && log.entry(1).isPresent() && !SnapshotSources.hasNewestPut(findings, log)) {
+                // No store is left, and the log has every change since the restore.
+                findings.lost("unknown, because " + file + " is from before the restore of this cluster, and may not be the file that was restored; "
+                        + "name that one with --snapshot");
+                place = OptionalLong.of(0);
+            }
+            found.add(new Found(store, findings, place, Optional.of(file)));
             return true;
         } catch (IOException damaged) {
             String reason = String.valueOf(damaged.getMessage());
@@ -289,18 +307,23 @@ final class DamagedStores implements Closeable {
         return found.stream().filter(store -> store.snapshot.isEmpty() || store.place.isPresent()).map(this::choice);
     }
 
-    /** The first complete choice, or else the most recent one; of several, an undamaged one, or that with most rows and entries. */
+    /**
+     * The first complete choice, or else the most recent one. Of several, an undamaged one, or else the latest store: the pages of an earlier state may have
+     * been used again, and have rows that its entries would write a second time.
+     */
     Choice best() throws IOException {
         return choices().filter(Choice::isComplete).findFirst()
                 .or(() -> choices().filter(choice -> choice.size() > 0).max(Comparator.comparingLong(this::lastEntry)
-                        .thenComparing(choice -> choice.findings.isComplete()).thenComparingLong(Choice::size)))
+                        .thenComparing(choice -> choice.findings.isComplete()).thenComparingLong(choice -> choice.rest.first)
+                        .thenComparingLong(Choice::size)))
                 .or(() -> unplacedSnapshot().map(this::choice))
                 .orElseThrow(() -> new CommandException("nothing can be read in " + folder.root() + unusable.stream().map(each -> "; " + each)
                         .reduce("", String::concat)));
     }
 
     private Optional<Found> unplacedSnapshot() {
-        return found.stream().filter(store -> store.snapshot.isPresent() && store.place.isEmpty()).findFirst();
+        return found.stream().filter(store -> store.snapshot.isPresent() && store.place.isEmpty())
+                .max(Comparator.comparingLong(store -> store.findings.lastRevision()));
     }
 
     /** The most recent undamaged state, to fill the gaps of a damaged one. */
@@ -344,8 +367,8 @@ final class DamagedStores implements Closeable {
     }
 
     /** The stores that were read or tried in vain, a line each. */
-    List<String> notUsed(Choice best) {
-        return Stream.concat(found.stream().filter(store -> store.store != best.store && store.findings.rows() > 0)
+    List<String> notUsed(List<DamagedStore> used) {
+        return Stream.concat(found.stream().filter(store -> !used.contains(store.store) && store.findings.rows() > 0)
                 .map(store -> store.store.name() + ": " + store.findings.summary()), unusable.stream()).toList();
     }
 
@@ -396,7 +419,7 @@ final class DamagedStores implements Closeable {
             // A snapshot from the leader has no place in the log before it is complete.
             return session.applied().index() == 0 ? List.of() : List.of(new DamagedStore.Engine(nameOf(generation), session));
         } catch (EngineException | EngineCorruptException | CommandException damaged) {
-            unusable.add(nameOf(generation) + " cannot be opened: " + String.valueOf(damaged.getMessage()).replace(copy.toString(), generation.toString()));
+            unusable.add(nameOf(generation) + " cannot be opened: " + DamagedStore.reasonOf(damaged).replace(copy.toString(), generation.toString()));
             return List.of();
         }
     }

@@ -31,7 +31,7 @@ final class LostKeys {
 
     /** The checksum of each key's value in the result. */
     private final NavigableMap<ByteString, Integer> rescued = new TreeMap<>(ByteString.unsignedLexicographicalComparator());
-    /** The same after the requests, for the keys where that differs; empty for a deleted key. */
+    /** The same after the requests, for the keys where that differs or is unconfirmed; empty for a deleted key. */
     private final NavigableMap<ByteString, Optional<Integer>> differing = new TreeMap<>(ByteString.unsignedLexicographicalComparator());
 
     /** @param database the result */
@@ -88,7 +88,7 @@ final class LostKeys {
     /** Takes a key that may have been deleted, although no request says so. */
     void addUnconfirmed(ByteString key) {
         if (rescued.containsKey(key)) {
-            differing.put(key, Optional.empty());
+            differing.put(key, Optional.of(rescued.get(key)));
         }
     }
 
@@ -115,7 +115,13 @@ final class LostKeys {
 
     /** One line for each key, in their order. */
     Stream<String> lines() {
-        return differing.entrySet().stream().map(key -> (!rescued.containsKey(key.getKey()) ? "lost     " : key.getValue().isPresent() ? "older    "
-                : "deleted  ") + StoreFindings.escaped(key.getKey().toByteArray()));
+        return differing.keySet().stream().map(key -> stateOf(key) + StoreFindings.escaped(key.toByteArray()));
+    }
+
+    private String stateOf(ByteString key) {
+        if (!rescued.containsKey(key)) {
+            return "lost     ";
+        }
+        return differing.get(key).map(value -> value.equals(rescued.get(key)) ? "unsure   " : "older    ").orElse("deleted  ");
     }
 }

@@ -32,6 +32,7 @@ final class Rescue {
     private final List<Path> snapshots;
     private final ProgressLine progress;
     private final List<String> sources = new ArrayList<>();
+    private final List<DamagedStore> used = new ArrayList<>();
     private final List<String> missing = new ArrayList<>();
     private final Set<ByteString> unconfirmedKeys = new HashSet<>();
     private Optional<LostKeys> lostKeys = Optional.empty();
@@ -54,7 +55,7 @@ final class Rescue {
         DamagedLog found = DamagedLog.read(damaged.wal());
         try (Closeable _ = found.lock().orElse(() -> { }); DamagedStores stores = new DamagedStores(damaged, scratch, found)) {
             progress.begin("reading the stores");
-            stores.readAll(SnapshotSources.in(snapshots), progress);
+            stores.readAll(snapshots, progress);
             DamagedLog log = stores.log();
             Choice base = stores.best();
             write(base, stores, database, scratch);
@@ -67,7 +68,7 @@ final class Rescue {
                 unconfirmedKeys.clear();
                 write(base, stores, database, scratch);
             }
-            stores.notUsed(base).forEach(other -> sources.add("not used " + other));
+            stores.notUsed(used).forEach(other -> sources.add("not used " + other));
             if (!missing.isEmpty()) {
                 lostKeys = Optional.of(findLostKeys(base, log, database));
             }
@@ -79,7 +80,10 @@ final class Rescue {
         sources.add("store    " + base.describe());
         sources.add("log      " + base.rest().summary() + stores.log().copies().stream().map(name -> "; with " + name).collect(Collectors.joining()));
         missing.addAll(base.findings().losses());
-        Optional<Choice> older = base.findings().isComplete() ? Optional.empty() : stores.olderState(base);
+        Optional<Choice> older = base.findings().hasGaps() ? stores.olderState(base) : Optional.empty();
+        used.clear();
+        used.add(base.store());
+        older.ifPresent(choice -> used.add(choice.store()));
         Path olderDatabase = scratch.resolve("older.db");
         if (older.isPresent()) {
             withEntries(older.get(), stores.log(), rows -> older.get().store().writeTo(rows, _ -> { }), olderDatabase);
@@ -146,7 +150,7 @@ final class Rescue {
         LostKeys keys = new LostKeys(database);
         unconfirmedKeys.forEach(keys::addUnconfirmed);
         // The entries up to the end of an undamaged base are in the result.
-        long first = base.findings().losses().isEmpty() ? Math.max(base.rest().last(), base.findings().applied().orElse(0)) + 1 : 1;
+        long first = base.findings().losses().isEmpty() ? base.rest().last() + 1 : 1;
         log.forEach(first, Long.MAX_VALUE, keys::add);
         return keys;
     }

@@ -27,6 +27,7 @@ import picocli.CommandLine.Spec;
                 + "directory is not changed.")
 final class RescueCommand implements Callable<Integer> {
     private static final int INCOMPLETE = 2;
+    private static final String DEFAULT_PEER_URL = "http://localhost:2380";
     private static final int MAX_PRINTED_KEYS = 20;
     private static final String KEYS_FILE = "lost-keys.txt";
 
@@ -45,7 +46,7 @@ final class RescueCommand implements Callable<Integer> {
     @Option(names = "--name", defaultValue = "default", paramLabel = "NAME", description = "Name of the new member (default: ${DEFAULT-VALUE}).")
     private String name;
 
-    @Option(names = "--initial-advertise-peer-urls", defaultValue = "http://localhost:2380", paramLabel = "URL",
+    @Option(names = "--initial-advertise-peer-urls", defaultValue = DEFAULT_PEER_URL, paramLabel = "URL",
             description = "Its peer URL (default: ${DEFAULT-VALUE}).")
     private String peerUrl;
 
@@ -106,13 +107,15 @@ final class RescueCommand implements Callable<Integer> {
         rescue.missing().forEach(gap -> out.println("missing  " + gap));
         rescue.lostKeys().ifPresent(keys -> report(keys, out));
         out.println("written  " + target + ", " + (complete ? "complete" : "incomplete") + ", at revision " + revision + "; start it with: bin/tenon --name "
-                + name + " --data-dir " + target);
+                + name + " --data-dir " + target
+                + (peerUrl.equals(DEFAULT_PEER_URL) ? "" : " --initial-advertise-peer-urls " + peerUrl + ", and its flags for listening"));
         return complete ? 0 : INCOMPLETE;
     }
 
     private void report(LostKeys keys, PrintWriter out) {
         keys.lines().limit(MAX_PRINTED_KEYS).forEach(out::println);
-        out.println("keys     " + keys.count() + " may be affected, as far as the readable records tell" + (keys.count() == 0 ? "" : "; " + save(keys)));
+        out.println("keys     " + (keys.count() == 0 ? "unknown: the affected keys are named only in the missing records"
+                : keys.count() + ", and any that only the missing records name; " + save(keys)));
         if (bump == 0) {
             out.println("note     clients may have seen later revisions. For Kubernetes and other clients that watch or cache, rescue again with "
                     + "--bump-revision 1000000000 --mark-compacted");
@@ -126,7 +129,7 @@ final class RescueCommand implements Callable<Integer> {
             for (Iterator<String> each = keys.lines().iterator(); each.hasNext();) {
                 lines.write(each.next() + "\n");
             }
-            return "all are listed in " + file;
+            return "the list is in " + file;
         } catch (IOException failed) {
             return "the list cannot be written: " + failed;
         }

@@ -5,16 +5,17 @@ import io.tenon.bolt.BoltFile;
 import io.tenon.mvcc.read.StoredKeyValue;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.wal.DamagedLog;
+import io.tenon.wire.etcdserverpb.PutRequest;
 import io.tenon.wire.etcdserverpb.RequestOp;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -37,20 +38,15 @@ final class SnapshotSources {
     private SnapshotSources() {
     }
 
-    /** The files at these paths, and those in the folders among them; the most recently written first. */
-    static List<Path> in(List<Path> places) throws IOException {
-        List<Path> files = new ArrayList<>();
-        for (Path place : places) {
-            if (Files.isDirectory(place)) {
-                try (Stream<Path> entries = Files.list(place)) {
-                    entries.filter(file -> file.toString().endsWith(".db") && Files.isRegularFile(file)).forEach(files::add);
-                }
-            } else if (Files.exists(place)) {
-                files.add(place);
-            }
+    /** The file at this path, or those in the folder, the most recently written first. */
+    static List<Path> in(Path place) throws IOException {
+        if (!Files.isDirectory(place)) {
+            return Files.exists(place) ? List.of(place) : List.of();
         }
-        return files.stream().distinct().sorted(Comparator.comparingLong((Path file) -> file.toFile().lastModified()).thenComparing(Path::getFileName)
-                .reversed()).toList();
+        try (Stream<Path> entries = Files.list(place)) {
+            return entries.filter(file -> file.toString().endsWith(".db") && Files.isRegularFile(file))
+                    .sorted(Comparator.comparingLong((Path file) -> file.toFile().lastModified()).thenComparing(Path::getFileName).reversed()).toList();
+        }
     }
 
     /** Compares each row of the keyspace that both have. */
@@ -77,13 +73,20 @@ final class SnapshotSources {
         if (snapshot.term() <= 1 || log.entry(place).filter(entry -> entry.term() == snapshot.term()).isEmpty()) {
             return false;
         }
+        return hasNewestPut(snapshot, log) || !hasPut(log, place, _ -> true);
+    }
+
+    /** True if the log has, up to the snapshot's place, a request that puts its newest value. */
+    static boolean hasNewestPut(StoreFindings snapshot, DamagedLog log) throws IOException {
         Optional<StoredKeyValue> newest = snapshot.newestPut();
-        boolean[] anyPut = {false};
+        return newest.isPresent() && hasPut(log, snapshot.applied().orElse(0),
+                put -> put.getValue().equals(newest.get().valueSlice()) && put.getKey().equals(ByteString.copyFrom(newest.get().keyBytes())));
+    }
+
+    private static boolean hasPut(DamagedLog log, long lastIndex, Predicate<PutRequest> wanted) throws IOException {
         boolean[] found = {false};
-        log.forEach(1, place, entry -> LostKeys.writes(entry).stream().filter(RequestOp::hasRequestPut).map(RequestOp::getRequestPut).forEach(put -> {
-            anyPut[0] = true;
-            found[0] |= newest.filter(row -> put.getValue().equals(row.valueSlice()) && put.getKey().equals(ByteString.copyFrom(row.keyBytes()))).isPresent();
-        }));
-        return found[0] || !anyPut[0];
+        log.forEach(1, lastIndex, entry -> found[0] = found[0]
+                || LostKeys.writes(entry).stream().filter(RequestOp::hasRequestPut).map(RequestOp::getRequestPut).anyMatch(wanted));
+        return found[0];
     }
 }

@@ -143,6 +143,10 @@ final class StoreFindings {
         return revisionOf(Arrays.copyOf(key, Math.max(key.length, Long.BYTES)));
     }
 
+    boolean hasGaps() {
+        return !gaps.isEmpty();
+    }
+
     /** True if a row with this key may have been in a place that cannot be read. */
     boolean isInGap(Bucket bucket, byte[] key) {
         return gaps.stream().anyMatch(gap -> gap.bucket.isEmpty() ? !bucketsWithRows.contains(bucket) : gap.bucket.get().equals(bucket.bucketName())

@@ -119,6 +119,24 @@ class RescueSourcesTest {
     }
 
     @Test
+    void logOfARestoredClusterIsAppliedToTheNamedSnapshot() throws IOException {
+        put(0, 5, "first");
+        Path restored = Files.move(MemberHistory.saveSnapshot(data, "restored"), folder.resolve("restored.db"));
+        put(5, 30, "discarded");
+        MemberHistory.saveSnapshot(data, "later");
+        PrivateFiles.remove(data.resolve("member"));
+        assertEquals(0, UtilResult.of("snapshot", "restore", restored, "--data-dir", data).exit());
+        State truth = put(50, 60, "second");
+        Files.delete(data.resolve("member/snap/db"));
+        Files.delete(data.resolve("member/snap/db.imported"));
+        assertTrue(rescue(2).out().contains("may not be the file that was restored"));
+        assertTrue(MemberHistory.served(rescued).rows().containsKey("key k50"));
+        PrivateFiles.remove(rescued);
+        rescue(2, "--snapshot", restored);
+        assertEquals(truth, MemberHistory.served(rescued));
+    }
+
+    @Test
     void keysBehindAGapOfTheLogAreListed() throws IOException {
         put(0, 5, "first");
         put(100, 110, "filler");

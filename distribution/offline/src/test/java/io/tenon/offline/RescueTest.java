@@ -310,7 +310,7 @@ class RescueTest {
         change(LOG, end / 2, new byte[] {(byte) ~log[end / 2]});
         UtilResult result = rescue();
         assertEquals(2, result.exit());
-        assertTrue(result.out().matches("(?s).*missing  log: entries ([0-9]+) to \\1\n.*which are there, but cannot be applied.*"), result.out());
+        assertTrue(result.out().matches("(?s).*missing  log: entry [0-9]+\n.*which can be read, but not applied.*"), result.out());
     }
 
     /** A new leader has replaced an entry that was never committed. When the new record is lost, the old one does not take its place. */

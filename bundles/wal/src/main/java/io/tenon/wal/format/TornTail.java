@@ -65,6 +65,11 @@ public final class TornTail {
         return 0;
     }
 
+    /** True if the file ends inside the broken record. */
+    public boolean isCutOff(BrokenRecordException broken) {
+        return broken.endOffset() > fileBytes || broken.offset() + Frame.HEADER_BYTES > fileBytes;
+    }
+
     /** True when the broken record is a write that never finished. */
     public boolean explains(BrokenRecordException broken) throws IOException {
         long offset = broken.offset();

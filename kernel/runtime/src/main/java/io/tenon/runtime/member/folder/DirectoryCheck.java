@@ -102,10 +102,11 @@ final class DirectoryCheck {
         LOG.warn("the previous store is not used any more, and may be removed reason=\"{}\" kept-in={}", reason, kept);
     }
 
-    StartRefusedException otherLog(String mismatch) {
+    StartRefusedException otherLog(InspectedLog log, String mismatch) {
         return new StartRefusedException("the log in " + data.wal() + " does not belong to the store in " + data.engines() + ": " + mismatch
                 + ". A copy of a member needs member/tenon as well as member/wal and member/snap, all from one moment. Put the right folders in place, or "
-                + "give the right --wal-dir. To use this log without the store, run: " + moveStoreAway() + ". To keep the store's data, run: " + rescue());
+                + "give the right --wal-dir. " + (hasAllData(log) ? "To use this log without the store, run: " + moveStoreAway() + ". " : "")
+                + "To keep the store's data, run: " + rescue());
     }
 
     /** Refuses a database in {@code member/snap} that the store was not imported from: it would be ignored, and the old data served. */
@@ -155,9 +156,13 @@ final class DirectoryCheck {
                 + "the file, run on each member, with its --name, --initial-cluster and --initial-advertise-peer-urls: " + restore(database));
     }
 
+    private static boolean hasAllData(InspectedLog log) {
+        return !log.beginsWithRestore() && log.recovery().firstIndex() <= 1;
+    }
+
     /** Refuses to fill an empty store from a log that does not have all data. */
     void requireCompleteLog(InspectedLog log) throws StartRefusedException {
-        if (log.beginsWithRestore() || log.recovery().firstIndex() > 1) {
+        if (!hasAllData(log)) {
             throw new StartRefusedException("the store in " + data.engines() + " is missing or empty, and the log in " + data.wal()
                     + (log.beginsWithRestore() ? " begins with a restored snapshot" : " begins at entry " + log.recovery().firstIndex())
                     + ", so it does not have all data. A copy of a member needs member/tenon as well as member/wal and member/snap. If other members "

@@ -102,7 +102,7 @@ public final class EngineOpener {
             return;
         }
         if (!check.hasDatabaseFor(log) || ownsDatabase(engine)) {
-            throw check.otherLog(mismatch.get());
+            throw check.otherLog(log, mismatch.get());
         }
         check.displace("member/wal and member/snap were replaced: " + mismatch.get(), List.of());
     }
