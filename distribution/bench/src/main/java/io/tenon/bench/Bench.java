@@ -9,12 +9,12 @@ import picocli.CommandLine.Command;
         subcommands = {PutCommand.class, RangeCommand.class, TxnPutCommand.class, TxnMixedCommand.class, StmCommand.class, WatchCommand.class,
             KeepAliveCommand.class, EchoCommand.class, CompareServersCommand.class, FootprintCommand.class, EnginesCommand.class, CompareClustersCommand.class,
             FailoverCommand.class, CatchUpCommand.class, StartTimeCommand.class, ColdCommand.class, OrdinaryCommand.class, KubernetesCommand.class,
-            CostsCommand.class, UpdatesCommand.class, ScrapeCommand.class, ReportCommand.class})
+            CostsCommand.class, UpdatesCommand.class, RollingCommand.class, ScrapeCommand.class, ReportCommand.class})
 public final class Bench {
 
     /** @param args as on the command line */
     public static void main(String[] args) {
-        CommandLine line = new CommandLine(new Bench());
+        CommandLine line = new CommandLine(new Bench()).setCaseInsensitiveEnumValuesAllowed(true);
         line.setExecutionExceptionHandler((failure, command, parsed) -> {
             command.getErr().println("tenon-bench: " + (failure.getMessage() == null ? failure : failure.getMessage()));
             return 1;

@@ -17,7 +17,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
@@ -26,6 +25,7 @@ import java.util.stream.IntStream;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code tenon-bench ordinary}: the latency of members that have just started and get the few requests of a usual cluster. */
@@ -48,11 +48,8 @@ final class OrdinaryCommand implements Callable<Integer> {
     @Option(names = "--members", defaultValue = "3", description = "members of a cluster (default: ${DEFAULT-VALUE})")
     private int members;
 
-    @Option(names = "--puts", defaultValue = "100", description = "puts per second over all members (default: ${DEFAULT-VALUE})")
-    private int puts;
-
-    @Option(names = "--reads", defaultValue = "200", description = "linearizable reads per second over all members (default: ${DEFAULT-VALUE})")
-    private int reads;
+    @Mixin
+    private RequestRate rate;
 
     @Option(names = "--tls", description = "clients connect with TLS and certificates of their own, as kube-apiserver does")
     private boolean tls;
@@ -119,8 +116,9 @@ final class OrdinaryCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        if (puts < 0 || reads < 0 || puts + reads == 0 || members < 1 || rounds < 1 || windows.stream().anyMatch(seconds -> seconds < 1)) {
-            throw new IllegalArgumentException("--members, --rounds, --windows and the sum of --puts and --reads must be positive");
+        rate.validate();
+        if (members < 1 || rounds < 1 || windows.stream().anyMatch(seconds -> seconds < 1)) {
+            throw new IllegalArgumentException("--members, --rounds and --windows must be positive");
         }
         if (restarts > 0 && members < 3) {
             throw new IllegalArgumentException("--restarts needs --members 3 or more: the others must serve while one is down");
@@ -190,13 +188,9 @@ final class OrdinaryCommand implements Callable<Integer> {
     private void send(List<MemberUnderTest> targets, Window window, long fromNanos, int seconds) {
         KeySpace keys = new KeySpace(LoadOptions.of(List.of(), "--key-space", Integer.toString(KEYS)));
         ByteString value = KeySpace.value(256, 1);
-        int perSecond = puts + reads;
-        for (long number = 0; number < (long) perSecond * seconds; number++) {
-            long plannedNanos = fromNanos + number * TimeUnit.SECONDS.toNanos(1) / perSecond;
-            for (long left = plannedNanos - System.nanoTime(); left > 0; left = plannedNanos - System.nanoTime()) {
-                LockSupport.parkNanos(left);
-            }
-            boolean put = number * puts / perSecond != (number + 1) * puts / perSecond;
+        for (long number = 0; number < (long) rate.perSecond() * seconds; number++) {
+            long plannedNanos = rate.awaitTurn(fromNanos, number);
+            boolean put = rate.isPut(number);
             byte[] request = put ? PutCommand.put(keys, value) : RangeRequest.newBuilder().setKey(keys.next()).build().toByteArray();
             MemberUnderTest member = targets.get((int) (number / 2 % targets.size()));
             Connections.call(member.connection().channel(0), put ? PutCommand.PUT : RangeCommand.RANGE, request,

@@ -4,6 +4,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 
 /** {@code bin/tenon shell}, as an operator uses it with a running server. */
@@ -31,6 +32,11 @@ public final class OperatorShell {
     /** @param command one command, perhaps in several words */
     public CommandResult run(String... command) {
         return CommandResult.of(command(data, "-c", String.join(" ", command)));
+    }
+
+    /** Runs these commands in one session, one after the other. The exit code is 0 only if all of them succeed. */
+    public CommandResult runAll(List<String> commands) {
+        return CommandResult.of(command(data), Map.of(), String.join("\n", commands) + "\n");
     }
 
     /** Repeats the status command until the status matches, and returns it. */
