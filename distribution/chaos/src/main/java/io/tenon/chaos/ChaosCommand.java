@@ -13,12 +13,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -43,8 +43,17 @@ final class ChaosCommand implements Callable<Integer> {
     @Option(names = "--round-seconds", paramLabel = "S", description = "length of a round, after which all results are checked (default: ${DEFAULT-VALUE})")
     private int roundSeconds = 60;
 
-    @Option(names = "--faults", split = ",", paramLabel = "KIND", description = "use only these faults: ${COMPLETION-CANDIDATES} (default: all)")
-    private List<FaultKind> faults = List.of(FaultKind.values());
+    @Option(names = "--maintenance", description = "only update bundles, swap engines, move leadership, restart members and slow syncs down, and require "
+            + "that every read and write of keys succeeds exactly once. Beside members of etcd, their own clients' requests may fail, and so may writes "
+            + "while one of them loses leadership")
+    private boolean maintenance;
+
+    @Option(names = "--kills", description = "with --maintenance: also kill members; only requests to the killed member may fail")
+    private boolean kills;
+
+    @Option(names = "--faults", split = ",", paramLabel = "KIND", description = "use only these faults: ${COMPLETION-CANDIDATES} (default: all up to CHURN, "
+            + "or those of --maintenance)")
+    private List<FaultKind> faults = List.of();
 
     @Option(names = "--no-fault", split = ",", paramLabel = "KIND", description = "not these")
     private List<FaultKind> without = List.of();
@@ -93,6 +102,7 @@ final class ChaosCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        validateFaults();
         Optional<Sandbox.Setup> inside = Sandbox.inside();
         if (inside.isPresent()) {
             return runHere(inside.get());
@@ -107,6 +117,30 @@ final class ChaosCommand implements Callable<Integer> {
         return code;
     }
 
+    /** The faults that the mode allows, which are also its default. */
+    private List<FaultKind> faultsOfMode() {
+        if (!maintenance) {
+            return FaultKind.FAULTS;
+        }
+        return kills ? Stream.concat(FaultKind.MAINTENANCE.stream(), FaultKind.KILLS.stream()).toList() : FaultKind.MAINTENANCE;
+    }
+
+    private void validateFaults() {
+        if (kills && !maintenance) {
+            throw new IllegalArgumentException("--kills needs --maintenance");
+        }
+        if (!faultsOfMode().containsAll(faults)) {
+            throw new IllegalArgumentException("--faults accepts only " + faultsOfMode() + " here; see --maintenance and --kills for the others");
+        }
+        if (maintenance && members.size() < 3) {
+            throw new IllegalArgumentException("--maintenance needs three or more members: the others must serve while one is down");
+        }
+    }
+
+    private String modeOptions() {
+        return (maintenance ? " --maintenance" : "") + (kills ? " --kills" : "");
+    }
+
     private int runHere(Sandbox.Setup setup) throws IOException, InterruptedException {
         long number = seed.orElseGet(() -> ThreadLocalRandom.current().nextLong(1L << 40));
         ChaosRun.Report report = new ChaosRun(plan(number, setup.testEnvironment()), setup.folder(), System.out).run();
@@ -117,8 +151,8 @@ final class ChaosCommand implements Callable<Integer> {
         if (record.isPresent()) {
             String extent = String.format(Locale.ROOT, "%,d operations, %,d faults", report.operations(),
                     report.faults().values().stream().mapToLong(Integer::longValue).sum());
-            RunTable.record(record.get(), String.format(Locale.ROOT, "chaos --minutes %s --seed %d --members %s", minutes, number, String.join(",", members)),
-                    extent, report.anomalies().size());
+            RunTable.record(record.get(), String.format(Locale.ROOT, "chaos --minutes %s --seed %d --members %s", minutes, number, String.join(",", members))
+                    + modeOptions(), extent, report.anomalies().size());
         }
         return report.isClean() ? 0 : 1;
     }
@@ -130,11 +164,12 @@ final class ChaosCommand implements Callable<Integer> {
         }
         LoadSettings usual = LoadSettings.usual(number);
         LoadSettings load = new LoadSettings(clients, perSecond, keys, usual.recorders(), usual.keyWatchers(), usual.leases(), number);
-        List<String> allFlags = new ArrayList<>(ChaosRun.Plan.usualFlags());
+        // Maintenance runs with etcd's defaults. With the usual flags a slow follower soon gets a snapshot, which may fail its requests (ADR 46).
+        List<String> allFlags = new ArrayList<>(maintenance ? List.of() : ChaosRun.Plan.usualFlags());
         allFlags.addAll(flags);
-        List<FaultKind> wanted = Arrays.stream(FaultKind.values()).filter(kind -> faults.contains(kind) && !without.contains(kind)).toList();
+        List<FaultKind> wanted = faultsOfMode().stream().filter(kind -> (faults.isEmpty() || faults.contains(kind)) && !without.contains(kind)).toList();
         return new ChaosRun.Plan(kinds, allFlags, wanted, load, Duration.ofMillis((long) (minutes * 60_000)), Duration.ofSeconds(roundSeconds),
-                testEnvironment);
+                testEnvironment, maintenance ? ChaosRun.Mode.MAINTENANCE : ChaosRun.Mode.FAULTS);
     }
 
     private String again(long number, TestEnvironment testEnvironment) {
@@ -142,7 +177,8 @@ final class ChaosCommand implements Callable<Integer> {
                 String.join(",", members), minutes, number, roundSeconds, clients, perSecond, keys));
         line.append(" --disks ").append(testEnvironment.disks().name().toLowerCase(Locale.ROOT));
         line.append(" --network ").append(testEnvironment.network().name().toLowerCase(Locale.ROOT));
-        line.append(" --faults ").append(String.join(",", faults.stream().map(Enum::name).toList()));
+        line.append(modeOptions());
+        faults.forEach(kind -> line.append(" --faults ").append(kind));
         without.forEach(kind -> line.append(" --no-fault ").append(kind));
         flags.forEach(flag -> line.append(" --flag=").append(flag));
         return line.toString();

@@ -1,10 +1,12 @@
 package io.tenon.chaos;
 
 import io.tenon.chaos.history.Anomaly;
+import io.tenon.chaos.history.AvailabilityChecker;
 import io.tenon.chaos.history.HistoryChecker;
 import io.tenon.chaos.history.Operation;
 import io.tenon.chaos.history.RoundHistory;
 import io.tenon.chaos.history.WallClock;
+import io.tenon.chaos.load.ClientFactory;
 import io.tenon.chaos.load.ClusterLoad;
 import io.tenon.chaos.load.LoadSettings;
 import io.tenon.chaos.machine.DiskThrottle;
@@ -24,6 +26,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /** One run: a cluster under load and faults, checked round by round. */
@@ -51,8 +54,16 @@ public final class ChaosRun {
             cluster.start(plan.members());
             out.printf("%d members serve: %s; disks %s, network %s; seed %d; data and logs in %s%n", plan.members().size(), plan.members(),
                     plan.testEnvironment().disks(), plan.testEnvironment().network(), plan.load().seed(), folder);
-            try (ClusterLoad load = new ClusterLoad(cluster, plan.load())) {
-                return rounds(cluster, load);
+            if (plan.mode() == Mode.FAULTS) {
+                try (ClusterLoad load = new ClusterLoad(cluster, plan.load())) {
+                    return rounds(cluster, load, Optional.empty());
+                }
+            }
+            try (Maintenance maintenance = new Maintenance(cluster);
+                 ClusterLoad load = new ClusterLoad(cluster, plan.load(), ClientFactory.fightingThrough(maintenance.client(), plan.load()))) {
+                Report report = rounds(cluster, load, Optional.of(maintenance));
+                maintenance.allowedFailures().forEach((reason, count) -> out.printf("%,d requests were allowed to fail: %s%n", count, reason));
+                return report;
             }
         }
     }
@@ -76,15 +87,22 @@ public final class ChaosRun {
         };
     }
 
-    private Report rounds(ProcessCluster cluster, ClusterLoad load) throws InterruptedException {
+    private Report rounds(ProcessCluster cluster, ClusterLoad load, Optional<Maintenance> maintenance) throws InterruptedException {
         List<FaultKind> kinds = plan.faults().stream().filter(kind -> Nemesis.isPossible(kind, cluster)).toList();
+        if (kinds.isEmpty()) {
+            throw new IllegalArgumentException("none of the chosen faults is possible with these members and disks");
+        }
+        if (plan.faults().contains(FaultKind.SLOW_SYNCS) && !kinds.contains(FaultKind.SLOW_SYNCS)) {
+            out.println("syncs will not be slow, because that needs --disks loop");
+        }
         FaultSchedule schedule = new FaultSchedule(plan.load().seed(), kinds);
         Nemesis nemesis = new Nemesis(cluster, load::everybodyHas);
+        Actors actors = new Actors(cluster, load, nemesis, schedule, maintenance);
         long end = System.nanoTime() + plan.duration().toNanos();
         List<Operation> undecided = List.of();
         for (int round = 1; System.nanoTime() - end < 0 && anomalies.isEmpty(); round++) {
             try {
-                undecided = round(round, Math.min(end, System.nanoTime() + plan.round().toNanos()), new Actors(cluster, load, nemesis, schedule), undecided);
+                undecided = round(round, Math.min(end, System.nanoTime() + plan.round().toNanos()), actors, undecided);
             } catch (ProcessCluster.StuckException stuck) {
                 report(new Anomaly(Anomaly.Kind.STUCK, stuck.getMessage()));
             }
@@ -92,21 +110,31 @@ public final class ChaosRun {
         return new Report(operations, load.counts(), nemesis.done(), anomalies, undecidedKeys);
     }
 
-    private record Actors(ProcessCluster cluster, ClusterLoad load, Nemesis nemesis, FaultSchedule schedule) {
+    private record Actors(ProcessCluster cluster, ClusterLoad load, Nemesis nemesis, FaultSchedule schedule, Optional<Maintenance> maintenance) {
     }
 
     private List<Operation> round(int number, long until, Actors actors, List<Operation> undecided) throws InterruptedException {
         actors.load.begin();
         while (System.nanoTime() - until < 0) {
-            FaultSchedule.Step step = actors.schedule.next();
+            FaultSchedule.Step step = actors.maintenance.isPresent() ? actors.schedule.nextMaintenance() : actors.schedule.next();
             out.println(WallClock.now() + " " + step);
             actors.nemesis.run(step);
+            if (actors.maintenance.isPresent()) {
+                // An operator takes the next member down only when all members serve again.
+                actors.cluster.awaitServing();
+                actors.maintenance.get().client().connectNow();
+            }
             actors.load.watchFromThePast();
         }
         actors.load.end();
         actors.nemesis.undo();
         actors.nemesis.crashes().forEach(crash -> report(new Anomaly(Anomaly.Kind.CRASHED, crash)));
         actors.cluster.recover();
+        List<AvailabilityChecker.Kill> kills = actors.nemesis.takeKills();
+        actors.maintenance.ifPresent(maintenance -> {
+            actors.nemesis.failedCommands().forEach(this::report);
+            maintenance.check(kills).stream().limit(SHOWN).forEach(this::report);
+        });
         RoundHistory roundHistory = actors.load.history(undecided, actors.nemesis.takeStalls());
         HistoryChecker.Result result = HistoryChecker.check(roundHistory);
         result.anomalies().stream().limit(SHOWN).forEach(this::report);
@@ -124,6 +152,14 @@ public final class ChaosRun {
         out.println("  " + anomaly);
     }
 
+    /** The promise that a run checks. */
+    enum Mode {
+        /** Requests may fail, but no answer may be wrong. */
+        FAULTS,
+        /** In addition, every request must succeed; see {@link AvailabilityChecker}. */
+        MAINTENANCE
+    }
+
     /**
      * The plan of a run.
      *
@@ -132,7 +168,7 @@ public final class ChaosRun {
      * @param round    after which all results are checked and dropped, so that memory does not grow
      */
     record Plan(List<ServerKind> members, List<String> flags, List<FaultKind> faults, LoadSettings load, Duration duration, Duration round,
-                       TestEnvironment testEnvironment) {
+                       TestEnvironment testEnvironment, Mode mode) {
         /** Small, so that members that come back often get a snapshot. */
         private static final List<String> USUAL_FLAGS = List.of("--heartbeat-interval", "100", "--election-timeout", "1000", "--snapshot-count", "500",
                 "--experimental-snapshot-catchup-entries", "200");

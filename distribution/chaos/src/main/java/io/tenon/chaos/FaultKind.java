@@ -1,5 +1,8 @@
 package io.tenon.chaos;
 
+import java.util.EnumSet;
+import java.util.List;
+
 /** Faults of a cluster. The affected members are chosen when the fault begins. */
 public enum FaultKind {
     KILL,
@@ -36,7 +39,23 @@ public enum FaultKind {
     /** The disk of one member is full. */
     FULL_DISK,
     /** A member is removed and another one added. */
-    CHURN;
+    CHURN,
+    /** SIGTERM to the leader. */
+    RESTART_LEADER,
+    /** A member of Tenon updates {@code raft}, {@code wal}, its transport and two other bundles. */
+    UPDATE,
+    UPDATE_LEADER,
+    /** A member of Tenon swaps its storage engine. */
+    SWAP_ENGINE,
+    /** The syncs of one member or of all take up to about 200 ms, which is well below the request timeout. */
+    SLOW_SYNCS;
+
+    /** The default of a run without {@code --maintenance}. */
+    static final List<FaultKind> FAULTS = List.copyOf(EnumSet.range(KILL, CHURN));
+    /** The default of {@code --maintenance}. No request may fail because of these. */
+    static final List<FaultKind> MAINTENANCE = List.of(RESTART, RESTART_LEADER, MOVE_LEADER, UPDATE, UPDATE_LEADER, SWAP_ENGINE, SLOW_SYNCS);
+    /** {@code --maintenance} also accepts these. Only requests to the killed member may fail. */
+    static final List<FaultKind> KILLS = List.of(KILL, KILL_LEADER);
 
     /** True if no other fault may happen at the same time. */
     boolean isExclusive() {

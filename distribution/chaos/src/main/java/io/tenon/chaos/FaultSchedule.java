@@ -49,6 +49,17 @@ public final class FaultSchedule {
                 SHORTEST_REST_MILLIS + random.nextInt(REST_SPREAD_MILLIS));
     }
 
+    /**
+     * The next step of maintenance. It has one event, so that a quorum always runs, and in half of the steps slow syncs as well. Steps are short, because
+     * the moment of the event matters and not its duration.
+     */
+    public Step nextMaintenance() {
+        FaultKind event = draw();
+        boolean slow = event != FaultKind.SLOW_SYNCS && kinds.contains(FaultKind.SLOW_SYNCS) && random.nextBoolean();
+        return new Step(++steps, slow ? List.of(FaultKind.SLOW_SYNCS, event) : List.of(event), random.nextInt(1 << 16), random.nextInt(SHORTEST_MILLIS),
+                random.nextInt(SHORTEST_MILLIS));
+    }
+
     private int holdMillis(List<FaultKind> together) {
         return SHORTEST_MILLIS + random.nextInt(SPREAD_MILLIS) + (together.contains(FaultKind.STALL_DISK_LEADER) ? LONGER_MILLIS : 0);
     }

@@ -1,20 +1,28 @@
 package io.tenon.chaos;
 
 import io.grpc.StatusRuntimeException;
+import io.tenon.chaos.history.Anomaly;
+import io.tenon.chaos.history.AvailabilityChecker;
 import io.tenon.chaos.history.LeaderStall;
 import io.tenon.chaos.load.LeaseHolder;
 import io.tenon.chaos.member.EtcdMethod;
 import io.tenon.chaos.member.MemberProcess;
 import io.tenon.chaos.member.ProcessCluster;
+import io.tenon.harness.CommandResult;
+import io.tenon.harness.OperatorShell;
+import io.tenon.harness.ServerKind;
 import io.tenon.wire.etcdserverpb.CompactionRequest;
 import io.tenon.wire.etcdserverpb.DefragmentRequest;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -26,6 +34,15 @@ public final class Nemesis {
     private static final int STUTTERS = 10;
     private static final int FEWEST_WRITES = 3;
     private static final int WRITES_SPREAD = 60;
+    /** A sync needs about three writes. */
+    private static final int MIN_SLOW_SYNC_WRITES = 20;
+    private static final int SLOW_SYNC_WRITES_SPREAD = 20;
+    /** A leader hands leadership over before it updates one of these. */
+    private static final List<String> CONSENSUS_BUNDLES = List.of("raft", "wal", "transport-http");
+    private static final List<String> OTHER_BUNDLES = List.of("raft-prevote", "raft-checkquorum", "mvcc", "lease", "auth", "watch", "cluster", "v2store",
+            "storage-mvstore", "corruption", "listener", "api-grpc", "api-json", "metrics", "history");
+    /** The first one is the default. */
+    private static final List<String> ENGINES = List.of("mvstore", "rocksdb", "bolt");
 
     private final ProcessCluster cluster;
     private final LongSupplier mayCompactTo;
@@ -34,6 +51,9 @@ public final class Nemesis {
     /** Members that may end by themselves in this step, and are ended in any case. */
     private final Set<MemberProcess> excused = new HashSet<>();
     private List<LeaderStall> stalls = new ArrayList<>();
+    private final List<AvailabilityChecker.Kill> kills = new ArrayList<>();
+    private final List<Anomaly> failedCommands = new ArrayList<>();
+    private final Map<MemberProcess, Integer> swaps = new HashMap<>();
 
     /** @param mayCompactTo revision up to which history may be compacted now */
     public Nemesis(ProcessCluster cluster, LongSupplier mayCompactTo) {
@@ -45,9 +65,10 @@ public final class Nemesis {
     public static boolean isPossible(FaultKind kind, ProcessCluster cluster) {
         return switch (kind) {
             case FULL_DISK -> cluster.members().stream().anyMatch(member -> cluster.disks().canFill(member.name()));
-            case SLOW_DISK, SLOW_DISK_LEADER, STALL_DISK_LEADER -> cluster.disks().canSlow();
+            case SLOW_DISK, SLOW_DISK_LEADER, STALL_DISK_LEADER, SLOW_SYNCS -> cluster.disks().canSlow();
+            case UPDATE, UPDATE_LEADER, SWAP_ENGINE -> cluster.members().stream().anyMatch(member -> member.kind() == ServerKind.TENON);
             case KILL, KILL_LEADER, KILL_ALL, RESTART, PAUSE, PAUSE_LEADER, STUTTER, ISOLATE, ISOLATE_LEADER, HALVES, MUTE_LEADER, DEAF_LEADER,
-                ONE_WAY, BRIDGE, SLOW_LINKS, MOVE_LEADER, COMPACT, DEFRAGMENT, CHURN -> true;
+                ONE_WAY, BRIDGE, SLOW_LINKS, MOVE_LEADER, COMPACT, DEFRAGMENT, CHURN, RESTART_LEADER -> true;
         };
     }
 
@@ -69,8 +90,8 @@ public final class Nemesis {
     private void inflict(FaultKind kind, int choice, int holdMillis) throws InterruptedException {
         MemberProcess chosen = pick(cluster.members(), choice);
         switch (kind) {
-            case KILL -> chosen.killSoon();
-            case KILL_LEADER -> leaderOr(chosen).killSoon();
+            case KILL -> kill(chosen);
+            case KILL_LEADER -> kill(leaderOr(chosen));
             case KILL_ALL -> cluster.members().forEach(MemberProcess::killSoon);
             case RESTART -> chosen.terminate();
             case PAUSE -> chosen.pause();
@@ -90,6 +111,46 @@ public final class Nemesis {
             case STALL_DISK_LEADER -> stallDisk(choice, holdMillis);
             case FULL_DISK -> fill(choice);
             case CHURN -> churn(choice);
+            case RESTART_LEADER -> leaderOr(chosen).terminate();
+            case UPDATE -> tenonOr(chosen, choice).ifPresent(member -> update(member, choice));
+            case UPDATE_LEADER -> tenonOr(leaderOr(chosen), choice).ifPresent(member -> update(member, choice));
+            case SWAP_ENGINE -> tenonOr(chosen, choice).ifPresent(this::swapEngine);
+            case SLOW_SYNCS -> (choice % 2 == 0 ? cluster.members() : List.of(chosen))
+                    .forEach(member -> cluster.disks().slow(member.name(), MIN_SLOW_SYNC_WRITES + choice % SLOW_SYNC_WRITES_SPREAD));
+        }
+    }
+
+    private void kill(MemberProcess member) {
+        long fromNanos = System.nanoTime();
+        member.killSoon();
+        kills.add(new AvailabilityChecker.Kill(member.endpoint(), fromNanos, System.nanoTime()));
+    }
+
+    /** This member if it runs Tenon, or else another one that does. */
+    private Optional<MemberProcess> tenonOr(MemberProcess preferred, int choice) {
+        List<MemberProcess> tenons = cluster.running().stream().filter(member -> member.kind() == ServerKind.TENON).toList();
+        return tenons.isEmpty() ? Optional.empty() : Optional.of(tenons.contains(preferred) ? preferred : pick(tenons, choice));
+    }
+
+    /** The updates follow each other without a pause, so that one begins while leadership returns after another. */
+    private void update(MemberProcess member, int choice) {
+        List<String> bundles = new ArrayList<>(CONSENSUS_BUNDLES);
+        Random random = new Random(choice);
+        bundles.add(OTHER_BUNDLES.get(random.nextInt(OTHER_BUNDLES.size())));
+        bundles.add(OTHER_BUNDLES.get(random.nextInt(OTHER_BUNDLES.size())));
+        Collections.shuffle(bundles, random);
+        runInShell(member, bundles.stream().map(bundle -> "update " + bundle).toList());
+    }
+
+    private void swapEngine(MemberProcess member) {
+        runInShell(member, List.of("storage swap " + ENGINES.get(swaps.merge(member, 1, Integer::sum) % ENGINES.size()) + " --wait"));
+    }
+
+    private void runInShell(MemberProcess member, List<String> commands) {
+        System.out.println("  " + member.name() + ": " + String.join(", ", commands));
+        CommandResult result = new OperatorShell(member.data()).runAll(commands);
+        if (result.exitCode() != 0) {
+            failedCommands.add(new Anomaly(Anomaly.Kind.FAILED_MAINTENANCE, member.name() + ": " + result.output().strip()));
         }
     }
 
@@ -244,6 +305,18 @@ public final class Nemesis {
         List<LeaderStall> taken = List.copyOf(stalls);
         stalls = new ArrayList<>();
         return taken;
+    }
+
+    /** Kills of single members since the last call. */
+    public List<AvailabilityChecker.Kill> takeKills() {
+        List<AvailabilityChecker.Kill> taken = List.copyOf(kills);
+        kills.clear();
+        return taken;
+    }
+
+    /** Updates and swaps that were refused or rolled back. */
+    public List<Anomaly> failedCommands() {
+        return List.copyOf(failedCommands);
     }
 
     /** Members that ended by themselves. */

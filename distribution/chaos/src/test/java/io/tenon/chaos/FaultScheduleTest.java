@@ -46,6 +46,14 @@ class FaultScheduleTest {
     }
 
     @Test
+    void maintenanceCombinesEventsOnlyWithSlowSyncs() {
+        FaultSchedule schedule = new FaultSchedule(9, FaultKind.MAINTENANCE);
+        List<List<FaultKind>> pairs = Stream.generate(schedule::nextMaintenance).limit(60).map(FaultSchedule.Step::kinds).filter(kinds -> kinds.size() > 1)
+                .toList();
+        assertEquals(List.of(FaultKind.SLOW_SYNCS), pairs.stream().flatMap(kinds -> kinds.stream().limit(kinds.size() - 1L)).distinct().toList());
+    }
+
+    @Test
     void onlySelectedKindsOccur() {
         assertTrue(steps(9, List.of(FaultKind.KILL)).stream().allMatch(step -> step.kinds().equals(List.of(FaultKind.KILL))));
     }

@@ -23,6 +23,8 @@ public record Anomaly(Kind kind, String text) {
         HELD_UP,
         NOT_LINEARIZABLE,
         DIFFERENT_HASHES,
+        FAILED_REQUEST,
+        FAILED_MAINTENANCE,
         STUCK,
         CRASHED
     }

@@ -1,5 +1,6 @@
 package io.tenon.chaos.load;
 
+import io.tenon.chaos.member.MemberClient;
 import io.tenon.chaos.member.ProcessCluster;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -24,6 +25,12 @@ public interface ClientFactory {
     /** Clients that compete for few keys, each with one operation after the other. */
     static ClientFactory fighting(LoadSettings settings) {
         return round -> IntStream.range(0, settings.clients())
-                .mapToObj(number -> (Runnable) new KvClient("r" + round.number + "c" + number, settings, round)).toList();
+                .mapToObj(number -> (Runnable) new KvClient("r" + round.number + "c" + number, settings, round, round.cluster::anyClient)).toList();
+    }
+
+    /** As {@link #fighting}, but all clients use this connection. */
+    static ClientFactory fightingThrough(MemberClient connection, LoadSettings settings) {
+        return round -> IntStream.range(0, settings.clients())
+                .mapToObj(number -> (Runnable) new KvClient("r" + round.number + "c" + number, settings, round, _ -> connection)).toList();
     }
 }

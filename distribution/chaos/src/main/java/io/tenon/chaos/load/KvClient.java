@@ -5,10 +5,10 @@ import io.tenon.chaos.history.KeyState;
 import io.tenon.chaos.history.Operation;
 import io.tenon.chaos.history.Outcome;
 import io.tenon.chaos.member.MemberClient;
-import io.tenon.chaos.member.ProcessCluster;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 
 /** Carries out one action after the other and records the outcomes. One thread. */
 final class KvClient implements Runnable {
@@ -21,21 +21,22 @@ final class KvClient implements Runnable {
 
     private final String name;
     private final LoadSettings settings;
-    private final ProcessCluster cluster;
+    private final Function<SplittableRandom, MemberClient> connections;
     private final OperationLog operationLog;
     private final BooleanSupplier goesOn;
     private final SplittableRandom random;
     private MemberClient member;
     private int written;
 
-    KvClient(String name, LoadSettings settings, ClientFactory.Round round) {
+    /** @param connections chooses the connection for the next operations */
+    KvClient(String name, LoadSettings settings, ClientFactory.Round round, Function<SplittableRandom, MemberClient> connections) {
         this.name = name;
         this.settings = settings;
-        cluster = round.cluster();
+        this.connections = connections;
         operationLog = round.operationLog();
         goesOn = round.goesOn();
         random = new SplittableRandom(settings.seed() ^ (long) name.hashCode() << 32);
-        member = cluster.anyClient(random);
+        member = connections.apply(random);
     }
 
     @Override
@@ -79,7 +80,7 @@ final class KvClient implements Runnable {
         operationLog.add(new Operation(name, from, System.nanoTime(), action, outcome));
         boolean lost = outcome instanceof Outcome.Failed || outcome instanceof Outcome.Unknown;
         if (lost || random.nextInt(100) < MOVES_PERCENT) {
-            member = cluster.anyClient(random);
+            member = connections.apply(random);
         }
         return outcome;
     }

@@ -8,11 +8,14 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
+import io.tenon.harness.BalancedChannel;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
-/** One connection to one member. Thread-safe. */
+/** One connection to one member, or to each of several. Thread-safe. */
 public final class MemberClient implements AutoCloseable {
     private static final int LARGEST_MESSAGE_BYTES = 512 << 20;
     private static final long STREAM_PING_SECONDS = 5;
@@ -27,6 +30,16 @@ public final class MemberClient implements AutoCloseable {
     /** A client that sends each call once, even if it fails. */
     public static MemberClient withoutRetries(String endpoint) {
         return new MemberClient(endpoint, NettyChannelBuilder::disableRetry);
+    }
+
+    /** A client for unary calls that knows all these members; see {@link BalancedChannel}, whose deadline replaces the timeout of {@link #call}. */
+    public static MemberClient balanced(List<String> endpoints, Consumer<BalancedChannel.FailedCall> onFailure) {
+        return new MemberClient(BalancedChannel.to(endpoints, onFailure), String.join(",", endpoints));
+    }
+
+    private MemberClient(ManagedChannel channel, String endpoint) {
+        this.endpoint = endpoint;
+        this.channel = channel;
     }
 
     private MemberClient(String endpoint, UnaryOperator<NettyChannelBuilder> with) {
