@@ -48,6 +48,15 @@ class ChaosIT {
         assertTrue(lines.stream().filter(line -> FAULT.matcher(line).matches()).count() > 1, "hardly anything happened");
     }
 
+    @Test
+    void noRequestFailsInMaintenance() throws Exception {
+        RequiredPrograms.require(List.of(ServerKind.TENON));
+        List<String> lines = new ArrayList<>();
+        List<String> arguments = List.of("--maintenance", "--faults", "UPDATE_LEADER,SLOW_SYNCS", "--minutes", "0.05", "--seed", "1");
+        assertEquals(0, run(arguments, lines), () -> String.join("\n", lines));
+        assertTrue(answered(lines) > 0 && lines.stream().anyMatch(line -> line.startsWith("| UPDATE_LEADER |")), () -> String.join("\n", lines));
+    }
+
     /** Runs the program to its end, or for as long as it may take. */
     private int run(List<String> arguments, List<String> lines) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx1g",
