@@ -34,6 +34,11 @@ public final class LeadershipHandover {
     private static final Logger LOG = LoggerFactory.getLogger(LeadershipHandover.class);
     /** Writes wait during a transfer, and an attempt may take an election timeout: all attempts have to end well before the request timeout. */
     private static final int MAX_ATTEMPTS = 2;
+    /**
+     * The wait for the next leader, in election timeouts. If the successor crashes, this member may have the only log that can win, and it campaigns only
+     * after its update: that has to be well before the request timeout.
+     */
+    private static final int MAX_SUCCESSOR_ELECTIONS = 2;
     /** A process has compiled its code and filled its caches after about this time. */
     private static final long WARM_NANOS = Duration.ofMinutes(1).toNanos();
     /** A voter that lacks no more entries than this catches up within a round trip or two. */
@@ -179,13 +184,19 @@ public final class LeadershipHandover {
         return connected > 0 && 2 * (connected + 1) > others.size() + 1;
     }
 
+    /** True if proposals can be committed: a quorum is connected, and this member leads or is connected to its leader. */
+    public boolean hasConnectedLeader() {
+        return hasConnectedQuorum() && parts.consensus().get().map(Consensus::status)
+                .filter(now -> now.isLeader() || now.leader() != 0 && links.connectedForNanos(now.leader()).isPresent()).isPresent();
+    }
+
     /**
      * Members of Go etcd cannot propose again, so their proposals are passed on from here. A read request follows them on the same connection: its answer
      * shows that they have arrived.
      */
     private void awaitSuccessor(Consensus consensus) {
         BooleanSupplier passedOn = () -> consensus.status().leader() != 0 && !consensus.holdsForwardedProposals();
-        waits.until(() -> passedOn.getAsBoolean() || !hasConnectedQuorum(), timing.requestTimeout());
+        waits.until(() -> passedOn.getAsBoolean() || !hasConnectedQuorum(), timing.election().multipliedBy(MAX_SUCCESSOR_ELECTIONS));
         if (!passedOn.getAsBoolean() || consensus.status().isLeader()) {
             return;
         }
@@ -201,7 +212,7 @@ public final class LeadershipHandover {
                 answered.complete(null);
             }
         });
-        waits.until(() -> answered.isDone() || !hasConnectedQuorum(), timing.requestTimeout());
+        waits.until(() -> answered.isDone() || !hasConnectedLeader(), timing.requestTimeout());
     }
 
     /**

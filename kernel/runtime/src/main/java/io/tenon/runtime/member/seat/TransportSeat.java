@@ -52,14 +52,17 @@ final class TransportSeat implements Seat<PeerTransport> {
         }
     }
 
-    /** The last transport stays until leadership is handed over and no proposal is on its way, or none can arrive any more. */
+    /**
+     * The last transport stays until leadership is handed over and no proposal is on its way, or none can arrive any more. It does not wait for an election:
+     * this member may have the only log that can win, and does not campaign before the next transport is there.
+     */
     @Override
     public void leave(PeerTransport transport) {
         if (transports.isOnly(transport)) {
             leadership.leave(LeadershipHandover.Reason.TRANSPORT);
             if (hasOtherMembers()) {
                 parts.consensus().holdProposals();
-                waits.until(() -> parts.pipeline().underWay() <= 0 || !leadership.hasConnectedQuorum(), requestTimeout);
+                waits.until(() -> parts.pipeline().underWay() <= 0 || !leadership.hasConnectedLeader(), requestTimeout);
                 LOG.info("proposals wait for a transport under-way={}", parts.pipeline().underWay());
             }
         }

@@ -174,6 +174,36 @@ class ConsensusSeatTest {
         assertEquals("raft gives the transfer up", member.happened.getLast());
     }
 
+    /** The member may have the only log that can win the election, so it must not wait for that election. */
+    @Test
+    void requestOutlivesTheWaitForAFailedSuccessor() {
+        member.lead(WARM, COLD);
+        member.neverElected.add(2L);
+        RecordedReply<Object> reply = propose();
+        member.pause(Duration.ofSeconds(1));
+        assertTrue(member.leadership.leave(Reason.UPDATE));
+        assertFalse(reply.done());
+    }
+
+    @Test
+    void transportLeavesAtOnceIfTheLeaderIsGone() throws Exception {
+        member.lead(WARM, COLD);
+        member.leader = 2;
+        member.disconnected.add(2L);
+        RecordedReply<Object> reply = propose();
+        member.withdraw(member.transports.inOrder().getFirst());
+        assertFalse(reply.done(), "the request waits for the next leader");
+    }
+
+    @Test
+    void transportStaysWhileTheLeaderMayAnswer() throws Exception {
+        member.lead(WARM, COLD);
+        member.leader = 2;
+        RecordedReply<Object> reply = propose();
+        member.withdraw(member.transports.inOrder().getFirst());
+        assertTrue(reply.done(), "the request has timed out meanwhile");
+    }
+
     @Test
     void leavingMemberDoesNotAskForLeadership() throws Exception {
         member.lead(WARM, COLD);

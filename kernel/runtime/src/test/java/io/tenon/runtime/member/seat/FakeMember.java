@@ -75,6 +75,10 @@ final class FakeMember implements WaitStrategy, DeployedProviders {
     final List<ClusterMember> members = new ArrayList<>();
     /** Members that do not take leadership over. */
     final Set<Long> unresponsive = new HashSet<>();
+    /** Members to which the transport of {@link #lead} has no connection. */
+    final Set<Long> disconnected = new HashSet<>();
+    /** Members that begin an election when they get leadership, and never end it. */
+    final Set<Long> neverElected = new HashSet<>();
     /** Entries that are logged, and applied. */
     private long applied;
     /** The leader that consensus reports. */
@@ -240,7 +244,7 @@ final class FakeMember implements WaitStrategy, DeployedProviders {
         if (target == 1) {
             return happened.add(name + (leader == 1 ? " gives the transfer up" : " asks for leadership of 1"));
         }
-        leader = unresponsive.contains(target) ? leader : target;
+        leader = unresponsive.contains(target) ? leader : neverElected.contains(target) ? 0 : target;
         return happened.add(name + " hands over to " + target);
     }
 
@@ -253,7 +257,8 @@ final class FakeMember implements WaitStrategy, DeployedProviders {
                 (_, method, arguments) -> switch (method.getName()) {
                     case "name" -> "connected";
                     case "order" -> 1;
-                    case "connectedForNanos" -> OptionalLong.of((arguments[0].equals(2L) ? second : third).toNanos());
+                    case "connectedForNanos" -> disconnected.contains(arguments[0]) ? OptionalLong.empty()
+                            : OptionalLong.of((arguments[0].equals(2L) ? second : third).toNanos());
                     default -> true;
                 }));
         leader = 1;
