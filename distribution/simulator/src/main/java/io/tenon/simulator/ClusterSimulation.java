@@ -4,10 +4,12 @@ import com.google.protobuf.ByteString;
 import io.tenon.api.CallContext;
 import io.tenon.api.Reply;
 import io.tenon.api.consensus.ConsensusStatus;
+import io.tenon.simulator.check.AppliedAtMostOnce;
 import io.tenon.simulator.check.EngineMatchesLog;
 import io.tenon.simulator.check.EventCounts;
 import io.tenon.simulator.check.KeyspaceHistory;
 import io.tenon.simulator.check.LeasesNotRevokedEarly;
+import io.tenon.simulator.check.LeavingMembersDoNotLead;
 import io.tenon.simulator.check.LinearizableOperations;
 import io.tenon.simulator.check.ObservedCluster;
 import io.tenon.simulator.check.RaftInvariants;
@@ -16,6 +18,7 @@ import io.tenon.simulator.disk.EngineKind;
 import io.tenon.simulator.member.SimulatedMember;
 import io.tenon.simulator.member.SimulatedMembers;
 import io.tenon.simulator.member.SimulatedProcess;
+import io.tenon.simulator.member.SimulatedSettings;
 import io.tenon.simulator.member.SimulationContext;
 import io.tenon.simulator.world.EventSchedule;
 import io.tenon.simulator.world.EventTrace;
@@ -34,8 +37,8 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * One run of one seed. First there are faults, and no invariant may be violated; then the faults end, and within a bounded time every member has
- * all acknowledged data, and the cluster serves.
+ * One run of one seed. First there are faults or maintenance ({@link RunKind}), and no invariant may be violated; then these end, and within a bounded
+ * time every member has all acknowledged data, and the cluster serves.
  */
 public final class ClusterSimulation {
     private static final long MILLISECOND = 1_000_000;
@@ -47,8 +50,12 @@ public final class ClusterSimulation {
     /** A hundred times the events of a usual run. */
     private static final long MOST_EVENTS = 3_000_000;
     private static final int[] SIZES = {1, 2, 3, 3, 3, 3, 3, 4, 5, 5, 5, 6, 7};
+    private static final int[] MAINTAINED_SIZES = {1, 2, 3, 3, 3, 3, 3, 3, 4, 5};
+    /** Twice the request timeout. */
+    private static final long ANSWER_TIMEOUT_NANOS = 14 * SECOND;
 
     private final long seed;
+    private final RunKind kind;
     private final RandomStream random;
     private final EventSchedule schedule = new EventSchedule();
     private final EventTrace trace;
@@ -60,21 +67,25 @@ public final class ClusterSimulation {
     private final SimulatedMembers members;
     private final SimulatedClients clients;
     private final MembershipChanges membershipChanges;
-    private final FaultInjector faultInjector;
+    private final RequestsSucceed requests;
 
     /** @param text takes every line of the trace; empty for no text */
     public ClusterSimulation(long seed, EngineKind engine, Optional<Consumer<String>> text) {
         this.seed = seed;
         random = new RandomStream(seed);
         trace = new EventTrace(schedule, text);
-        SimulatedNetwork network = new SimulatedNetwork(schedule, random.split(), trace, random.happens(0.5) ? NetworkConditions.FAIR
-                : NetworkConditions.drawn(random));
+        kind = RunKind.of(seed);
+        SimulatedNetwork network = new SimulatedNetwork(schedule, random.split(), trace, kind != RunKind.FAULTS || random.happens(0.5)
+                ? NetworkConditions.FAIR : NetworkConditions.drawn(random));
         context = new SimulationContext(schedule, network, trace, cluster);
-        EngineMatchesLog engines = new EngineMatchesLog(history::revisionAt);
-        members = new SimulatedMembers(SIZES[random.below(SIZES.length)], engine, context, engines, random.split());
-        clients = new SimulatedClients(context, members, new SimulatedClients.Rules(history, new LinearizableOperations(history), leases));
+        int[] sizes = kind == RunKind.FAULTS ? SIZES : MAINTAINED_SIZES;
+        int size = sizes[random.below(sizes.length)];
+        RandomStream ofMembers = random.split();
+        SimulatedSettings drawn = SimulatedSettings.drawn(size, engine, ofMembers);
+        members = new SimulatedMembers(kind == RunKind.FAULTS ? drawn : drawn.forMaintenance(), context, new EngineMatchesLog(history::revisionAt), ofMembers);
+        requests = new RequestsSucceed(kind, context);
+        clients = new SimulatedClients(context, members, new SimulatedClients.Rules(history, new LinearizableOperations(history), leases, requests));
         membershipChanges = new MembershipChanges(context, members, random.split());
-        faultInjector = new FaultInjector(context, members, membershipChanges, random.split());
         addInvariants();
     }
 
@@ -82,6 +93,9 @@ public final class ClusterSimulation {
         cluster.add(leases);
         cluster.add(history);
         new RaftInvariants(cluster, members.settings().members()).all().forEach(cluster::add);
+        cluster.add(new AppliedAtMostOnce());
+        cluster.add(new LeavingMembersDoNotLead(cluster));
+        cluster.add(requests);
         cluster.add(membershipChanges);
         cluster.add(new EventCounts(trace));
     }
@@ -92,13 +106,13 @@ public final class ClusterSimulation {
         Optional<Violation> violation = Optional.empty();
         try {
             members.all().forEach(SimulatedMember::start);
+            RandomStream ofEvents = random.split();
             clients.begin(Workload.drawn(random), random.split());
-            faultInjector.begin();
-            compareHashes();
-            long safetyNanos = random.between(2, 9) * SECOND;
-            runUntil(safetyNanos);
-            clients.stop();
-            faultInjector.end();
+            if (kind == RunKind.FAULTS) {
+                injectFaults(new FaultInjector(context, members, membershipChanges, ofEvents));
+            } else {
+                maintain(new Maintenance(kind, context, members, requests, ofEvents));
+            }
             trace.note(1, () -> "no faults from now on");
             converge();
         } catch (Violation found) {
@@ -109,6 +123,31 @@ public final class ClusterSimulation {
         return new SimulationResult(seed, members.settings().engine(), trace.hash(),
                 new SimulationResult.Effort(schedule.happened(), schedule.nowNanos(), System.nanoTime() - startNanos),
                 new SimulationResult.Work(cluster.lastCommitted(), clients.answers(), history.model().revision(), trace.counts()), violation);
+    }
+
+    private void injectFaults(FaultInjector faultInjector) {
+        faultInjector.begin();
+        compareHashes();
+        runUntil(random.between(2, 9) * SECOND);
+        clients.stop();
+        faultInjector.end();
+    }
+
+    /** The disks stay slow until the last request has its answer. */
+    private void maintain(Maintenance maintenance) {
+        maintenance.begin();
+        runUntil(random.between(5, 12) * SECOND);
+        clients.stop();
+        maintenance.end();
+        long deadlineNanos = schedule.nowNanos() + CONVERGENCE_NANOS;
+        while (!maintenance.isIdle() || !requests.areAllAnswered()) {
+            requests.requireAnswersWithin(ANSWER_TIMEOUT_NANOS);
+            if (schedule.nowNanos() >= deadlineNanos) {
+                throw new Violation("Convergence", "an update or a restart does not end: " + picture());
+            }
+            runUntil(schedule.nowNanos() + LOOK_NANOS);
+        }
+        members.all().forEach(SimulatedMember::recover);
     }
 
     private void runUntil(long untilNanos) {

@@ -49,7 +49,7 @@ final class SimulatedClient {
         if (clients.haveStopped()) {
             return;
         }
-        Optional<SimulatedProcess> process = clients.someProcess(random);
+        Optional<SimulatedProcess> process = clients.someProcess(random).filter(SimulatedProcess::takesCalls);
         if (process.isEmpty()) {
             begin();
             return;
@@ -80,6 +80,7 @@ final class SimulatedClient {
         private final SimulatedProcess process;
         private final int operation;
         private final CallContext context;
+        private final RequestsSucceed.Request outcome;
         private final long begun = clients.operations().begun();
         private final long askedNanos = clients.schedule().nowNanos();
 
@@ -87,10 +88,11 @@ final class SimulatedClient {
             this.process = process;
             this.operation = operation;
             context = new CallContext(process.home(), "");
+            outcome = clients.requests().begin(process);
         }
 
         private <T> CheckedReply<T> answer(String kind, Consumer<T> check) {
-            return new CheckedReply<>(clients, number, kind, check, () -> next(operation));
+            return new CheckedReply<>(this, kind, check);
         }
 
         void make() {
@@ -216,34 +218,34 @@ final class SimulatedClient {
         }
     }
 
-    /** Checks an answer and starts the next operation of its client. After a refusal the outcome is unknown, so it is not checked. */
-    private static final class CheckedReply<T> implements Reply<T> {
-        private final SimulatedClients clients;
+    /** Checks an answer and starts the next operation of its client. After a refusal the effect is unknown, so it is not compared with the model. */
+    private final class CheckedReply<T> implements Reply<T> {
+        private final Call call;
         private final String kind;
         private final String what;
         private final Consumer<T> check;
-        private final Runnable next;
 
-        CheckedReply(SimulatedClients clients, int client, String kind, Consumer<T> check, Runnable next) {
-            this.clients = clients;
+        CheckedReply(Call call, String kind, Consumer<T> check) {
+            this.call = call;
             this.kind = kind;
-            what = "client " + client + " " + kind;
+            what = "client " + number + " " + kind;
             this.check = check;
-            this.next = next;
         }
 
         @Override
         public void accept(T answer) {
             clients.trace().note(what.hashCode(), () -> what + ": answered");
             clients.answered(kind);
+            call.outcome.answered();
             clients.verdict().check(() -> check.accept(answer));
-            next.run();
+            next(call.operation);
         }
 
         @Override
         public void refuse(Refusal refusal) {
             clients.trace().note(what.hashCode() ^ refusal.text().hashCode(), () -> what + ": " + refusal.text());
-            next.run();
+            clients.verdict().check(() -> call.outcome.refused(what, refusal));
+            next(call.operation);
         }
     }
 }

@@ -29,10 +29,10 @@ public final class SimulatedClients {
     private long answers;
 
     /** The invariants that check answers. */
-    public record Rules(KeyspaceHistory history, LinearizableOperations operations, LeasesNotRevokedEarly leases) {
+    record Rules(KeyspaceHistory history, LinearizableOperations operations, LeasesNotRevokedEarly leases, RequestsSucceed requests) {
     }
 
-    public SimulatedClients(SimulationContext context, SimulatedMembers members, Rules rules) {
+    SimulatedClients(SimulationContext context, SimulatedMembers members, Rules rules) {
         this.context = context;
         this.members = members;
         this.rules = rules;
@@ -83,6 +83,10 @@ public final class SimulatedClients {
 
     LeasesNotRevokedEarly leases() {
         return rules.leases();
+    }
+
+    RequestsSucceed requests() {
+        return rules.requests();
     }
 
     KeyspaceHistory history() {

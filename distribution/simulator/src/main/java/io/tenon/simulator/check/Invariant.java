@@ -22,6 +22,14 @@ public interface Invariant {
     default void ended(long member) {
     }
 
+    /** The member is leaving, for the update of a bundle that a leader needs. */
+    default void updateBegins(long member) {
+    }
+
+    /** Any update of the member has ended, or was refused. */
+    default void updateEnded(long member) {
+    }
+
     /** The log took an append: accepted, not durable. */
     default void accepted(long member, LogAppend append) {
     }

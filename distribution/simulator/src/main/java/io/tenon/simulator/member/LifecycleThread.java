@@ -26,6 +26,8 @@ final class LifecycleThread implements WaitStrategy {
     private Optional<Throwable> failure = Optional.empty();
     private boolean busy;
     private boolean ended;
+    /** The last result of the condition that this thread waits for. */
+    private boolean isMet;
 
     /** Takes the thread out of whatever waits. */
     private static final class ProcessEnded extends Error {
@@ -80,24 +82,30 @@ final class LifecycleThread implements WaitStrategy {
         }
     }
 
-    private void pause(Duration time) {
+    @Override
+    public boolean until(BooleanSupplier condition, Duration most) {
+        isMet = condition.getAsBoolean();
+        if (isMet || !most.isPositive()) {
+            return isMet;
+        }
         requireProcess();
-        host.after(time.toNanos(), this::goOn);
+        poll(condition, host.nowNanos() + most.toNanos());
         standsStill.release();
         mayRun.acquireUninterruptibly();
         requireProcess();
+        return isMet;
     }
 
-    @Override
-    public boolean until(BooleanSupplier condition, Duration most) {
-        long beganNanos = host.nowNanos();
-        while (!condition.getAsBoolean()) {
-            if (host.nowNanos() - beganNanos >= most.toNanos()) {
-                return false;
+    /** The simulation's thread tests the condition, because a change of threads at each poll would take most of the time of a run. */
+    private void poll(BooleanSupplier condition, long deadlineNanos) {
+        host.after(POLL_NANOS, () -> {
+            isMet = condition.getAsBoolean();
+            if (isMet || host.nowNanos() - deadlineNanos >= 0) {
+                goOn();
+            } else {
+                poll(condition, deadlineNanos);
             }
-            pause(Duration.ofNanos(POLL_NANOS));
-        }
-        return true;
+        });
     }
 
     @Override

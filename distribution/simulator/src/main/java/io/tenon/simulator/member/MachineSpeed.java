@@ -12,6 +12,7 @@ public final class MachineSpeed {
 
     private double clockRate = 1;
     private long diskMeanNanos = USUAL_DISK_NANOS;
+    private long diskMaxNanos = Long.MAX_VALUE;
     private long diskStallsUntilNanos;
     private long diskBusyUntilNanos;
     /** When the work ends that the disk got while it had a fault. */
@@ -31,6 +32,12 @@ public final class MachineSpeed {
         diskMeanNanos = meanNanos;
     }
 
+    /** As {@link #diskMeanNanos}, but no write and its sync take longer than {@code maxNanos}. */
+    public void slowDisk(long meanNanos, long maxNanos) {
+        diskMeanNanos = meanNanos;
+        diskMaxNanos = maxNanos;
+    }
+
     public void diskStallsUntil(long nanos) {
         diskStallsUntilNanos = nanos;
     }
@@ -47,7 +54,7 @@ public final class MachineSpeed {
     }
 
     long diskNanos(long nowNanos, RandomStream random) {
-        long takesNanos = Math.max(0, diskStallsUntilNanos - nowNanos) + random.exponentialNanos(diskMeanNanos);
+        long takesNanos = Math.max(0, diskStallsUntilNanos - nowNanos) + Math.min(diskMaxNanos, random.exponentialNanos(diskMeanNanos));
         diskBusyUntilNanos = Math.max(diskBusyUntilNanos, nowNanos + takesNanos);
         return takesNanos;
     }

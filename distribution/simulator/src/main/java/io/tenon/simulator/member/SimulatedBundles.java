@@ -71,7 +71,7 @@ final class SimulatedBundles implements DeployedProviders {
             case ENGINE -> member.machine().engine();
             case LOG -> new ObservedLog(new WalStore(member.machine().disk(), DirectBackground::new), context, member.segmentBytes());
             case CONSENSUS -> new ObservedConsensus(new RaftProvider(), context.cluster());
-            case TRANSPORT -> new SimulatedTransport(context.network(), host);
+            case TRANSPORT -> new SimulatedTransport(context.network(), host, member.id());
             // There are no calls over HTTP; MembershipChanges ends a removed member, when enough others have applied the removal.
             case CLUSTER -> JointMembership.of(machines.cluster((base, _, _, reply) -> reply.refuse(Refusal.unknown("no answer from " + base)),
                     _ -> OptionalLong.of(Long.MAX_VALUE), new Removal()));
@@ -170,7 +170,7 @@ final class SimulatedBundles implements DeployedProviders {
     }
 
     /** The transport of a simulated node. */
-    private record SimulatedTransport(SimulatedNetwork network, SimulatedHost host) implements PeerTransport {
+    private record SimulatedTransport(SimulatedNetwork network, SimulatedHost host, long self) implements PeerTransport {
 
         @Override
         public String name() {
@@ -190,6 +190,11 @@ final class SimulatedBundles implements DeployedProviders {
         @Override
         public boolean reaches(long other) {
             return true;
+        }
+
+        @Override
+        public OptionalLong connectedForNanos(long other) {
+            return network.connectedForNanos(self, other);
         }
 
         @Override

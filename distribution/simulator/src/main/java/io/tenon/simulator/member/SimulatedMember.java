@@ -85,9 +85,10 @@ public final class SimulatedMember {
         return process.isPresent();
     }
 
-    /** True if it has a consensus that runs, and no fault delays it. */
+    /** True if it has a transport and a consensus that runs, and no fault delays it. */
     public boolean isAwake() {
-        return process.filter(up -> !up.isPaused() && up.consensus().isPresent()).isPresent() && machineSpeed.isRecovered(context.schedule().nowNanos());
+        return process.filter(up -> !up.isPaused() && up.consensus().isPresent() && up.hasTransport()).isPresent()
+                && machineSpeed.isRecovered(context.schedule().nowNanos());
     }
 
     /** True if it was removed from the cluster, for good. */

@@ -3,7 +3,6 @@ package io.tenon.simulator.member;
 import io.tenon.api.cluster.MemberIds;
 import io.tenon.api.consensus.ConsensusStatus;
 import io.tenon.simulator.check.EngineMatchesLog;
-import io.tenon.simulator.disk.EngineKind;
 import io.tenon.simulator.world.RandomStream;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,12 +17,12 @@ public final class SimulatedMembers {
     private final List<SimulatedMember> all = new ArrayList<>();
 
     /** Members of a new cluster; none is started. */
-    public SimulatedMembers(int count, EngineKind engine, SimulationContext context, EngineMatchesLog engines, RandomStream random) {
+    public SimulatedMembers(SimulatedSettings settings, SimulationContext context, EngineMatchesLog engines, RandomStream random) {
         this.engines = engines;
         this.context = context;
         this.random = random;
-        settings = SimulatedSettings.drawn(count, engine, random);
-        for (int number = 1; number <= count; number++) {
+        this.settings = settings;
+        for (int number = 1; number <= settings.members(); number++) {
             all.add(new SimulatedMember(number, settings.id(number), settings, context, engines, random.split()));
         }
     }

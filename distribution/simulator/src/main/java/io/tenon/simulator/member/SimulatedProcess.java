@@ -17,6 +17,7 @@ import io.tenon.runtime.member.NodeParts;
 import io.tenon.runtime.member.bootstrap.NewCluster;
 import io.tenon.runtime.member.bootstrap.StartRefusedException;
 import io.tenon.runtime.member.consensus.ElectionOptions;
+import io.tenon.runtime.member.leader.LeadershipHandover;
 import io.tenon.runtime.member.peer.PeerAddresses;
 import io.tenon.runtime.member.peer.Transports;
 import io.tenon.runtime.member.seat.MemberSeats;
@@ -41,6 +42,7 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** One life of a member: a whole node on a simulated machine. Its memory ends with it. */
@@ -61,6 +63,8 @@ public final class SimulatedProcess implements SimulatedNetwork.Receiver {
     private final SimulatedBundles bundles;
     private NodeParts parts;
     private Seats seats;
+    private LeadershipHandover leadership;
+    private boolean takesCalls = true;
     private AllElectionRules rules = new AllElectionRules(Set.of());
     private boolean alive = true;
 
@@ -109,28 +113,83 @@ public final class SimulatedProcess implements SimulatedNetwork.Receiver {
         made.messageRouter().transports(transports.inOrder());
         MemberSeats ofMember = new MemberSeats(node, made, member.config().timing(),
                 new MemberSeats.Host(bundles, options, transports, lifecycle, leaving -> { }));
+        leadership = ofMember.leadership();
         return new Seats(ofMember.with(slots.seats(bundles, provider -> provider instanceof StateMachine state && ofMember.machines().isInUse(state))));
     }
 
     /** Stops a bundle, as an operator or a deployment does, and starts its next version a while later. Nothing happens while it is stopped. */
     public void replace(ReplaceableBundle bundle, long awayNanos) {
+        lifecycle.execute(() -> replace(bundle, awayNanos, () -> { }));
+    }
+
+    /** Updates a bundle as the host does: a leader that cannot hand leadership over refuses the update. Calls {@code done} in either case. */
+    public void update(ReplaceableBundle bundle, long awayNanos, Runnable done) {
+        Runnable end = () -> {
+            leadership.stay(LeadershipHandover.Reason.UPDATE);
+            context.cluster().tell(each -> each.updateEnded(member.id()));
+            done.run();
+        };
         lifecycle.execute(() -> {
-            Optional<Object> provider = bundles.withdraw(bundle);
-            if (provider.isPresent()) {
-                seats.leave(provider.get());
-                SimulatedBundles.deactivate(provider.get());
-                if (bundle.endsConsensus()) {
-                    context.cluster().tell(each -> each.ended(member.id()));
-                }
-                host.after(awayNanos, () -> lifecycle.execute(() -> start(bundle)));
+            if (!ReplaceableBundle.OF_CONSENSUS.contains(bundle)) {
+                replace(bundle, awayNanos, end);
+            } else if (leadership.leave(LeadershipHandover.Reason.UPDATE)) {
+                context.cluster().tell(each -> each.updateBegins(member.id()));
+                replace(bundle, awayNanos, end);
+            } else {
+                context.trace().count("update refused");
+                end.run();
             }
         });
+    }
+
+    /**
+     * Prepares an orderly stop as the host does: hands leadership over, takes no new calls, and answers those that have begun.
+     *
+     * @param answered true when no call is open
+     * @param close    ends the process
+     */
+    public void drain(BooleanSupplier answered, Runnable close) {
+        lifecycle.execute(() -> {
+            leadership.leave(LeadershipHandover.Reason.STOP);
+            takesCalls = false;
+            lifecycle.until(answered, member.config().timing().requestTimeout());
+            context.schedule().after(0, close);
+        });
+    }
+
+    /** False once an orderly stop has closed the client port. */
+    public boolean takesCalls() {
+        return takesCalls;
+    }
+
+    boolean hasTransport() {
+        return bundles.first(PeerTransport.class).isPresent();
+    }
+
+    private void replace(ReplaceableBundle bundle, long awayNanos, Runnable started) throws IOException, StartRefusedException {
+        Optional<Object> provider = bundles.withdraw(bundle);
+        if (provider.isEmpty()) {
+            return;
+        }
+        seats.leave(provider.get());
+        SimulatedBundles.deactivate(provider.get());
+        if (bundle.endsConsensus()) {
+            context.cluster().tell(each -> each.ended(member.id()));
+        }
+        if (bundle == ReplaceableBundle.TRANSPORT) {
+            context.network().disconnect(member.id());
+        }
+        host.after(awayNanos, () -> lifecycle.execute(() -> {
+            start(bundle);
+            started.run();
+        }));
     }
 
     private void start(ReplaceableBundle bundle) throws IOException, StartRefusedException {
         Object provider = bundles.start(bundle);
         if (provider instanceof PeerTransport transport) {
             transports.add(transport);
+            context.network().connect(member.id(), this);
         }
         seats.arrive(provider);
     }

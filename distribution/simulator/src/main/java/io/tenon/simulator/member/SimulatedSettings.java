@@ -20,21 +20,33 @@ import java.util.stream.IntStream;
  * @param segmentBytes  of the log
  * @param compactionBatch revisions that a compaction removes in one step
  * @param checkpointed    whether the remaining time of leases is logged
+ * @param heartbeatMillis a tenth of the election timeout
  */
-public record SimulatedSettings(int members, EngineKind engine, int snapshotCount, int catchUp, long segmentBytes, int compactionBatch, boolean checkpointed) {
+public record SimulatedSettings(int members, EngineKind engine, int snapshotCount, int catchUp, long segmentBytes, int compactionBatch, boolean checkpointed,
+        int heartbeatMillis) {
     private static final String TOKEN = "simulated";
     private static final int HEARTBEAT_MILLIS = 50;
-    private static final int ELECTION_MILLIS = 500;
+    private static final int DEFAULT_HEARTBEAT_MILLIS = 100;
+    private static final int DEFAULT_SNAPSHOT_COUNT = 100_000;
+    private static final int ELECTION_TICKS = 10;
 
-    static SimulatedSettings drawn(int members, EngineKind engine, RandomStream random) {
+    public static SimulatedSettings drawn(int members, EngineKind engine, RandomStream random) {
         int catchUp = (int) random.between(1, 40);
         return new SimulatedSettings(members, engine, (int) random.between(5, 80), catchUp, random.between(4, 40) * 1024, (int) random.between(1, 40),
-                random.happens(0.5));
+                random.happens(0.5), HEARTBEAT_MILLIS);
+    }
+
+    /**
+     * The settings with which no request may fail. The default timing suits syncs of 250 ms. No member falls behind the log, because a request whose entry
+     * is replaced by a snapshot gets no answer.
+     */
+    public SimulatedSettings forMaintenance() {
+        return new SimulatedSettings(members, engine, DEFAULT_SNAPSHOT_COUNT, catchUp, segmentBytes, compactionBatch, checkpointed, DEFAULT_HEARTBEAT_MILLIS);
     }
 
     /** The shortest election timeout. */
     public long electionNanos() {
-        return ELECTION_MILLIS * 1_000_000L;
+        return 1_000_000L * ELECTION_TICKS * heartbeatMillis;
     }
 
     private static String url(String name) {
@@ -67,8 +79,8 @@ public record SimulatedSettings(int members, EngineKind engine, int snapshotCoun
         flags.put("initial-cluster", IntStream.rangeClosed(1, Math.max(members, number)).mapToObj(SimulatedSettings::name)
                 .map(name -> name + "=" + url(name)).collect(Collectors.joining(",")));
         flags.put("initial-cluster-token", TOKEN);
-        flags.put("heartbeat-interval", Integer.toString(HEARTBEAT_MILLIS));
-        flags.put("election-timeout", Integer.toString(ELECTION_MILLIS));
+        flags.put("heartbeat-interval", Integer.toString(heartbeatMillis));
+        flags.put("election-timeout", Integer.toString(ELECTION_TICKS * heartbeatMillis));
         flags.put("snapshot-count", Integer.toString(snapshotCount));
         flags.put("experimental-snapshot-catchup-entries", Integer.toString(catchUp));
         flags.put("experimental-compaction-batch-limit", Integer.toString(compactionBatch));

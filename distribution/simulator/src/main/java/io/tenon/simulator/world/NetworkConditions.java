@@ -18,6 +18,11 @@ public record NetworkConditions(double loss, double duplication, long leastNanos
 
     public static final NetworkConditions FAIR = new NetworkConditions(0, 0, 100 * MICROSECOND, 200 * MICROSECOND, 0, 1, 10);
 
+    /** A network that delays and reorders messages, and loses none. */
+    public static NetworkConditions slow(long meanNanos) {
+        return new NetworkConditions(0, 0, FAIR.leastNanos, meanNanos, 0, 1, FAIR.nanosPerByte);
+    }
+
     /** Random weather, often bad in one way only. */
     public static NetworkConditions drawn(RandomStream random) {
         double loss = random.happens(0.5) ? 0 : random.fraction() * 0.2;

@@ -1,6 +1,7 @@
 package io.tenon.simulator.world;
 
 import io.tenon.api.consensus.Message;
+import io.tenon.api.consensus.MessageType;
 import io.tenon.api.consensus.SnapshotOutcome;
 import io.tenon.spi.transport.PeerAnswer;
 import io.tenon.spi.transport.PeerRequest;
@@ -8,6 +9,7 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -22,6 +24,7 @@ public final class SimulatedNetwork {
     private final RandomStream random;
     private final EventTrace trace;
     private final Map<Long, Receiver> receivers = new TreeMap<>();
+    private final Map<Long, Long> connectedAtNanos = new TreeMap<>();
     private final Set<Link> cut = new HashSet<>();
     private NetworkConditions networkConditions;
 
@@ -56,6 +59,13 @@ public final class SimulatedNetwork {
 
     public void connect(long member, Receiver receiver) {
         receivers.put(member, receiver);
+        connectedAtNanos.put(member, schedule.nowNanos());
+    }
+
+    /** How long both members have had a transport; empty if one has none. A cut is not noticed, like packets that are dropped silently. */
+    public OptionalLong connectedForNanos(long one, long other) {
+        return receivers.containsKey(one) && receivers.containsKey(other)
+                ? OptionalLong.of(schedule.nowNanos() - Math.max(connectedAtNanos.get(one), connectedAtNanos.get(other))) : OptionalLong.empty();
     }
 
     public void disconnect(long member) {
@@ -78,7 +88,8 @@ public final class SimulatedNetwork {
             return;
         }
         deliver(message);
-        if (random.happens(networkConditions.duplication())) {
+        // Raft tolerates a duplicate of every message but a proposal, which would be logged twice. No transport sends one again.
+        if (random.happens(networkConditions.duplication()) && message.type() != MessageType.PROPOSE) {
             deliver(message);
         }
     }
