@@ -14,6 +14,7 @@ import io.tenon.simulator.check.ObservedCluster;
 import io.tenon.simulator.disk.EngineKind;
 import io.tenon.simulator.member.SimulatedMember;
 import io.tenon.simulator.member.SimulatedMembers;
+import io.tenon.simulator.member.SimulatedSettings;
 import io.tenon.simulator.member.SimulationContext;
 import io.tenon.simulator.world.EventSchedule;
 import io.tenon.simulator.world.EventTrace;
@@ -46,7 +47,8 @@ final class SingleMember implements AutoCloseable {
         EventTrace trace = new EventTrace(schedule, Optional.empty());
         SimulationContext context = new SimulationContext(schedule, new SimulatedNetwork(schedule, random.split(), trace, NetworkConditions.FAIR), trace,
                 new ObservedCluster());
-        members = new SimulatedMembers(1, EngineKind.STRICT, context, new EngineMatchesLog(index -> revision), random.split());
+        SimulatedSettings settings = SimulatedSettings.drawn(1, EngineKind.STRICT, random.split());
+        members = new SimulatedMembers(settings, context, new EngineMatchesLog(index -> revision), random.split());
         member = members.all().getFirst();
         firstRows = new EtcdMemberRows(member.id());
         member.start();
