@@ -34,6 +34,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -42,8 +43,9 @@ import java.util.stream.Stream;
  * handlers come and go while it serves.
  */
 public final class ClientPorts implements AutoCloseable {
-    /** Time for open calls to end when the ports close. */
-    private static final long DRAIN_MILLIS = 1000;
+    /** Time for connections to end when the ports close. In a {@link #drain}, calls that wait for their answer get more. */
+    private static final long DRAIN_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long DRAIN_POLL_MILLIS = 20;
     /** Time to notify the calls that did not end. */
     private static final long GOODBYE_MILLIS = 500;
     /** When the ports are left, clients that have just connected get this long to show their protocol. */
@@ -114,8 +116,9 @@ public final class ClientPorts implements AutoCloseable {
         this.loops = EventLoops.start(settings.eventLoopThreads());
         Map<Boolean, List<SocketAddress>> byProbes = settings.listen().stream().collect(Collectors.partitioningBy(
                 one -> one.services() == ListenAddress.Services.PROBES, Collectors.mapping(ListenAddress::address, Collectors.toList())));
-        this.server = server(byProbes.get(false));
-        this.probeServer = Optional.of(byProbes.get(true)).filter(addresses -> !addresses.isEmpty()).map(this::server);
+        boolean onlyProbes = byProbes.get(false).isEmpty();
+        this.server = server(byProbes.get(onlyProbes));
+        this.probeServer = Optional.of(byProbes.get(true)).filter(addresses -> !addresses.isEmpty() && !onlyProbes).map(this::server);
     }
 
     private Stream<Server> servers() {
@@ -223,7 +226,15 @@ public final class ClientPorts implements AutoCloseable {
     @Override
     public void close() {
         served.forEach(KeptPortChannel::closeSocket);
-        end();
+        end(() -> false);
+        ownSockets.ifPresent(KeptPorts::close);
+    }
+
+    /** As {@link #close()}, but waits for the answers of calls that have begun, as long as the condition holds. */
+    void drain(BooleanSupplier keepWaiting) {
+        served.forEach(KeptPortChannel::closeSocket);
+        awaitDecided();
+        end(keepWaiting);
         ownSockets.ifPresent(KeptPorts::close);
     }
 
@@ -234,7 +245,7 @@ public final class ClientPorts implements AutoCloseable {
     public void leave() {
         served.forEach(KeptPortChannel::rest);
         awaitDecided();
-        end();
+        end(() -> false);
     }
 
     /** Waits for connections without a protocol yet: they cannot be told to reconnect, and their clients would see a failure. */
@@ -249,13 +260,14 @@ public final class ClientPorts implements AutoCloseable {
     }
 
     /** Ends calls with "unavailable", so that etcd's clients try another member; a call that is merely cut off looks cancelled to them. */
-    private void end() {
+    private void end(BooleanSupplier keepWaiting) {
         servers().forEach(Server::shutdown);
         services.endWaiting(STOPPED);
         services.endStreams(STOPPED);
-        http.close();
+        long begunNanos = System.nanoTime();
+        http.close(unanswered -> continueDrain(begunNanos, () -> unanswered.getAsBoolean() && keepWaiting.getAsBoolean()));
         try {
-            if (!awaitTermination(DRAIN_MILLIS)) {
+            if (!awaitCalls(keepWaiting)) {
                 services.endCalls(STOPPED);
                 if (!awaitTermination(GOODBYE_MILLIS)) {
                     servers().forEach(Server::shutdownNow);
@@ -268,6 +280,23 @@ public final class ClientPorts implements AutoCloseable {
         }
         loops.close();
         tls.ifPresent(ClientTls::close);
+    }
+
+    /** Returns whether all gRPC connections have ended. A client that only fails to close its connection is not waited for beyond {@link #DRAIN_NANOS}. */
+    private boolean awaitCalls(BooleanSupplier keepWaiting) throws InterruptedException {
+        long begunNanos = System.nanoTime();
+        while (!awaitTermination(DRAIN_POLL_MILLIS)) {
+            if (!continueDrain(begunNanos, () -> services.hasShortCalls() && keepWaiting.getAsBoolean())) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Ends the streams that clients have opened before they learned of the stop, and returns whether to wait on. */
+    private boolean continueDrain(long begunNanos, BooleanSupplier answersExpected) {
+        services.endStreams(STOPPED);
+        return System.nanoTime() - begunNanos < DRAIN_NANOS || answersExpected.getAsBoolean();
     }
 
     /** Returns whether all servers have ended within this time. */

@@ -23,6 +23,7 @@ import io.tenon.listener.port.ClientPortException;
 import io.tenon.listener.port.ClientTls;
 import io.tenon.listener.port.ListenAddress;
 import io.tenon.listener.port.ListenAddress.Encryption;
+import io.tenon.spi.node.ClientDrain;
 import io.tenon.tls.Tls;
 import io.tenon.tls.TlsFlags;
 import java.io.IOException;
@@ -33,6 +34,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.eclipse.jetty.server.Handler;
@@ -77,6 +79,7 @@ public final class Listener {
     private final Thread opener;
     private final ServiceRegistration<NodeCalls> calls;
     private final ServiceRegistration<MetricSource> metrics;
+    private final ServiceRegistration<ClientDrain> drain;
     private volatile boolean stopping;
     /** Written only by the opener thread; null before the ports exist, when no client can call. */
     private volatile ClientPorts ports;
@@ -97,6 +100,7 @@ public final class Listener {
         this.metrics = context.registerService(MetricSource.class, services, new Hashtable<>());
         this.calls = context.registerService(NodeCalls.class, services, new Hashtable<>());
         this.opener = Thread.ofPlatform().name("tenon-client-open").daemon().unstarted(this::open);
+        this.drain = context.registerService(ClientDrain.class, keepWaiting -> endServing(open -> open.drain(keepWaiting)), new Hashtable<>());
     }
 
     @Activate
@@ -233,6 +237,18 @@ public final class Listener {
     /** If only this bundle stops, its next version will probably take over the sockets. */
     @Deactivate
     void stop() {
+        drain.unregister();
+        endServing(context.getBundle(Constants.SYSTEM_BUNDLE_ID).getState() == Bundle.STOPPING ? ClientPorts::close : ClientPorts::leave);
+        // Last: handlers and services use it for calls within the process.
+        calls.unregister();
+        metrics.unregister();
+    }
+
+    /** Only the first call has an effect; a later one waits for it. */
+    private synchronized void endServing(Consumer<ClientPorts> end) {
+        if (stopping) {
+            return;
+        }
         stopping = true;
         served.countDown();
         try {
@@ -242,19 +258,8 @@ public final class Listener {
             return;
         }
         if (ports != null) {
-            leave();
-        }
-        // Last: handlers and services use it for calls within the process.
-        calls.unregister();
-        metrics.unregister();
-    }
-
-    private void leave() {
-        serving.ifPresent(ServiceRegistration::unregister);
-        if (context.getBundle(Constants.SYSTEM_BUNDLE_ID).getState() == Bundle.STOPPING) {
-            ports.close();
-        } else {
-            ports.leave();
+            serving.ifPresent(ServiceRegistration::unregister);
+            end.accept(ports);
         }
     }
 }

@@ -342,6 +342,51 @@ class ClientPortsTest {
     }
 
     @Test
+    void drainWaitsForUnaryCallWhileAllowed() throws Exception {
+        gate = new CompletableFuture<>();
+        var call = CompletableFuture.supplyAsync(() -> BytesServiceClient.echo(channel, new byte[] {7}), Thread::startVirtualThread);
+        arrived.get(10, TimeUnit.SECONDS);
+        // The condition is asked only after the time that a plain close allows.
+        ports.drain(() -> {
+            gate.complete(null);
+            return true;
+        });
+        assertArrayEquals(new byte[] {7}, call.get(10, TimeUnit.SECONDS));
+    }
+
+    @Test
+    void drainWaitsForHttpRequestWhileAllowed() throws Exception {
+        var begun = new CompletableFuture<Runnable>();
+        ports.http().addHandler("/slow", () -> new Handler.Abstract() {
+            @Override
+            public boolean handle(Request request, Response response, Callback callback) {
+                return begun.complete(callback::succeeded);
+            }
+        });
+        try (Socket client = socket("GET /slow HTTP/1.1\r\nHost: x\r\n\r\n")) {
+            var release = new CompletableFuture<Void>();
+            var answered = release.thenRun(begun.get(10, TimeUnit.SECONDS));
+            ports.drain(() -> {
+                release.complete(null);
+                return true;
+            });
+            String all = new String(client.getInputStream().readAllBytes(), US_ASCII);
+            assertTrue(answered.isDone() && all.startsWith("HTTP/1.1 200 OK\r\n") && all.contains("Connection: close"), all);
+        }
+    }
+
+    @Test
+    void drainDoesNotWaitForStreams() throws Exception {
+        var answered = new CompletableFuture<Void>();
+        var stream = BytesServiceClient.openStream(channel, answered);
+        answered.get(10, TimeUnit.SECONDS);
+        ports.drain(() -> {
+            throw new AssertionError("no call waits for an answer");
+        });
+        assertEquals(Status.Code.UNAVAILABLE, stream.get(10, TimeUnit.SECONDS).getCode());
+    }
+
+    @Test
     void endlessCallDoesNotBlockClose() throws Exception {
         gate = new CompletableFuture<>();
         var call = CompletableFuture.supplyAsync(() -> BytesServiceClient.echo(channel, new byte[] {7}), Thread::startVirtualThread);

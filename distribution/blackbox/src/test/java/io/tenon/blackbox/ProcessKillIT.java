@@ -9,13 +9,21 @@ import io.tenon.testkit.TestEffort;
 import io.tenon.wire.etcdserverpb.PutResponse;
 import io.tenon.wire.etcdserverpb.RangeResponse;
 import io.tenon.wire.mvccpb.KeyValue;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -32,8 +40,6 @@ class ProcessKillIT {
     private static final long SHORTEST_MILLIS = 100;
     private static final int SPREAD_MILLIS = 900;
     private static final long SEED = Long.getLong("tenon.seed", 42);
-    /** The documented limit is two seconds; a test machine may be busy with other things. */
-    private static final long LONGEST_STOP_MILLIS = 5000;
     private static final int TERMINATED = 143;
 
     @TempDir
@@ -41,6 +47,9 @@ class ProcessKillIT {
     /** Revision of every acknowledged put, by key; each key is used once. */
     private final Map<String, Long> acknowledged = new ConcurrentHashMap<>();
     private final AtomicLong nextKey = new AtomicLong();
+    /** Errors of puts that reached the server. */
+    private final Set<String> errors = ConcurrentHashMap.newKeySet();
+    private final Set<String> acknowledgedV2 = ConcurrentHashMap.newKeySet();
     private long highest;
 
     @Test
@@ -57,18 +66,51 @@ class ProcessKillIT {
     }
 
     @Test
-    void acknowledgedWritesSurviveSigterm() throws Exception {
-        try (TenonServer server = TenonServer.start(directory.resolve("node.etcd"))) {
+    void sigtermAnswersEveryPutThatWasSent() throws Exception {
+        try (TenonServer server = TenonServer.start(directory.resolve("node.etcd"), "--profile", "full", "--enable-v2")) {
             for (int round = 0; round < STOPS; round++) {
-                writeUntil(server, 1000, () -> {
-                    long startNanos = System.nanoTime();
-                    assertEquals(TERMINATED, server.stop());
-                    long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
-                    System.err.printf("SIGTERM under load: stopped after %d ms, %,d writes acknowledged%n", millis, acknowledged.size());
-                    assertTrue(millis < LONGEST_STOP_MILLIS, "took " + millis + " ms:\n" + server.log());
-                });
-                restartAndCheck(server);
+                // Tools start last and stop first; their services must not end the member before its clients are answered.
+                server.shell().run("status");
+                try (ExecutorService http = Executors.newVirtualThreadPerTaskExecutor()) {
+                    List<Future<?>> writers = List.of(http.submit(() -> writeJson(server)), http.submit(() -> writeV2(server)));
+                    writeUntil(server, 1000, () -> assertEquals(TERMINATED, server.stop()));
+                    for (Future<?> writer : writers) {
+                        writer.get();
+                    }
+                }
+                assertEquals(Set.of(), errors, server::log);
+                assertEquals(acknowledged.keySet(), restartAndCheck(server), "a put was applied without an answer");
+                try (V2Client v2 = new V2Client(server.endpoint())) {
+                    String body = v2.send(V2Client.Call.get("/v2/keys/d")).body();
+                    assertEquals(acknowledgedV2.size(), GatewayClient.json(body).getAsJsonObject("node").getAsJsonArray("nodes").size());
+                }
             }
+        }
+    }
+
+    /** Writes until the connection is closed or refused; any answer but OK fails the test. */
+    private Void writeJson(TenonServer server) throws InterruptedException {
+        try (GatewayClient client = new GatewayClient(server)) {
+            while (true) {
+                String key = "key/" + nextKey.getAndIncrement();
+                acknowledged.put(key, client.put(key, key));
+            }
+        } catch (IOException closed) {
+            return null;
+        }
+    }
+
+    private Void writeV2(TenonServer server) throws InterruptedException {
+        try (GatewayClient client = new GatewayClient(server)) {
+            while (true) {
+                String path = "/v2/keys/d/" + nextKey.getAndIncrement();
+                HttpRequest put = HttpRequest.newBuilder(client.uri("http", path + "?value=v")).PUT(HttpRequest.BodyPublishers.noBody()).build();
+                HttpResponse<String> answer = client.http().send(put, HttpResponse.BodyHandlers.ofString());
+                assertEquals(201, answer.statusCode(), answer.body());
+                acknowledgedV2.add(path);
+            }
+        } catch (IOException closed) {
+            return null;
         }
     }
 
@@ -96,11 +138,16 @@ class ProcessKillIT {
                 } catch (InvalidProtocolBufferException bad) {
                     throw new AssertionError(bad);
                 }
+            } else if (outcome.status().getCause() instanceof ConnectException) {
+                return;
+            } else {
+                errors.add(outcome.verdict());
             }
         }
     }
 
-    private void restartAndCheck(TenonServer server) throws Exception {
+    /** Returns the keys that exist. */
+    private Set<String> restartAndCheck(TenonServer server) throws Exception {
         server.start();
         try (EtcdClient client = new EtcdClient(server)) {
             RangeResponse all = client.all();
@@ -115,6 +162,7 @@ class ProcessKillIT {
             long newest = acknowledged.values().stream().mapToLong(Long::longValue).max().orElse(0);
             assertTrue(revision >= newest, "revision " + revision + " is below an acknowledged one: " + newest);
             highest = revision;
+            return found.keySet();
         }
     }
 }

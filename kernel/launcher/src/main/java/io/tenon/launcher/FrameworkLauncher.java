@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import org.osgi.framework.AllServiceListener;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
@@ -48,11 +49,14 @@ final class FrameworkLauncher {
     /** A bundle with this header is installed, and started if the flag that it names is on. */
     private static final String STARTS_WITH = "Tenon-Starts-With";
     private static final String DEPLOY_FOLDER = "tenon.deploy.folder";
+    private static final long STOP_POLL_MILLIS = 50;
 
     private final Framework framework;
     private final ClassPathConnector connector;
+    private final StopTimer stopTimer;
 
-    private FrameworkLauncher(Framework framework, ClassPathConnector connector) {
+    private FrameworkLauncher(Framework framework, ClassPathConnector connector, StopTimer stopTimer) {
+        this.stopTimer = stopTimer;
         this.framework = framework;
         this.connector = connector;
     }
@@ -72,13 +76,15 @@ final class FrameworkLauncher {
         // Functions of JDK types, because bundles do not share the launcher's classes.
         context.registerService(BiFunction.class, new RuntimeLogLevels(), new Hashtable<>(Map.of("tenon.log.levels", true)));
         context.registerService(Runnable.class, notifier::starting, new Hashtable<>(Map.of("tenon.start.progress", true)));
+        var stopTimer = new StopTimer(System::nanoTime);
+        context.registerService(Consumer.class, (Consumer<Duration>) stopTimer::postpone, new Hashtable<>(Map.of("tenon.stop.postpone", true)));
         context.addBundleListener((SynchronousBundleListener) event -> {
             if (event.getBundle().getBundleId() == 0 && event.getType() == BundleEvent.STOPPING) {
                 notifier.stopping();
-                watchStop();
+                watchStop(stopTimer);
             }
         });
-        return new FrameworkLauncher(framework, connector);
+        return new FrameworkLauncher(framework, connector, stopTimer);
     }
 
     private static Map<String, String> toolProperties(Image image, Path cache) {
@@ -181,10 +187,13 @@ final class FrameworkLauncher {
     }
 
     /** Ends the process if its stop hangs, so that a failed node does not stay half alive. */
-    private static void watchStop() {
+    private static void watchStop(StopTimer timer) {
+        long begunNanos = System.nanoTime();
         Thread.ofPlatform().daemon().name("tenon-watchdog").start(() -> {
             try {
-                Thread.sleep(Main.STOP_MAX);
+                while (!timer.isExpired(begunNanos, Main.STOP_MAX)) {
+                    Thread.sleep(STOP_POLL_MILLIS);
+                }
                 Signals.halt(Integer.getInteger(Main.EXIT_CODE, 0));
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
@@ -198,13 +207,17 @@ final class FrameworkLauncher {
     }
 
     /**
-     * Stops all bundles in reverse order and waits up to the limit.
+     * Stops all bundles in reverse order and waits up to the limit, as {@link StopTimer} counts it.
      *
      * @return false when the stop has not even begun: the framework finishes its start first
      */
     boolean stop(Duration limit) throws BundleException, InterruptedException {
+        long begunNanos = System.nanoTime();
         framework.stop();
-        framework.waitForStop(limit.toMillis());
+        boolean stopped = false;
+        while (!stopped && !stopTimer.isExpired(begunNanos, limit)) {
+            stopped = framework.waitForStop(STOP_POLL_MILLIS).getType() != FrameworkEvent.WAIT_TIMEDOUT;
+        }
         return framework.getState() != Bundle.STARTING;
     }
 }

@@ -47,10 +47,10 @@ public final class Main {
     private static final String AGAIN = "tenon.deploy.again";
     /** Set by the kernel when the node has stopped because its cluster has this version, newer than the one that the node followed. */
     private static final String CLUSTER_VERSION = "tenon.cluster.version";
-    /** Time limit for the stop after a signal. The process then exits at once, without losing data. */
+    /** Time limit for the stop after a signal, once clients are answered. The process then exits at once, without losing data. */
     private static final Duration SIGNAL_STOP_MAX = Duration.ofMillis(1_800);
     private static final Duration CLEANUP_MAX = Duration.ofMillis(1000);
-    /** Time limit for a stop without a signal. */
+    /** The same for a stop without a signal. */
     static final Duration STOP_MAX = Duration.ofSeconds(5);
     /** Counted down when the main thread has cleaned up and is about to exit. */
     private static final CountDownLatch DONE = new CountDownLatch(1);

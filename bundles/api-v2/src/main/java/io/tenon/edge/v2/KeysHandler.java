@@ -9,19 +9,21 @@ import io.tenon.http.RequestExecutor;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
+import org.eclipse.jetty.util.component.Graceful;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 
 /** {@code /v2/keys}. */
 @Component(service = Handler.class, property = {"tenon.http.path=/v2/keys", "tenon.http.path=/v2/keys/*"})
-public final class KeysHandler extends Handler.Abstract {
+public final class KeysHandler extends Handler.Abstract implements Graceful {
     private static final String PATH = "/v2/keys";
     private static final Set<String> METHODS = Set.of("HEAD", "GET", "PUT", "POST", "DELETE");
 
@@ -97,6 +99,19 @@ public final class KeysHandler extends Handler.Abstract {
     private static String keyOf(Request request) {
         String key = RequestBodies.path(request).substring(PATH.length());
         return key.isEmpty() ? "/" : key;
+    }
+
+    /** Ends the answers of the clients that wait now. The client ports call it repeatedly while they close. */
+    @Override
+    public CompletableFuture<Void> shutdown() {
+        waiting.forEach(KeysWatcher::end);
+        return CompletableFuture.completedFuture(null);
+    }
+
+    /** Always false: this handler may serve the next version of the client ports. */
+    @Override
+    public boolean isShutdown() {
+        return false;
     }
 
     /** Ends the answers of waiting clients cleanly, for a bounded time. */

@@ -5,6 +5,7 @@ import com.google.protobuf.MessageLite;
 import io.grpc.Attributes;
 import io.grpc.ForwardingServerCall;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerMethodDefinition;
@@ -27,6 +28,9 @@ final class CallTracker {
     private static final long LOOK_MILLIS = 1;
     private static final ServerCall.Listener<?> NO_LISTENER = new ServerCall.Listener<>() {
     };
+    /** These methods are declared as streams, but answer once and wait for no other client. */
+    private static final Set<String> SHORT_STREAMS = Set.of("v3lockpb.Lock/Unlock", "v3electionpb.Election/Proclaim", "v3electionpb.Election/Leader",
+            "v3electionpb.Election/Resign");
 
     /** Calls stay here until their service was notified of their end. */
     private final Set<TrackedCall<?, ?>> open = ConcurrentHashMap.newKeySet();
@@ -44,7 +48,7 @@ final class CallTracker {
     <Q, A> ServerMethodDefinition<Q, A> guard(Object owner, ServerMethodDefinition<Q, A> method, CallCounts.MethodCounts counts) {
         ServerCallHandler<Q, A> handler = method.getServerCallHandler();
         return method.withServerCallHandler((call, headers) -> {
-            var gated = new TrackedCall<>(owner, call, counts);
+            var gated = new TrackedCall<>(owner, call, method.getMethodDescriptor(), counts);
             open.add(gated);
             try {
                 gated.listener.next = handler.startCall(gated, headers);
@@ -59,10 +63,16 @@ final class CallTracker {
 
     /** Ends each call with this status, streams after their last complete answer. */
     void endAll(Status status) {
-        for (TrackedCall<?, ?> call : open) {
-            call.ending = true;
-            call.loop.execute(() -> call.end(status));
-        }
+        open.forEach(call -> call.endSoon(status));
+    }
+
+    /** As {@link #endAll}, except for the calls that get their only answer within the request timeout. */
+    void endLongCalls(Status status) {
+        open.stream().filter(call -> !call.ending && !call.isShort()).forEach(call -> call.endSoon(status));
+    }
+
+    boolean hasShortCalls() {
+        return open.stream().anyMatch(TrackedCall::isShort);
     }
 
     /**
@@ -103,6 +113,8 @@ final class CallTracker {
     /** The call as its service sees it: once the gate has closed it, anything the service still sends is dropped. Used only on the event loop. */
     private final class TrackedCall<Q, A> extends ForwardingServerCall.SimpleForwardingServerCall<Q, A> implements MessagePieces {
         private final Object owner;
+        /** As the service declares it; a call from within the process has a descriptor of its own. */
+        private final MethodDescriptor<Q, A> method;
         private final Executor loop = ThreadExecutorMap.currentExecutor();
         private final CallCounts.MethodCounts counts;
         private final long startNanos;
@@ -112,8 +124,9 @@ final class CallTracker {
         /** If true, the client's messages no longer reach the service. Set by the thread that ends the call. */
         private volatile boolean ending;
 
-        TrackedCall(Object owner, ServerCall<Q, A> call, CallCounts.MethodCounts counts) {
+        TrackedCall(Object owner, ServerCall<Q, A> call, MethodDescriptor<Q, A> method, CallCounts.MethodCounts counts) {
             super(call);
+            this.method = method;
             this.owner = owner;
             this.counts = counts;
             startNanos = counts.begin(stream.isPresent() ? stream.get().client() : calls.counts().unknown());
@@ -175,6 +188,20 @@ final class CallTracker {
                 closed = true;
                 counts.handled(code, startNanos);
             }
+        }
+
+        /** Thread-safe. */
+        boolean isShort() {
+            return switch (method.getType()) {
+                case UNARY, UNKNOWN -> true;
+                case CLIENT_STREAMING, SERVER_STREAMING, BIDI_STREAMING -> SHORT_STREAMS.contains(method.getFullMethodName());
+            };
+        }
+
+        /** Thread-safe. */
+        void endSoon(Status status) {
+            ending = true;
+            loop.execute(() -> end(status));
         }
 
         /** The service is notified at once, not when the client has read its last answer. */

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -137,19 +138,23 @@ public final class ServiceRegistry extends HandlerRegistry implements NodeCalls,
         waiting.endAll(status);
     }
 
-    /** Ends the open streams of every service. */
+    /** Ends the open streams of every service, and the calls that may wait for a lock or an election. */
     public void endStreams(Status status) {
-        List<Entry> all;
-        synchronized (this) {
-            all = List.copyOf(entries);
-        }
-        all.forEach(entry -> entry.streams.endAll(status));
+        trackers().forEach(tracker -> tracker.endLongCalls(status));
+    }
+
+    /** True while a call is open that {@link #endStreams} does not end. */
+    public boolean hasShortCalls() {
+        return trackers().stream().anyMatch(CallTracker::hasShortCalls);
     }
 
     /** Ends every open call, including those of removed services. */
     public void endCalls(Status status) {
-        endStreams(status);
-        single.endAll(status);
+        trackers().forEach(tracker -> tracker.endAll(status));
+    }
+
+    private synchronized List<CallTracker> trackers() {
+        return Stream.concat(entries.stream().map(Entry::streams), Stream.of(single)).toList();
     }
 
     private synchronized List<Entry> takeOut(Object source) {

@@ -10,10 +10,13 @@ import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.tenon.api.request.RequestMemory;
 import java.util.ArrayDeque;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.eclipse.jetty.server.Handler;
 import org.slf4j.Logger;
@@ -23,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * The HTTP handlers of the client ports. Jetty is created on the first request, on a thread of its own, so that it does not slow a node's start. Until then,
  * handlers are known only by path and not even created.
  */
-public final class HttpHandlers implements AutoCloseable {
+public final class HttpHandlers {
     private static final Logger LOG = LoggerFactory.getLogger(HttpHandlers.class);
 
     private static final int OWN_HEAP_PART = 16;
@@ -95,9 +98,12 @@ public final class HttpHandlers implements AutoCloseable {
         }
     }
 
-    /** Closes every HTTP/1.1 connection and joins Jetty's threads. Idempotent. */
-    @Override
-    public void close() {
+    /**
+     * Waits for open requests, closes every HTTP/1.1 connection and joins Jetty's threads. Idempotent.
+     *
+     * @param keepWaiting is asked repeatedly while requests are open; its argument tells whether one of them has no response headers yet
+     */
+    public void close(Predicate<BooleanSupplier> keepWaiting) {
         CompletableFuture<JettyServer> last;
         synchronized (this) {
             closed = true;
@@ -105,12 +111,7 @@ public final class HttpHandlers implements AutoCloseable {
             engine = null;
         }
         if (last != null) {
-            last.handle((jetty, failure) -> {
-                if (jetty != null) {
-                    jetty.close();
-                }
-                return null;
-            }).join();
+            last.thenApply(Optional::of).exceptionally(notStarted -> Optional.empty()).join().ifPresent(jetty -> jetty.close(keepWaiting));
         }
     }
 

@@ -10,12 +10,13 @@ import io.tenon.listener.port.ListenAddress;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.eclipse.jetty.http.HttpHeader;
-import org.eclipse.jetty.http.HttpHeaderValue;
 import org.eclipse.jetty.http.HttpMethod;
 import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.http.HttpVersion;
@@ -26,21 +27,21 @@ import org.eclipse.jetty.server.HttpConnectionFactory;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.server.Server;
-import org.eclipse.jetty.server.handler.GracefulHandler;
 import org.eclipse.jetty.util.Callback;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Jetty without sockets of its own: it parses HTTP/1.1 and runs handlers on its threads, and Netty carries the bytes. */
-record JettyServer(Server server, NettyConnector connector, DrainingHandler requests, PathRouter router) implements AutoCloseable {
+record JettyServer(Server server, NettyConnector connector, DrainingHandler requests, PathRouter router) {
     private static final Logger LOG = LoggerFactory.getLogger(JettyServer.class);
     private static final int MAX_THREADS = 16;
-    private static final long STOP_MILLIS = 1000;
+    private static final long DRAIN_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
     static JettyServer start(HttpSettings settings, RequestMemory memory, Map<String, Supplier<Handler>> handlers) throws Exception {
         Server server = JettySetup.newServer("tenon-http", MAX_THREADS, 1);
         var connector = new NettyConnector(server, memory, new HttpConnectionFactory(JettySetup.configuration()));
         connector.setIdleTimeout(settings.idleTimeout().toMillis());
+        connector.setShutdownIdleTimeout(settings.idleTimeout().toMillis());
         server.addConnector(connector);
         var router = new PathRouter();
         handlers.forEach(router::put);
@@ -53,16 +54,17 @@ record JettyServer(Server server, NettyConnector connector, DrainingHandler requ
         return new JettyServer(server, connector, requests, router);
     }
 
-    /** Open requests may end, for a bounded time; then connections are closed: Jetty's own stop would wait for them. */
-    @Override
-    public void close() {
+    /** See {@link HttpHandlers#close}. Connections are closed here, because Jetty's own stop would wait for them. */
+    void close(Predicate<BooleanSupplier> keepWaiting) {
         router.giveUp();
-        try {
-            requests.shutdown().get(STOP_MILLIS, TimeUnit.MILLISECONDS);
-        } catch (ExecutionException | TimeoutException e) {
+        // From now on each response has "Connection: close".
+        var _ = connector.shutdown();
+        awaitRequests(keepWaiting);
+        requests.refusing = true;
+        // A request may have begun just before that.
+        awaitRequests(keepWaiting);
+        if (!requests.open.isEmpty()) {
             LOG.info("requests over HTTP/1.1 were aborted");
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
         }
         connector.getConnectedEndPoints().forEach(EndPoint::close);
         try {
@@ -73,21 +75,35 @@ record JettyServer(Server server, NettyConnector connector, DrainingHandler requ
         server.destroy();
     }
 
-    /** Tracks the requests in flight. While the last ones end, a new one is still served, but its client is asked to use another connection next time. */
-    private static final class DrainingHandler extends GracefulHandler {
+    private void awaitRequests(Predicate<BooleanSupplier> keepWaiting) {
+        while (!requests.open.isEmpty() && !Thread.currentThread().isInterrupted() && keepWaiting.test(requests::hasUnanswered)) {
+            router.endLongPolls();
+            LockSupport.parkNanos(DRAIN_POLL_NANOS);
+        }
+    }
+
+    /** Tracks the requests in flight. While the last ones end, a new one is still served; after that it is refused, so that none is executed unanswered. */
+    private static final class DrainingHandler extends Handler.Wrapper {
+        private final Set<Response> open = ConcurrentHashMap.newKeySet();
+        private volatile boolean refusing;
+
         DrainingHandler(Handler next) {
             super(next);
         }
 
+        boolean hasUnanswered() {
+            return open.stream().anyMatch(response -> !response.isCommitted());
+        }
+
         @Override
-        protected void handleShutdownRejection(Request request, Response response, Callback callback) {
-            response.getHeaders().put(HttpHeader.CONNECTION, HttpHeaderValue.CLOSE.asString());
-            try {
-                getHandler().handle(request, response, callback);
-            } catch (Exception failure) {
-                LOG.warn("HTTP request failed path={}", Request.getPathInContext(request), failure);
-                callback.failed(failure);
+        public boolean handle(Request request, Response response, Callback callback) throws Exception {
+            open.add(response);
+            Request.addCompletionListener(request, failure -> open.remove(response));
+            if (refusing) {
+                HttpResponses.plain(response, HttpStatus.SERVICE_UNAVAILABLE_503, "503 service unavailable", callback);
+                return true;
             }
+            return super.handle(request, response, callback);
         }
     }
 

@@ -14,6 +14,7 @@ import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
+import org.eclipse.jetty.util.component.Graceful;
 import org.eclipse.jetty.util.component.LifeCycle;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,6 +53,12 @@ final class PathRouter extends Handler.Abstract {
                 handler = made;
             }
             return handler;
+        }
+
+        synchronized void endLongPolls() {
+            if (handler instanceof Graceful graceful) {
+                var _ = graceful.shutdown();
+            }
         }
 
         @Override
@@ -146,6 +153,11 @@ final class PathRouter extends Handler.Abstract {
     /** Answers all waiting requests: no handler will come. */
     void giveUp() {
         routes.values().stream().filter(WaitingRequests.class::isInstance).forEach(Route::stop);
+    }
+
+    /** Asks the handlers that are {@link Graceful} to end the requests that wait for an event. */
+    void endLongPolls() {
+        routes.values().stream().filter(Served.class::isInstance).map(Served.class::cast).forEach(Served::endLongPolls);
     }
 
     private synchronized Optional<Route> replace(String path, Optional<Route> route) {

@@ -40,10 +40,12 @@ import io.tenon.runtime.member.service.ProposalService;
 import io.tenon.runtime.member.snapshot.EtcdDatabaseFiles;
 import io.tenon.spi.transport.PeerBook;
 import io.tenon.spi.transport.PeerLinks;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Hashtable;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleEvent;
@@ -88,9 +90,10 @@ public final class Kernel {
         lifecycle = new Lifecycle(bundles, config, new Lifecycle.Services(threads, shutdown, slots, proposals, maintenance, options, transports, peerAddresses,
                 databaseFiles, loopsOfMember(bundles, threads)), trialVersions);
         StatusService status = lifecycle.status();
+        Consumer<Duration> postponeExit = postponeExit(bundles);
         stopListener = event -> {
             if (event.getType() == BundleEvent.STOPPING && event.getBundle().getBundleId() == 0) {
-                lifecycle.stopping();
+                lifecycle.stopMember(postponeExit);
             }
         };
         AnswerMemory answers = AnswerBudget.ofHeap();
@@ -144,6 +147,13 @@ public final class Kernel {
     /** The launcher's function for a start that takes long. */
     private static Runnable startProgress(BundleContext bundles) throws InvalidSyntaxException {
         return bundles.getServiceReferences(Runnable.class, "(tenon.start.progress=true)").stream().findFirst().map(bundles::getService).orElse(() -> { });
+    }
+
+    /** The launcher's function that delays its time limit for a stop. An embedded server has none. */
+    @SuppressWarnings({"unchecked", "rawtypes"}) // The property names the type of the function.
+    private static Consumer<Duration> postponeExit(BundleContext bundles) throws InvalidSyntaxException {
+        return bundles.getServiceReferences(Consumer.class, "(tenon.stop.postpone=true)").stream().findFirst()
+                .map(reference -> (Consumer<Duration>) bundles.getService(reference)).orElse(delay -> { });
     }
 
     /** The launcher hands every flag over as a framework property. */

@@ -42,8 +42,11 @@ import io.tenon.runtime.member.start.StartupElection;
 import io.tenon.runtime.member.start.VersionsFile;
 import io.tenon.runtime.member.swap.EngineSwapService;
 import io.tenon.runtime.member.verify.StoreCheckService;
+import io.tenon.spi.consensus.ConsensusProvider;
 import io.tenon.spi.discovery.ClusterDiscovery;
 import io.tenon.spi.election.ElectionOption;
+import io.tenon.spi.log.LogStore;
+import io.tenon.spi.node.ClientDrain;
 import io.tenon.spi.node.StartCheck;
 import io.tenon.spi.storage.StorageEngine;
 import io.tenon.spi.storage.export.DatabaseForm;
@@ -59,7 +62,10 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
@@ -96,7 +102,8 @@ final class Lifecycle implements ProviderTracker.Listener {
     private final AtomicBoolean stopping = new AtomicBoolean();
     /** Seats that are filled even while no member runs. */
     private final List<Seat<?>> registries;
-    private NodeState state;
+    /** Written only by the lifecycle thread. */
+    private volatile NodeState state;
     private boolean peerUrlsChecked;
 
     /** The kernel's own services that the lifecycle fills. */
@@ -155,7 +162,8 @@ final class Lifecycle implements ProviderTracker.Listener {
 
     void start() throws InvalidSyntaxException {
         Stream<Class<?>> registered = registries.stream().map(Seat::contract);
-        providerTracker.track(Stream.of(registered, services.slots().contracts().stream(), MemberSeats.CONTRACTS.stream(), Stream.of(StartCheck.class))
+        providerTracker.track(Stream.of(registered, services.slots().contracts().stream(), MemberSeats.CONTRACTS.stream(),
+                        Stream.of(StartCheck.class, ClientDrain.class))
                 .flatMap(contracts -> contracts).distinct().toList());
     }
 
@@ -199,13 +207,10 @@ final class Lifecycle implements ProviderTracker.Listener {
     }
 
     private void left(Object provider) throws IOException {
-        if (provider instanceof StartCheck) {
-            return; // StartChecks looks the checks up each time.
+        if (provider instanceof StartCheck || provider instanceof ClientDrain) {
+            return; // These have no seat: they are looked up when they are needed.
         }
         try {
-            if (stopping.get() && state instanceof NodeState.Running running) {
-                stop(running);
-            }
             state.seats().leave(provider);
         } catch (RuntimeException | LinkageError failure) {
             // A version on trial may also fail when it stops; its successor then starts from the saved state.
@@ -297,16 +302,55 @@ final class Lifecycle implements ProviderTracker.Listener {
                 config.urls().listenClient().stream().map(Object::toString).collect(Collectors.joining(",")));
     }
 
-    /** The framework begins to stop. It stops the edges first; the first provider that leaves then stops the member orderly. */
-    void stopping() {
-        stopping.set(true);
+    /**
+     * Stops the member before the framework stops any bundle: hands leadership over, answers the calls that have begun, and closes (ADR 46). After a fatal
+     * error it only closes. Idempotent.
+     *
+     * @param postponeExit is told how long the next step may take, before the process's own time limit begins
+     */
+    void stopMember(Consumer<Duration> postponeExit) {
+        boolean first = !stopping.getAndSet(true);
         firstStart.giveUp();
+        if (first && !shutdown.isFailure() && state instanceof NodeState.Running running) {
+            Duration timeout = config.timing().requestTimeout();
+            LeadershipHandover leadership = running.member().leadership();
+            postponeExit.accept(timeout);
+            thread.inTurn(() -> leadership.leave(LeadershipHandover.Reason.STOP));
+            postponeExit.accept(timeout);
+            drainClients(leadership, System.nanoTime() + timeout.toNanos());
+            postponeExit.accept(Duration.ZERO);
+        }
         thread.inTurn(() -> {
             discovery.close();
-            if (!shutdown.isFailure() && state instanceof NodeState.Running running) {
-                running.member().leadership().leave(LeadershipHandover.Reason.STOP);
+            if (state instanceof NodeState.Running running) {
+                stop(running);
             }
         });
+    }
+
+    /** Not on the lifecycle thread, which calls may need for their answers. */
+    private void drainClients(LeadershipHandover leadership, long deadlineNanos) {
+        for (ClientDrain clients : providerTracker.all(ClientDrain.class)) {
+            try {
+                clients.drain(() -> System.nanoTime() - deadlineNanos < 0 && !shutdown.isFailure() && ask(leadership::canCommit).orElse(false));
+            } catch (RuntimeException | LinkageError failure) {
+                LOG.error("open calls cannot be answered before the stop", failure);
+            }
+        }
+    }
+
+    /** Asks on the lifecycle thread. Empty if the node stops meanwhile. */
+    private <T> Optional<T> ask(Supplier<T> question) {
+        try {
+            return Optional.of(thread.call(question::get));
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            return Optional.empty();
+        } catch (RejectedExecutionException ended) {
+            return Optional.empty();
+        } catch (Exception bug) {
+            throw new IllegalStateException("a step on the lifecycle thread failed: " + bug, bug);
+        }
     }
 
     private void handOver() {
@@ -343,20 +387,13 @@ final class Lifecycle implements ProviderTracker.Listener {
     }
 
     void stop() {
-        stopping.set(true);
-        firstStart.giveUp();
-        thread.inTurn(() -> {
-            discovery.close();
-            if (state instanceof NodeState.Running running) {
-                stop(running);
-            }
-        });
+        stopMember(delay -> { });
         providerTracker.close();
         thread.close();
         services.threads().close();
     }
 
-    /** Tells the supervisor of deployments what a running member lacks. */
+    /** Tells the supervisor of deployments what a running member lacks, and hands leadership over for it. */
     private final class LifecycleHealth implements NodeHealth {
         /** One to notice the loss, one to campaign, one for a split vote. */
         private static final int ELECTIONS_UNTIL_LEADER = 3;
@@ -367,7 +404,8 @@ final class Lifecycle implements ProviderTracker.Listener {
                 Stream.concat(running.seats().lacks().stream(), services.slots().peerCallsLack().stream()).map(Lack::missing)
                         .forEach(missing -> complaints.add(missing + " is missing"));
                 Optional<Consensus> consensus = running.parts().consensus().get();
-                if (consensus.isPresent() && consensus.get().status().leader() == 0) {
+                // Without a connected quorum no version of a bundle would find a leader.
+                if (consensus.isPresent() && consensus.get().status().leader() == 0 && running.member().leadership().canCommit()) {
                     complaints.add(NO_LEADER);
                 }
             }
@@ -376,14 +414,29 @@ final class Lifecycle implements ProviderTracker.Listener {
 
         @Override
         public Set<String> complaints() {
-            try {
-                return thread.call(() -> complaints(state));
-            } catch (InterruptedException interrupted) {
-                Thread.currentThread().interrupt();
-                return Set.of("the node stops");
-            } catch (Exception over) {
-                return Set.of("the node stops");
-            }
+            return ask(() -> complaints(state)).orElse(Set.of("the node stops"));
+        }
+
+        @Override
+        public boolean leaveForUpdate(Bundle bundle) {
+            return ask(() -> !(state instanceof NodeState.Running running) || !isNeededByLeader(bundle)
+                    || running.member().leadership().leave(LeadershipHandover.Reason.UPDATE)).orElse(false);
+        }
+
+        private boolean isNeededByLeader(Bundle bundle) {
+            List<Object> own = providerTracker.of(bundle);
+            List<PeerTransport> transports = providerTracker.all(PeerTransport.class);
+            return own.stream().anyMatch(provider -> provider instanceof ConsensusProvider || provider instanceof LogStore)
+                    || !transports.isEmpty() && own.containsAll(transports);
+        }
+
+        @Override
+        public void stayAfterUpdate() {
+            thread.execute(() -> {
+                if (state instanceof NodeState.Running running) {
+                    running.member().leadership().stay(LeadershipHandover.Reason.UPDATE);
+                }
+            });
         }
 
         @Override

@@ -53,6 +53,11 @@ final class ProviderTracker implements DeployedProviders {
         return present.keySet().stream().filter(contract::isInstance).map(contract::cast).toList();
     }
 
+    /** The providers of one bundle. */
+    synchronized List<Object> of(Bundle bundle) {
+        return present.entrySet().stream().filter(entry -> bundle.equals(entry.getValue())).map(Map.Entry::getKey).toList();
+    }
+
     /** Whether the provider's bundle also has a state machine that meets the condition. */
     synchronized boolean isBesideMachine(Object provider, Predicate<StateMachine> condition) {
         Bundle bundle = present.get(provider);

@@ -3,15 +3,18 @@ package io.tenon.runtime.host.deploy;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleException;
 
-/** Starts bundles with a time limit. */
+/**
+ * Starts bundles with a time limit. The limit is for a start that hangs, not for a slow machine: time in which the starting thread is runnable, which includes
+ * waiting for a processor or a disk, counts only a tenth. Starts are not persistent: the image decides what the next start of the node runs.
+ */
 final class BundleStarter {
-    /** Time limit for an interrupted start to end. */
-    private static final Duration END_MAX = Duration.ofMillis(500);
+    /** A version that ran before has no alternative but a restart, so waiting costs nothing. */
+    private static final Duration KNOWN_VERSION_TIMEOUT = Duration.ofMinutes(1);
+    private static final Duration SAMPLE_INTERVAL = Duration.ofMillis(10);
+    private static final int RUNNABLE_DIVISOR = 10;
     private final Duration limit;
 
     BundleStarter(Duration limit) {
@@ -27,37 +30,48 @@ final class BundleStarter {
         }
     }
 
-    /** Starts a bundle until the framework stops. Not persistent: the image decides what the next start runs. */
+    /** Starts a new version. */
     void start(Bundle bundle) throws BundleException {
+        start(bundle, limit);
+    }
+
+    /** Starts the version that ran before a failed update. */
+    void startKnown(Bundle bundle) throws BundleException {
+        start(bundle, limit.compareTo(KNOWN_VERSION_TIMEOUT) > 0 ? limit : KNOWN_VERSION_TIMEOUT);
+    }
+
+    private static void start(Bundle bundle, Duration timeout) throws BundleException {
         FutureTask<Void> start = new FutureTask<>(() -> {
             bundle.start(Bundle.START_TRANSIENT);
             return null;
         });
         Thread thread = Thread.ofPlatform().daemon().name("tenon-deploy-start").start(start);
         try {
-            start.get(limit.toMillis(), TimeUnit.MILLISECONDS);
+            if (!endsWithin(thread, timeout)) {
+                thread.interrupt();
+                throw endsWithin(thread, timeout) ? new BundleException("its start takes longer than " + timeout.toMillis() + " ms") : new StuckException();
+            }
+            start.get();
         } catch (ExecutionException failed) {
             if (failed.getCause() instanceof BundleException cause) {
                 throw cause;
             }
             throw new BundleException("its start failed", failed.getCause());
-        } catch (TimeoutException _) {
-            thread.interrupt();
-            awaitEnd(thread);
-            throw new BundleException("its start takes longer than " + limit.toMillis() + " ms");
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new BundleException("the node stops", interrupted);
         }
     }
 
-    private static void awaitEnd(Thread thread) throws StuckException {
-        try {
-            if (!thread.join(END_MAX)) {
-                throw new StuckException();
+    /** Counts samples instead of reading a clock, so a pause of the whole process does not count. */
+    private static boolean endsWithin(Thread thread, Duration timeout) throws InterruptedException {
+        long countedNanos = 0;
+        while (!thread.join(SAMPLE_INTERVAL)) {
+            countedNanos += SAMPLE_INTERVAL.toNanos() / (thread.getState() == Thread.State.RUNNABLE ? RUNNABLE_DIVISOR : 1);
+            if (countedNanos >= timeout.toNanos()) {
+                return false;
             }
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
         }
+        return true;
     }
 }

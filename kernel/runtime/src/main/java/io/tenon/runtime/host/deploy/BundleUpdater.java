@@ -4,6 +4,7 @@ import io.tenon.api.deploy.DeployOutcome;
 import io.tenon.runtime.host.deploy.BundleStarter.StuckException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleException;
 import org.slf4j.Logger;
@@ -17,22 +18,25 @@ final class BundleUpdater {
     private static final Logger LOG = LoggerFactory.getLogger(BundleUpdater.class);
     private static final int MOST_ATTEMPTS = 5;
     private static final int MOMENTS_TO_COLLECT = 10;
+    private static final String INTERRUPTED = " was interrupted: the node stops";
+    static final String STILL_LEADS = " has to wait: this member is the leader, and no other member took leadership over; nothing was changed";
 
     private final FrameworkBundles framework;
     private final BundleContents contents;
     private final SelfCheck check;
     private final TrialVersions trialVersions;
     private final BundleStarter starter;
-    private final DeployClock clock;
+    private final NodeHealth node;
+    private final DeployClock clock = DeployClock.SYSTEM;
     private Optional<String> restartReason = Optional.empty();
 
-    BundleUpdater(FrameworkBundles framework, BundleContents contents, SelfCheck check, TrialVersions trialVersions, BundleStarter starter, DeployClock clock) {
+    BundleUpdater(FrameworkBundles framework, BundleContents contents, SelfCheck check, TrialVersions trialVersions, BundleStarter starter, NodeHealth node) {
         this.framework = framework;
         this.contents = contents;
         this.check = check;
         this.trialVersions = trialVersions;
         this.starter = starter;
-        this.clock = clock;
+        this.node = node;
     }
 
     /**
@@ -76,8 +80,31 @@ final class BundleUpdater {
         if (previous.isEmpty()) {
             return new DeployOutcome.Refused(next.jar().text() + " is not deployed: the running version could not be restored");
         }
-        boolean ran = bundle.getState() == Bundle.ACTIVE;
         Update update = new Update(bundle, next, previous, check.before(Optional.of(bundle)), clock.nowNanos());
+        return afterHandover(bundle, next.jar().text(), () -> replace(update));
+    }
+
+    /** Makes a change that stops a bundle, unless a leader needs the bundle and this member cannot hand leadership over (ADR 46). */
+    private DeployOutcome afterHandover(Bundle bundle, String subject, Supplier<DeployOutcome> change) {
+        try {
+            if (node.leaveForUpdate(bundle)) {
+                return change.get();
+            }
+            return new DeployOutcome.Refused(subject + (Thread.currentThread().isInterrupted() ? INTERRUPTED : STILL_LEADS));
+        } finally {
+            node.stayAfterUpdate();
+        }
+    }
+
+    /** True if a change was refused for the state of the cluster, so that the same change may succeed later. */
+    static boolean isPostponed(DeployOutcome outcome) {
+        return outcome instanceof DeployOutcome.Refused && outcome.text().endsWith(STILL_LEADS);
+    }
+
+    private DeployOutcome replace(Update update) {
+        Bundle bundle = update.bundle;
+        BundleContent next = update.next;
+        boolean ran = bundle.getState() == Bundle.ACTIVE;
         try {
             stop(bundle);
             FrameworkBundles.load(bundle, next.jar());
@@ -86,7 +113,8 @@ final class BundleUpdater {
         }
         contents.loaded(next);
         if (!ran) {
-            return new DeployOutcome.Done(next.jar().text() + " replaces " + previous.get().jar().version() + " and is stopped, as that was", took(update));
+            return new DeployOutcome.Done(next.jar().text() + " replaces " + update.previous.orElseThrow().jar().version() + " and is stopped, as that was",
+                    took(update));
         }
         return start(update);
     }
@@ -134,6 +162,8 @@ final class BundleUpdater {
         trialVersions.begin(update.bundle.getBundleId());
         try {
             starter.start(update.bundle);
+            // Before the check, which may wait for this member to be elected.
+            node.stayAfterUpdate();
             return check.complaint(update.bundle, update.before).map(BundleException::new);
         } catch (BundleException failure) {
             return Optional.of(failure);
@@ -157,7 +187,7 @@ final class BundleUpdater {
     private DeployOutcome failed(Update update, BundleException failure) {
         BundleJar jar = update.next.jar();
         if (Thread.currentThread().isInterrupted()) {
-            return new DeployOutcome.Refused(jar.text() + " was interrupted: the node stops");
+            return new DeployOutcome.Refused(jar.text() + INTERRUPTED);
         }
         String reason = reason(failure);
         String result = rollBack(update, failure instanceof StuckException);
@@ -194,7 +224,8 @@ final class BundleUpdater {
     private String startPrevious(Bundle bundle, SelfCheck.Before before) throws BundleException {
         for (int attempt = 1; ; attempt++) {
             trialVersions.begin(bundle.getBundleId());
-            starter.start(bundle);
+            starter.startKnown(bundle);
+            node.stayAfterUpdate();
             boolean complete = check.recovers(before);
             Optional<String> failure = trialVersions.failures().stream().findFirst();
             if (failure.isEmpty()) {
@@ -241,9 +272,11 @@ final class BundleUpdater {
             return new DeployOutcome.Refused(name + " " + pin.get());
         }
         long begun = clock.nowNanos();
-        stop(bundle.get());
-        return remove(bundle.get()).map(failure -> (DeployOutcome) new DeployOutcome.Refused(name + " cannot be removed: " + failure))
-                .orElseGet(() -> new DeployOutcome.Done(name + " is removed", Duration.ofNanos(clock.nowNanos() - begun)));
+        return afterHandover(bundle.get(), "the removal of " + name, () -> {
+            stop(bundle.get());
+            return remove(bundle.get()).map(failure -> (DeployOutcome) new DeployOutcome.Refused(name + " cannot be removed: " + failure))
+                    .orElseGet(() -> new DeployOutcome.Done(name + " is removed", Duration.ofNanos(clock.nowNanos() - begun)));
+        });
     }
 
     private Optional<String> remove(Bundle bundle) {

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * @param selfCheck time limit for a new version to start completely
  */
 record DeploySettings(Set<String> owners, boolean watches, Duration poll, Duration selfCheck) {
-    static final DeploySettings DEFAULT = new DeploySettings(Set.of("self"), true, Duration.ofMillis(500), Duration.ofSeconds(1));
+    static final DeploySettings DEFAULT = new DeploySettings(Set.of("self"), true, Duration.ofMillis(500), Duration.ofSeconds(3));
     private static final String SELF = "self";
     private static final Set<String> NAMES = Set.of("owners", "folder", "poll", "self-check");
     private static final Pattern DURATION = Pattern.compile("([0-9]{1,6})(ms|s)");

@@ -72,7 +72,7 @@ public final class DeploymentService implements Deployments, AutoCloseable {
         jars = new JarStore(bundles.getDataFile("deploy").toPath());
         contents = new BundleContents(framework, jars);
         SelfCheck check = new SelfCheck(new ComponentCheck(bundles), health, trialVersions, DeployClock.SYSTEM, settings.selfCheck());
-        updater = new BundleUpdater(framework, contents, check, trialVersions, new BundleStarter(settings.selfCheck()), DeployClock.SYSTEM);
+        updater = new BundleUpdater(framework, contents, check, trialVersions, new BundleStarter(settings.selfCheck()), health);
         failedJars = new FailedJars(Path.of(Optional.ofNullable(bundles.getProperty(DATA_PROPERTY)).orElse("."), "member", "tenon", "deploy-failed"));
         failedBefore = failedJars.read();
         String self = jars.self();

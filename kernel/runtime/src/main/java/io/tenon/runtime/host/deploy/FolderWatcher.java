@@ -30,6 +30,9 @@ final class FolderWatcher {
     private static final Logger LOG = LoggerFactory.getLogger(FolderWatcher.class);
     private static final String JAR = ".jar";
     private static final int SCANS_UNTIL_GONE = 2;
+    /** Writes wait during each attempt to hand leadership over, so the interval between two attempts doubles. */
+    private static final int MIN_RETRY_STEPS = 10;
+    private static final int MAX_RETRY_STEPS = 640;
 
     private final Path folder;
     private final TrustPolicy policy;
@@ -40,6 +43,9 @@ final class FolderWatcher {
     private final Map<String, String> deployed = new TreeMap<>();
     /** Bundles to remove that cannot be removed yet. */
     private final Set<String> pendingRemovals = new HashSet<>();
+    /** Changes that wait for a handover of leadership, by symbolic name. */
+    private final Map<String, Retry> retries = new HashMap<>();
+    private long steps;
     private final FolderFingerprint folderFingerprint = new FolderFingerprint();
     /** The running bundles have changed since the folder was last processed. */
     private boolean bundlesChanged;
@@ -53,6 +59,9 @@ final class FolderWatcher {
 
         /** The last file with this bundle is gone. */
         DeployOutcome withdraw(String symbolicName);
+    }
+
+    private record Retry(long atStep, int intervalSteps) {
     }
 
     /** A file of the folder, and its state. */
@@ -89,6 +98,7 @@ final class FolderWatcher {
 
     /** Scans the folder and deploys the changes. False if nothing has changed since everything was processed. */
     boolean step() {
+        steps++;
         if (folderFingerprint.isUnchanged(folder, found.keySet()) && isSettled()) {
             return false;
         }
@@ -105,7 +115,8 @@ final class FolderWatcher {
     }
 
     private boolean isSettled() {
-        return !bundlesChanged && pendingRemovals.isEmpty() && found.values().stream().allMatch(file -> file.checked && file.scansMissed == 0);
+        return !bundlesChanged && pendingRemovals.isEmpty() && retries.values().stream().noneMatch(retry -> retry.atStep == steps)
+                && found.values().stream().allMatch(file -> file.checked && file.scansMissed == 0);
     }
 
     /** The first step, at the start. It does not wait for a later scan, since these files are older than the process. */
@@ -224,6 +235,7 @@ final class FolderWatcher {
             file.jar = Optional.of(jar);
             file.outdated = false;
             file.candidate = true;
+            retries.remove(jar.symbolicName());
         } catch (InvalidJarException invalid) {
             report(file, invalid.mayChange() ? State.WAITING : State.REFUSED, invalid.getMessage());
         } catch (IOException unreadable) {
@@ -253,7 +265,11 @@ final class FolderWatcher {
     }
 
     private void withdraw(String name) {
+        if (isWaitingForRetry(name)) {
+            return;
+        }
         DeployOutcome outcome = deployer.withdraw(name);
+        planRetry(name, outcome);
         boolean later = outcome instanceof DeployOutcome.Refused;
         if (!later) {
             deployed.remove(name);
@@ -263,6 +279,19 @@ final class FolderWatcher {
         }
         if (!later) {
             pendingRemovals.remove(name);
+        }
+    }
+
+    private boolean isWaitingForRetry(String name) {
+        return retries.containsKey(name) && steps < retries.get(name).atStep;
+    }
+
+    private void planRetry(String name, DeployOutcome outcome) {
+        if (BundleUpdater.isPostponed(outcome)) {
+            int interval = retries.containsKey(name) ? Math.min(2 * retries.get(name).intervalSteps, MAX_RETRY_STEPS) : MIN_RETRY_STEPS;
+            retries.put(name, new Retry(steps + interval, interval));
+        } else {
+            retries.remove(name);
         }
     }
 
@@ -295,12 +324,18 @@ final class FolderWatcher {
     }
 
     private boolean deploy(WatchedFile file, BundleJar jar) {
+        if (isWaitingForRetry(jar.symbolicName())) {
+            return false;
+        }
         DeployOutcome outcome = deployer.deploy(jar, folder.resolve(file.name));
+        planRetry(jar.symbolicName(), outcome);
         switch (outcome) {
             case DeployOutcome.Done done -> {
                 deployed.put(jar.symbolicName(), jar.digest());
                 report(file, State.DEPLOYED, done.text());
             }
+            case DeployOutcome.Refused refused when BundleUpdater.isPostponed(refused) ->
+                    report(file, State.WAITING, refused.text() + "; it is tried again later");
             case DeployOutcome.Refused refused -> refuse(file, refused);
             case DeployOutcome.RolledBack back -> {
                 file.candidate = false;

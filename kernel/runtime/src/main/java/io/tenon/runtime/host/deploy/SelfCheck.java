@@ -15,9 +15,13 @@ import org.osgi.framework.ServiceReference;
 /**
  * Checks that a new version works: it is active; all its components have started and all its services are available; the handover of state
  * had no error; and no slot, engine, log or consensus is missing that was there before. Used by the deploy thread.
+ *
+ * <p>Of each wait for the node, only a short part counts against a time limit. So the limit does not run while the node hands state over or restores it,
+ * which takes long on a slow machine.
  */
 final class SelfCheck {
     private static final Set<String> DECIDE_WHO_LEADS = Set.of(ConsensusProvider.class.getName(), LogStore.class.getName());
+    private static final long MAX_ROUND_NANOS = Duration.ofMillis(100).toNanos();
     private final ComponentCheck components;
     private final NodeHealth health;
     private final TrialVersions trialVersions;
@@ -59,13 +63,17 @@ final class SelfCheck {
 
     /** Waits until the bundle's version has passed. Returns the reason if it failed or took too long. */
     Optional<String> complaint(Bundle bundle, Before before) {
-        long begun = clock.nowNanos();
+        long waitedNanos = 0;
         while (true) {
             Optional<String> failure = failure(bundle);
             if (failure.isPresent()) {
                 return failure;
             }
+            long askedNanos = clock.nowNanos();
             List<String> missing = components.complaints(bundle, before.lameComponents);
+            long roundNanos = clock.nowNanos();
+            // A broken component can block each request for its service for seconds.
+            waitedNanos += roundNanos - askedNanos;
             Set<String> complaints = newComplaints(before);
             // Again, for failures that the node has recorded meanwhile.
             failure = failure(bundle);
@@ -73,26 +81,32 @@ final class SelfCheck {
                 return failure;
             }
             Duration patience = missing.isEmpty() && complaints.equals(Set.of(NodeHealth.NO_LEADER)) ? health.electionPatience() : Duration.ZERO;
-            Duration allowed = patience.compareTo(limit) > 0 ? patience : limit;
-            if (clock.nowNanos() - begun >= allowed.toNanos() || Thread.currentThread().isInterrupted()) {
+            Duration allowed = limit.plus(patience);
+            if (waitedNanos >= allowed.toNanos() || Thread.currentThread().isInterrupted()) {
                 String what = missing.isEmpty() ? complaints.iterator().next() : missing.getFirst();
                 return Optional.of(what + " after " + allowed.toMillis() + " ms");
             }
-            clock.pause();
+            waitedNanos += endRound(roundNanos);
         }
     }
 
     /** Waits until no part is missing that was there before. False if the bundle fails, or at the deadline. */
     boolean recovers(Before before) {
-        long begun = clock.nowNanos();
-        while (!newComplaints(before).isEmpty()) {
-            if (!trialVersions.failures().isEmpty() || clock.nowNanos() - begun >= limit.plus(health.electionPatience()).toNanos() || Thread.currentThread()
-                    .isInterrupted()) {
+        long waitedNanos = 0;
+        for (long roundNanos = clock.nowNanos(); !newComplaints(before).isEmpty(); roundNanos = clock.nowNanos()) {
+            if (!trialVersions.failures().isEmpty() || waitedNanos >= limit.plus(health.electionPatience()).toNanos()
+                    || Thread.currentThread().isInterrupted()) {
                 return false;
             }
-            clock.pause();
+            waitedNanos += endRound(roundNanos);
         }
         return true;
+    }
+
+    /** Pauses, and returns the nanoseconds that count for the round that began at this time. */
+    private long endRound(long begunNanos) {
+        clock.pause();
+        return Math.min(clock.nowNanos() - begunNanos, MAX_ROUND_NANOS);
     }
 
     private Optional<String> failure(Bundle bundle) {

@@ -106,7 +106,7 @@ public final class LeadershipHandover {
         waits.until(confirmed::isDone, timing.requestTimeout());
         boolean leads = consensus.get().status().isLeader();
         led |= leads;
-        if (leads && !transfer(consensus.get())) {
+        if (leads && !(reason == Reason.UPDATE ? transferForUpdate(consensus.get()) : transfer(consensus.get()))) {
             return false;
         }
         if (leads || consensus.get().holdsForwardedProposals()) {
@@ -137,6 +137,18 @@ public final class LeadershipHandover {
     /** Hands leadership over because this member is about to be busy; it may lead again at any time. */
     public void handOver() {
         parts.consensus().get().filter(consensus -> consensus.status().isLeader()).ifPresent(this::transfer);
+    }
+
+    /**
+     * The followers may be replacing their transports, because the same jar was deployed to all members at once. They would come back and forward proposals
+     * to a leader that is away, so a leader that has lost its quorum waits for it once.
+     */
+    private boolean transferForUpdate(Consensus consensus) {
+        if (!transfer(consensus)) {
+            return false;
+        }
+        waits.until(() -> !consensus.status().isLeader() || canCommit(), timing.election());
+        return !consensus.status().isLeader() || !hasConnectedQuorum() || transfer(consensus);
     }
 
     /** Tries the best successor, and then the next. False if this member still leads, although a quorum is connected. */
@@ -188,6 +200,12 @@ public final class LeadershipHandover {
     public boolean hasConnectedLeader() {
         return hasConnectedQuorum() && parts.consensus().get().map(Consensus::status)
                 .filter(now -> now.isLeader() || now.leader() != 0 && links.connectedForNanos(now.leader()).isPresent()).isPresent();
+    }
+
+    /** True if requests of this member can still be committed: it is the only voter, or it is connected to a quorum or to its leader. */
+    public boolean canCommit() {
+        return otherVoters().isEmpty() || hasConnectedQuorum() || parts.consensus().get().map(Consensus::status)
+                .filter(now -> now.leader() != 0 && !now.isLeader() && links.connectedForNanos(now.leader()).isPresent()).isPresent();
     }
 
     /**

@@ -55,9 +55,23 @@ class BundleUpdaterTest {
         /** Called from the second time on; the first time is before the change. */
         private java.util.function.BooleanSupplier unusableUntil = () -> false;
         private boolean asked;
+        private boolean handsOver = true;
+        private boolean leaving;
+
+        @Override
+        public boolean leaveForUpdate(Bundle bundle) {
+            leaving = true;
+            return handsOver;
+        }
+
+        @Override
+        public void stayAfterUpdate() {
+            leaving = false;
+        }
 
         @Override
         public Set<String> complaints() {
+            assertFalse(leaving, "a member that is leaving cannot be elected, so the check must not wait for it");
             boolean first = !asked;
             asked = true;
             if (!first && unusableUntil.getAsBoolean()) {
@@ -91,7 +105,7 @@ class BundleUpdaterTest {
         SelfCheck check = new SelfCheck(new ComponentCheck(bundles), node, trialVersions, DeployClock.SYSTEM, LIMIT);
         framework = new FrameworkBundles(bundles);
         contents = new BundleContents(framework, new JarStore(temp.resolve("copies")));
-        return new BundleUpdater(framework, contents, check, trialVersions, new BundleStarter(startLimit), DeployClock.SYSTEM);
+        return new BundleUpdater(framework, contents, check, trialVersions, new BundleStarter(startLimit), node);
     }
 
     @AfterEach
@@ -139,6 +153,61 @@ class BundleUpdaterTest {
         DeployOutcome outcome = bundleUpdater.deploy(content(jar("2.0.0", TestActivators.Good.class)));
         assertEquals("org.a 2.0.0 runs", assertInstanceOf(DeployOutcome.Done.class, outcome).text());
         assertRuns("2.0.0", bundle);
+    }
+
+    @Test
+    void updateIsRefusedIfLeadershipStays() throws BundleException {
+        Bundle bundle = imageOne();
+        ClassLoader before = bundle.adapt(BundleWiring.class).getClassLoader();
+        node.handsOver = false;
+        DeployOutcome outcome = bundleUpdater.deploy(content(jar("2.0.0", TestActivators.Good.class)));
+        assertEquals(new DeployOutcome.Refused("org.a 2.0.0 has to wait: this member is the leader, and no other member took leadership over; "
+                + "nothing was changed"), outcome);
+        assertTrue(BundleUpdater.isPostponed(outcome));
+        assertFalse(node.leaving);
+        assertRuns("1.0.0", bundle);
+        assertSame(before, bundle.adapt(BundleWiring.class).getClassLoader());
+    }
+
+    @Test
+    void removalIsRefusedIfLeadershipStays() {
+        Bundle bundle = deployGood("1.0.0");
+        node.handsOver = false;
+        assertTrue(BundleUpdater.isPostponed(bundleUpdater.withdraw(NAME)));
+        assertFalse(node.leaving);
+        assertRuns("1.0.0", bundle);
+    }
+
+    @Test
+    void startThatComputesMayExceedLimit() throws BundleException, IOException {
+        bundleUpdater = updater(Duration.ofMillis(TestActivators.SLOW_MILLIS / 2));
+        Bundle bundle = imageOne();
+        assertEquals("org.a 2.0.0 runs", bundleUpdater.deploy(content(jar("2.0.0", TestActivators.Computing.class))).text());
+        assertRuns("2.0.0", bundle);
+    }
+
+    @Test
+    void previousVersionMayExceedLimit() throws BundleException, IOException {
+        bundleUpdater = updater(Duration.ofMillis(TestActivators.SLOW_MILLIS / 2));
+        Bundle bundle = ofImage(jar("1.0.0", TestActivators.Waiting.class), 3);
+        assertEquals("org.a 2.0.0 failed: java.lang.IllegalStateException: broken on purpose; 1.0.0 runs again",
+                rolledBack(bundleUpdater.deploy(content(jar("2.0.0", TestActivators.Broken.class)))));
+        assertRuns("1.0.0", bundle);
+    }
+
+    @Test
+    void slowHandoverDoesNotCountAgainstCheck() throws BundleException {
+        Bundle bundle = imageOne();
+        int[] checks = {0};
+        node.unusableUntil = () -> {
+            long untilNanos = System.nanoTime() + (checks[0] == 0 ? LIMIT.toNanos() : 0);
+            while (System.nanoTime() - untilNanos < 0) {
+                Thread.onSpinWait();
+            }
+            return checks[0]++ == 0;
+        };
+        assertRuns("2.0.0", deployGood("2.0.0"));
+        assertSame(bundle, find(NAME).orElseThrow());
     }
 
     @Test

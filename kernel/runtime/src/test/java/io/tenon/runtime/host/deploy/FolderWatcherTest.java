@@ -92,6 +92,39 @@ class FolderWatcherTest {
         assertEquals(List.of(), hand.news());
     }
 
+    private List<String> newsAfter(int steps) {
+        for (int step = 0; step < steps; step++) {
+            watch.step();
+        }
+        return hand.news();
+    }
+
+    @Test
+    void postponedJarIsRetriedAtGrowingIntervals() {
+        hand.answers.put("org.a 1.0.0", new DeployOutcome.Refused("org.a 1.0.0" + BundleUpdater.STILL_LEADS));
+        drop("a.jar", "org.a", "1.0.0");
+        assertEquals(List.of("deploy org.a 1.0.0"), newsAfter(2));
+        assertEquals(State.WAITING, only().state());
+        assertEquals(List.of(), newsAfter(9));
+        assertEquals(List.of("deploy org.a 1.0.0"), newsAfter(1));
+        hand.answers.clear();
+        assertEquals(List.of(), newsAfter(19));
+        assertEquals(List.of("deploy org.a 1.0.0"), newsAfter(1));
+        assertEquals(State.DEPLOYED, only().state());
+    }
+
+    @Test
+    void postponedRemovalIsRetriedLater() throws IOException {
+        drop("a.jar", "org.a", "1.0.0");
+        assertEquals(List.of("deploy org.a 1.0.0"), newsAfter(2));
+        hand.answers.put("org.a", new DeployOutcome.Refused("org.a 0.1.0" + BundleUpdater.STILL_LEADS));
+        Files.delete(folder.resolve("a.jar"));
+        assertEquals(List.of("withdraw org.a"), newsAfter(2));
+        hand.answers.clear();
+        assertEquals(List.of(), newsAfter(9));
+        assertEquals(List.of("withdraw org.a"), newsAfter(30));
+    }
+
     @Test
     void firstScanDeploysAtOnce() {
         drop("a.jar", "org.a", "1.0.0");

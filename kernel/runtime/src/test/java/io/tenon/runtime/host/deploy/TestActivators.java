@@ -5,6 +5,7 @@ import org.osgi.framework.BundleContext;
 
 /** What the bundles of the tests do when they start. Each goes into a jar alone. */
 final class TestActivators {
+    static final long SLOW_MILLIS = 400;
 
     private TestActivators() {
     }
@@ -34,6 +35,40 @@ final class TestActivators {
         @Override
         public void stop(BundleContext bundles) {
             throw new AssertionError("it never started");
+        }
+    }
+
+    /** Is runnable during a long start, as on a machine that is short of processor time. */
+    public static final class Computing implements BundleActivator {
+
+        @Override
+        public void start(BundleContext bundles) {
+            long untilNanos = System.nanoTime() + SLOW_MILLIS * 1_000_000;
+            while (System.nanoTime() - untilNanos < 0) {
+                Thread.onSpinWait();
+            }
+        }
+
+        @Override
+        public void stop(BundleContext bundles) {
+            // It holds nothing.
+        }
+    }
+
+    /** Waits during a long start, as for another thread. */
+    public static final class Waiting implements BundleActivator {
+
+        @Override
+        public synchronized void start(BundleContext bundles) throws InterruptedException {
+            long untilNanos = System.nanoTime() + SLOW_MILLIS * 1_000_000;
+            while (System.nanoTime() - untilNanos < 0) {
+                wait(10);
+            }
+        }
+
+        @Override
+        public void stop(BundleContext bundles) {
+            // It holds nothing.
         }
     }
 
