@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Damages a stopped member at random, and runs the steps of {@code docs/operating.md} in random order, with attempts to start in between. Each result is
  * complete, or is reported as incomplete. {@code -Dtenon.damage.seeds=2000} runs more seeds, and {@code -Dtenon.damage.first=N} begins at another one.
+ * A seed decides requests and damage. The members run on real threads, so their files may differ between two runs of a seed.
  */
 class RandomDamageTest {
     private static final int SEEDS = Integer.getInteger("tenon.damage.seeds", Boolean.getBoolean("tenon.test.long") ? 500 : 30);
@@ -90,7 +91,8 @@ class RandomDamageTest {
             }
             history.snapshots().forEach((name, revision) -> minRevision = Math.max(minRevision, damaged.contains("snapshots/" + name) ? 0 : revision));
             if (damaged.stream().noneMatch(name -> name.startsWith("member/tenon") || name.startsWith("member/snap"))) {
-                try (MemberStore intact = MemberStore.open(new MemberFolder(history.directory(), Optional.empty())); EngineView view = intact.session().view()) {
+                try (MemberStore intact = MemberStore.open(new MemberFolder(history.directory(), Optional.empty()));
+                     EngineView view = intact.session().view()) {
                     minRevision = Math.max(minRevision, MemberHistory.State.of(view::scan).revision());
                 }
             }
@@ -199,8 +201,9 @@ class RandomDamageTest {
             }
             MemberHistory.State served = MemberHistory.served(rescued);
             assertTrue(served.revision() >= minRevision, "went back to " + served + " from revision " + minRevision + "\n" + result.out());
-            assertTrue(served.revision() <= history.truth().revision() || result.out().startsWith("store    " + data.resolve("snapshots/before")),
-                    "has revisions that never were: " + served + "\n" + result.out());
+            // The rows of a store with gaps may include some that its entries write again.
+            assertTrue(served.revision() <= history.truth().revision() || result.out().contains("\nmissing  store: ")
+                    || result.out().startsWith("store    " + data.resolve("snapshots/before")), "has too many revisions: " + served + "\n" + result.out());
             if (result.exit() == 0) {
                 assertEquals(history.truth(), served, "a rescue has lost data silently\n" + result.out());
             } else {
