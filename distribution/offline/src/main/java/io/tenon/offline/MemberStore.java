@@ -68,7 +68,7 @@ final class MemberStore implements AutoCloseable {
         if (manifest.isEmpty() && !Files.isRegularFile(folder.database())) {
             throw new CommandException(folder.root() + " is not a data directory: it has neither " + folder.root().relativize(folder.database()) + " nor "
                     + folder.root().relativize(folder.engines().resolve("MANIFEST"))
-                    + (Files.isDirectory(folder.wal()) ? "; if it is a damaged one, run \"tenon util rescue\"" : ""));
+                    + (Files.isDirectory(folder.member()) ? "; if it is a damaged one, run \"tenon util rescue\"" : ""));
         }
         return manifest;
     }
