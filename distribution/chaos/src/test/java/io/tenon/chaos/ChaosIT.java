@@ -52,7 +52,8 @@ class ChaosIT {
     void noRequestFailsInMaintenance() throws Exception {
         RequiredPrograms.require(List.of(ServerKind.TENON));
         List<String> lines = new ArrayList<>();
-        List<String> arguments = List.of("--maintenance", "--faults", "UPDATE_LEADER,SLOW_SYNCS", "--minutes", "0.05", "--seed", "1");
+        // With this seed, the first step has both events.
+        List<String> arguments = List.of("--maintenance", "--faults", "UPDATE_LEADER,SLOW_SYNCS", "--minutes", "0.05", "--seed", "2");
         assertEquals(0, run(arguments, lines), () -> String.join("\n", lines));
         assertTrue(answered(lines) > 0 && lines.stream().anyMatch(line -> line.startsWith("| UPDATE_LEADER |")), () -> String.join("\n", lines));
     }
