@@ -25,6 +25,8 @@ import java.util.Map;
 final class CertificateParser extends CertificateFactorySpi {
     private static final String TYPE = "X.509";
     private static final String PROVIDER = "TenonCertificates";
+    /** True if the provider is that of this class, and not of another framework in the same JVM. Guarded by the class. */
+    private static boolean installed;
 
     /** The JDK's own parser, or the one that was installed before this one. */
     private final CertificateFactory standard;
@@ -37,10 +39,18 @@ final class CertificateParser extends CertificateFactorySpi {
     static synchronized void install() {
         if (Security.getProvider(PROVIDER) == null) {
             try {
-                Security.insertProviderAt(new ParserProvider(new CertificateParser(CertificateFactory.getInstance(TYPE))), 1);
+                installed = Security.insertProviderAt(new ParserProvider(new CertificateParser(CertificateFactory.getInstance(TYPE))), 1) > 0;
             } catch (CertificateException missing) {
                 throw new IllegalStateException("this Java cannot read X.509 certificates", missing);
             }
+        }
+    }
+
+    /** Undoes {@link #install}. Idempotent. */
+    static synchronized void uninstall() {
+        if (installed) {
+            Security.removeProvider(PROVIDER);
+            installed = false;
         }
     }
 

@@ -21,14 +21,11 @@ final class CertificateVerifier extends X509ExtendedTrustManager {
     private final Optional<TrustedAuthorities> authorities;
     private final TlsSettings.Access access;
 
-    static {
+    private CertificateVerifier(Optional<TrustedAuthorities> authorities, TlsSettings.Access access) {
         // Every handshake has a verifier. Members without TLS have none, and do not spend the time to load the JDK's security providers.
         if (!Tls.isInApplication()) {
             CertificateParser.install();
         }
-    }
-
-    private CertificateVerifier(Optional<TrustedAuthorities> authorities, TlsSettings.Access access) {
         this.authorities = authorities;
         this.access = access;
     }
