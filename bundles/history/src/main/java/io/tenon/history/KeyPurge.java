@@ -24,7 +24,7 @@ final class KeyPurge {
     private final PurgeRequest.Target target;
     private final List<Group> groups;
     private final GroupIndex index;
-    /** Of the revision of a deletion and its key. */
+    /** Tells from the revision of a deletion and its key whether the key is purged. */
     private final BiPredicate<Long, ByteString> purges;
     /** The values of later deletions are only in the keyspace's history. */
     private final long savedRevision;
