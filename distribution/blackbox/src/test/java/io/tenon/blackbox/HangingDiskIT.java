@@ -34,7 +34,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
@@ -47,7 +46,6 @@ class HangingDiskIT {
     private static final Map<String, String> ONE_THREAD = Map.of("TENON_JAVA_OPTS", "-Dtenon.threads=shared");
     private static final String TIMED_OUT = "UNAVAILABLE: etcdserver: request timed out";
     private static final ByteString KEY = EtcdClient.bytes("key");
-    private static final long WAIT_SECONDS = 60;
 
     @TempDir
     private Path directory;
@@ -97,14 +95,13 @@ class HangingDiskIT {
             disks.get("a").hang();
             Map<String, RawCalls.Pending> calls = new LinkedHashMap<>();
             writes().forEach((method, request) -> calls.put(method, client.calls().begin(method, request.toByteArray())));
-            CompletableFuture<HttpResponse<String>> health = http.http().sendAsync(HttpRequest.newBuilder(http.uri("http", "/health")).build(),
-                    HttpResponse.BodyHandlers.ofString());
             client.ok("Maintenance/Status", StatusRequest.getDefaultInstance());
             for (Map.Entry<String, RawCalls.Pending> call : calls.entrySet()) {
                 var end = call.getValue().end();
                 assertEquals(TIMED_OUT, end.getCode() + ": " + end.getDescription(), call.getKey());
             }
-            assertEquals(503, health.get(WAIT_SECONDS, TimeUnit.SECONDS).statusCode());
+            HttpRequest health = HttpRequest.newBuilder(http.uri("http", "/health")).build();
+            assertEquals(503, http.http().send(health, HttpResponse.BodyHandlers.ofString()).statusCode());
             assertTrue(disks.get("a").hangs(), "the disk went on before the last answer");
             disks.get("a").goOn();
             client.assertServed();

@@ -9,7 +9,7 @@ import io.tenon.api.Reply;
 import io.tenon.api.Slot;
 import io.tenon.api.consensus.LeaderView;
 import io.tenon.api.kv.KeyValues;
-import io.tenon.api.maintenance.LocalAlarms;
+import io.tenon.api.maintenance.LocalHealth;
 import io.tenon.api.metrics.MetricSink;
 import io.tenon.api.metrics.MetricSource;
 import io.tenon.wire.etcdserverpb.AlarmMember;
@@ -43,7 +43,7 @@ public final class HealthChecks implements MetricSource {
     private static final ByteString HEALTH_KEY = ByteString.copyFromUtf8("health");
     private static final String NOT_SERVING = "etcdserver: not ready to serve client requests";
 
-    private final LocalAlarms alarms;
+    private final LocalHealth local;
     private final KeyValues keyValues;
     private final LeaderView leader;
     private final Outcomes health = new Outcomes();
@@ -53,9 +53,9 @@ public final class HealthChecks implements MetricSource {
     private volatile boolean serving;
 
     @Activate
-    public HealthChecks(@Reference(target = Slot.TARGET) LocalAlarms alarms, @Reference(target = Slot.TARGET) KeyValues keyValues,
+    public HealthChecks(@Reference(target = Slot.TARGET) LocalHealth local, @Reference(target = Slot.TARGET) KeyValues keyValues,
                   @Reference(target = Slot.TARGET) LeaderView leader) {
-        this.alarms = alarms;
+        this.local = local;
         this.keyValues = keyValues;
         this.leader = leader;
     }
@@ -123,13 +123,17 @@ public final class HealthChecks implements MetricSource {
 
     /** Returns the alarms of the cluster that this member has applied. */
     List<AlarmMember> alarms() {
-        return alarms.activeAlarms();
+        return local.activeAlarms();
     }
 
     /** Reads a key, as a client would, and returns the text of an error. If the client lacks permissions, the node is still healthy. */
     CompletableFuture<Optional<String>> read(Read kind, Executor executor) {
         if (kind == Read.LINEARIZABLE && !serving) {
             return CompletableFuture.completedFuture(Optional.of(NOT_SERVING));
+        }
+        if (kind == Read.LINEARIZABLE && local.isLogStalled()) {
+            // A read needs no disk, so it would succeed on a member whose writes all time out.
+            return CompletableFuture.completedFuture(Optional.of("etcdserver: request timed out, the write-ahead log waits for the disk"));
         }
         var error = new CompletableFuture<Optional<String>>();
         var request = RangeRequest.newBuilder().setKey(HEALTH_KEY).setLimit(1).setSerializable(kind == Read.SERIALIZABLE).build();

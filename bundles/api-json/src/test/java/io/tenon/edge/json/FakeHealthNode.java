@@ -8,7 +8,7 @@ import io.tenon.api.config.Flags;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.consensus.LeaderView;
 import io.tenon.api.kv.RangeResult;
-import io.tenon.api.maintenance.LocalAlarms;
+import io.tenon.api.maintenance.LocalHealth;
 import io.tenon.wire.etcdserverpb.AlarmMember;
 import io.tenon.wire.etcdserverpb.AlarmType;
 import io.tenon.wire.etcdserverpb.RangeRequest;
@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** A node whose health the test decides; tests do not change its data. */
-public final class FakeHealthNode implements LeaderView, LocalAlarms {
+public final class FakeHealthNode implements LeaderView, LocalHealth {
     volatile Optional<String> version = Optional.of("3.5.0");
     volatile List<AlarmType> alarms = List.of();
     volatile boolean leaderKnown = true;

@@ -13,12 +13,15 @@ import org.slf4j.LoggerFactory;
  */
 final class DiskStallMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(DiskStallMonitor.class);
+    /** Less than the request timeout, so that a member whose writes time out is reported. */
+    private static final int STALLED_ELECTIONS = 5;
 
     private final RaftCore core;
     private final OutboxWriter writer;
     private final int patienceTicks;
     private Object waitedFor = this;
-    private int ticks;
+    /** Written by the raft loop. */
+    private volatile int ticks;
     /** At how many ticks it acts next. */
     private int dueTicks;
     private boolean handedOver;
@@ -44,6 +47,11 @@ final class DiskStallMonitor {
         if (ticks >= dueTicks && core.status().isLeader()) {
             giveUpLeading();
         }
+    }
+
+    /** Thread-safe. */
+    boolean isStalled() {
+        return ticks >= (long) STALLED_ELECTIONS * patienceTicks;
     }
 
     private void giveUpLeading() {

@@ -261,6 +261,11 @@ public final class RaftDriver implements Consensus {
     }
 
     @Override
+    public boolean isLogStalled() {
+        return loop.stall.isStalled();
+    }
+
+    @Override
     public ConsensusStatus status() {
         return loop.status();
     }

@@ -81,7 +81,7 @@ final class RaftLoop implements Loop {
     private final Consumer<ReadIndexReply> gatherRead;
     private final LongAdder lateHeartbeats = new LongAdder();
     private final int electionTicks;
-    private final DiskStallMonitor stall;
+    final DiskStallMonitor stall;
     private final TraceLog trace;
     private final SoleVoter soleVoter;
     private Runnable wake = () -> { };

@@ -1,6 +1,7 @@
 package io.tenon.raft.driver;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.api.consensus.ConsensusStatus.Role;
@@ -16,6 +17,22 @@ import org.junit.jupiter.api.Test;
 /** A leader of three members whose disk stands still, or is slow. */
 class StalledLeaderTest {
     private final DriverHarness driverHarness = new DriverHarness();
+
+    @Test
+    void soleMemberReportsItsHungDisk() {
+        DriverHarness one = new DriverHarness();
+        RaftDriver driver = one.startLeading();
+        driver.propose(new RecordedProposal("p"));
+        one.steps();
+        for (int ticks = 0; ticks < 60; ticks++) {
+            assertTrue(ticks > 40 || !driver.isLogStalled(), "after " + ticks + " ticks");
+            one.tick();
+        }
+        assertTrue(driver.isLogStalled());
+        one.settle();
+        one.tick();
+        assertFalse(driver.isLogStalled());
+    }
 
     /** A span of CheckQuorum may end with the tick at which the leader gives up: then no other voter counts as active. */
     @Test

@@ -97,6 +97,11 @@ public interface Consensus extends AutoCloseable {
         return false;
     }
 
+    /** True while a write of the log has waited for the disk for several election timeouts. A volatile read. */
+    default boolean isLogStalled() {
+        return false;
+    }
+
     /** The newest published status; a volatile read. */
     ConsensusStatus status();
 

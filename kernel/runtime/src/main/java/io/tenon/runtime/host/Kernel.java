@@ -11,7 +11,7 @@ import io.tenon.api.config.NodeConfig;
 import io.tenon.api.consensus.LeaderView;
 import io.tenon.api.loop.LoopHost;
 import io.tenon.api.loop.WorkerPool;
-import io.tenon.api.maintenance.LocalAlarms;
+import io.tenon.api.maintenance.LocalHealth;
 import io.tenon.api.maintenance.Maintenance;
 import io.tenon.api.maintenance.StoreChecks;
 import io.tenon.api.metrics.MetricSource;
@@ -124,7 +124,7 @@ public final class Kernel {
         register(bundles, LogLevels.class, new LauncherLog(bundles));
         register(bundles, Reconfiguration.class, proposals);
         register(bundles, Maintenance.class, maintenance);
-        register(bundles, LocalAlarms.class, maintenance);
+        register(bundles, LocalHealth.class, maintenance);
         register(bundles, EngineSwaps.class, lifecycle.engineSwaps());
         register(bundles, StoreChecks.class, lifecycle.storeChecks());
         register(bundles, NodeControl.class, shutdown);

@@ -12,7 +12,7 @@ import io.tenon.api.consensus.Consensus;
 import io.tenon.api.consensus.ConsensusStatus;
 import io.tenon.api.loop.WorkerPool;
 import io.tenon.api.maintenance.DatabaseSnapshot;
-import io.tenon.api.maintenance.LocalAlarms;
+import io.tenon.api.maintenance.LocalHealth;
 import io.tenon.api.maintenance.Maintenance;
 import io.tenon.runtime.member.NodeParts;
 import io.tenon.runtime.member.leader.MoveLeaderCalls;
@@ -38,7 +38,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** etcd's Maintenance service for this node. */
-public final class NodeMaintenance implements Maintenance, LocalAlarms {
+public final class NodeMaintenance implements Maintenance, LocalHealth {
     private static final Logger LOG = LoggerFactory.getLogger(NodeMaintenance.class);
     /** What etcd shows without a quota. */
     private static final long NO_QUOTA = -1;
@@ -140,6 +140,11 @@ public final class NodeMaintenance implements Maintenance, LocalAlarms {
     @Override
     public List<AlarmMember> activeAlarms() {
         return node.map(parts -> parts.machines().alarms().alarms()).orElse(List.of());
+    }
+
+    @Override
+    public boolean isLogStalled() {
+        return node.flatMap(parts -> parts.consensus().get()).filter(Consensus::isLogStalled).isPresent();
     }
 
     @Override
