@@ -19,6 +19,7 @@ import io.tenon.grpc.port.KeptPorts;
 import io.tenon.listener.grpc.MessageSizeGuard;
 import io.tenon.listener.grpc.MetadataGuard.MetadataBudget;
 import io.tenon.listener.grpc.ServiceRegistry;
+import io.tenon.listener.grpc.WaitingCalls;
 import io.tenon.listener.http.HttpHandlers;
 import io.tenon.listener.port.ClientPortException;
 import io.tenon.listener.port.ClientTls;
@@ -43,7 +44,7 @@ import java.util.stream.Stream;
  * handlers come and go while it serves.
  */
 public final class ClientPorts implements AutoCloseable {
-    /** Time for connections to end when the ports close. In a {@link #drain}, calls that wait for their answer get more. */
+    /** Time for connections to end when the ports close. In {@link #drain} and {@link #leave}, calls that wait for their answer get more. */
     private static final long DRAIN_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long DRAIN_POLL_MILLIS = 20;
     /** Time to notify the calls that did not end. */
@@ -222,7 +223,7 @@ public final class ClientPorts implements AutoCloseable {
         return http;
     }
 
-    /** Closes the sockets and stops serving; open calls may end as in {@link #leave()}. Idempotent. */
+    /** Closes the sockets and stops serving; open calls get a second to end. Idempotent. */
     @Override
     public void close() {
         served.forEach(KeptPortChannel::closeSocket);
@@ -240,12 +241,14 @@ public final class ClientPorts implements AutoCloseable {
 
     /**
      * Stops serving so that a successor can take over. The sockets stay open, and new connections wait for the successor. Clients are told to reconnect. Open
-     * calls may end, for a bounded time; streams are ended after their last complete answer, and then all remaining calls. Joins the threads. Idempotent.
+     * calls get {@link WaitingCalls#DRAIN_TIMEOUT} for their answer; streams are ended after their last complete message, and then all remaining calls. Joins
+     * the threads. Idempotent.
      */
     public void leave() {
+        long deadlineNanos = System.nanoTime() + WaitingCalls.DRAIN_TIMEOUT.toNanos();
         served.forEach(KeptPortChannel::rest);
         awaitDecided();
-        end(() -> false);
+        end(() -> System.nanoTime() - deadlineNanos < 0);
     }
 
     /** Waits for connections without a protocol yet: they cannot be told to reconnect, and their clients would see a failure. */

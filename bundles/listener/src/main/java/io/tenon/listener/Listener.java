@@ -225,7 +225,7 @@ public final class Listener {
 
     void unbindHandler(ServiceReference<Handler> reference) {
         Supplier<Handler> source = handlers.remove(reference);
-        paths(reference).forEach(path -> http.removeHandler(path, source));
+        http.removeHandler(source);
         context.ungetService(reference);
     }
 

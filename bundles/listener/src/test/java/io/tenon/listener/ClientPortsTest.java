@@ -470,11 +470,35 @@ class ClientPortsTest {
     }
 
     @Test
+    void removedHandlerAnswersOnAllPathsBeforeItStops() throws Exception {
+        var begun = new CompletableFuture<Runnable>();
+        Handler slow = new Handler.Abstract() {
+            @Override
+            public boolean handle(Request request, Response response, Callback callback) {
+                return begun.complete(callback::succeeded);
+            }
+        };
+        Supplier<Handler> source = () -> slow;
+        List.of("/one", "/two").forEach(path -> ports.http().addHandler(path, source));
+        try (Socket client = socket("GET /two HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n")) {
+            Runnable answer = begun.get(10, TimeUnit.SECONDS);
+            var removed = CompletableFuture.runAsync(() -> ports.http().removeHandler(source), Thread::startVirtualThread);
+            assertThrows(TimeoutException.class, () -> removed.get(100, TimeUnit.MILLISECONDS));
+            assertArrayEquals(new byte[] {1}, post("/echo", new byte[] {1}).body(), "other paths get new connections meanwhile");
+            assertTrue(slow.isRunning());
+            answer.run();
+            removed.get(10, TimeUnit.SECONDS);
+            assertTrue(slow.isStopped());
+            assertTrue(new String(client.getInputStream().readAllBytes(), US_ASCII).startsWith("HTTP/1.1 200 OK\r\n"));
+        }
+    }
+
+    @Test
     void httpRequestWaitsWhileHandlerIsReplaced() throws Exception {
         Supplier<Handler> handler = TestSettings.EchoHandler::new;
         ports.http().addHandler("/other", handler);
         assertArrayEquals(new byte[] {1}, post("/other", new byte[] {1}).body());
-        ports.http().removeHandler("/other", handler);
+        ports.http().removeHandler(handler);
         var answer = CompletableFuture.supplyAsync(() -> {
             try {
                 return post("/other", new byte[] {2}).body();

@@ -102,6 +102,8 @@ class ListenerReplacementTest {
         var leaving = CompletableFuture.runAsync(ports::leave, Thread::startVirtualThread);
         Status status = stream.get(10, TimeUnit.SECONDS);
         assertEquals("UNAVAILABLE: etcdserver: server stopped", status.getCode() + ": " + status.getDescription());
+        // As on a slow disk: longer than the second that connections get to end.
+        assertThrows(TimeoutException.class, () -> call.get(1_300, TimeUnit.MILLISECONDS));
         gate.complete(null);
         assertArrayEquals(new byte[] {7}, call.get(10, TimeUnit.SECONDS));
         leaving.get(10, TimeUnit.SECONDS);

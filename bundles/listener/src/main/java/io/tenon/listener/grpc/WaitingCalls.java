@@ -27,6 +27,8 @@ import java.util.function.Function;
 public final class WaitingCalls {
     /** How long calls wait, from when the service went; the same limit as in the kernel. */
     public static final Duration LONGEST_WAIT = Duration.ofSeconds(5);
+    /** Time for the calls that have begun when the listener or an HTTP handler is replaced. New calls wait meanwhile, so it is less than their limit. */
+    public static final Duration DRAIN_TIMEOUT = LONGEST_WAIT.minusSeconds(1);
     /** Limit of waiting calls. */
     private static final int MOST_CALLS = 65_536;
     /** Share of the heap for their metadata. */

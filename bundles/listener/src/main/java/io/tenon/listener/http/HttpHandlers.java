@@ -9,6 +9,7 @@ import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.tenon.api.request.RequestMemory;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
@@ -58,16 +59,23 @@ public final class HttpHandlers {
         whenStarted(jetty -> jetty.router().put(path, handler));
     }
 
-    /** Answers a path with "not found" from now on, unless another handler has taken it meanwhile. */
-    public void removeHandler(String path, Supplier<Handler> handler) {
-        if (handlers.remove(path, handler)) {
-            whenStarted(jetty -> jetty.router().remove(path));
-        }
+    /**
+     * Removes a handler from all paths that no other handler has taken meanwhile. Blocks until its open requests are answered, for a bounded time; new requests
+     * wait for a successor. Must not be called on an event loop.
+     */
+    public void removeHandler(Supplier<Handler> handler) {
+        List<String> paths = handlers.keySet().stream().filter(path -> handlers.remove(path, handler)).toList();
+        whenStarted(jetty -> jetty.router().remove(paths));
     }
 
-    private synchronized void whenStarted(Consumer<JettyServer> work) {
-        if (engine != null) {
-            engine.thenAccept(work);
+    /** The work runs without the lock, which the event loops take for each new connection. */
+    private void whenStarted(Consumer<JettyServer> work) {
+        CompletableFuture<JettyServer> started;
+        synchronized (this) {
+            started = engine;
+        }
+        if (started != null) {
+            started.thenAccept(work);
         }
     }
 

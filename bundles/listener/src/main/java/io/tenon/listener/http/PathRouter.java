@@ -1,13 +1,19 @@
 package io.tenon.listener.http;
 
 import io.tenon.http.HttpResponses;
+import io.tenon.listener.grpc.WaitingCalls;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.server.Handler;
@@ -30,6 +36,7 @@ final class PathRouter extends Handler.Abstract {
     private static final Duration LONGEST_WAIT = Duration.ofSeconds(5);
     /** Limit of waiting requests per path. */
     private static final int MOST_REQUESTS = 1024;
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     /** The state of a path. */
     private sealed interface Route {
@@ -39,10 +46,33 @@ final class PathRouter extends Handler.Abstract {
     /** A handler, which is created and started once. */
     private final class Served implements Route {
         private final Supplier<Handler> source;
+        private final Set<Response> open = ConcurrentHashMap.newKeySet();
         private Handler handler;
+        private volatile boolean removed;
 
         Served(Supplier<Handler> source) {
             this.source = source;
+        }
+
+        /** Registers a request before it is handled. False if the handler was removed since the lookup, so that nothing would wait for the answer. */
+        boolean admit(Request request, Response response) {
+            open.add(response);
+            if (removed) {
+                open.remove(response);
+                return false;
+            }
+            Request.addCompletionListener(request, _ -> open.remove(response));
+            return true;
+        }
+
+        /** A response that has begun is a stream, or about to end; {@link #stop} ends it. */
+        void awaitAnswers(long deadlineNanos) {
+            removed = true;
+            while (open.stream().anyMatch(response -> !response.isCommitted()) && System.nanoTime() - deadlineNanos < 0
+                    && !Thread.currentThread().isInterrupted()) {
+                endLongPolls();
+                LockSupport.parkNanos(POLL_NANOS);
+            }
         }
 
         synchronized Handler handler() {
@@ -90,13 +120,11 @@ final class PathRouter extends Handler.Abstract {
             return true;
         }
 
-        /** Passes all waiting requests to this handler. */
-        void serve(Handler handler) {
+        /** Passes all waiting requests to the router, which has a handler for them again. */
+        void serve(Handler router) {
             end().forEach(one -> {
                 try {
-                    if (!handler.handle(one.request, one.response, one.callback)) {
-                        HttpResponses.notFound(one.response, one.callback);
-                    }
+                    router.handle(one.request, one.response, one.callback);
                 } catch (Exception failure) {
                     LOG.warn("HTTP request failed path={}", Request.getPathInContext(one.request), failure);
                     one.callback.failed(failure);
@@ -128,17 +156,32 @@ final class PathRouter extends Handler.Abstract {
         var served = new Served(source);
         Optional<Route> before = replace(path, Optional.of(served));
         if (before.isPresent() && before.get() instanceof WaitingRequests waiting) {
-            waiting.serve(served.handler());
+            waiting.serve(this);
         } else {
             before.ifPresent(Route::stop);
         }
     }
 
-    /** Removes the handler. Requests for this path wait for another one, for a bounded time. */
-    void remove(String path) {
-        var waiting = new WaitingRequests();
-        replace(path, Optional.of(waiting)).ifPresent(Route::stop);
-        getServer().getScheduler().schedule(() -> forget(path, waiting), LONGEST_WAIT.toMillis(), TimeUnit.MILLISECONDS);
+    /**
+     * Removes the handler of these paths, and blocks until it has answered its open requests: once its bundle is replaced it cannot load classes any more. New
+     * requests wait for another handler, for a bounded time.
+     */
+    void remove(List<String> paths) {
+        long deadlineNanos = System.nanoTime() + WaitingCalls.DRAIN_TIMEOUT.toNanos();
+        Map<String, WaitingRequests> queues = new HashMap<>();
+        List<Route> before = new ArrayList<>();
+        for (String path : paths) {
+            var waiting = new WaitingRequests();
+            queues.put(path, waiting);
+            replace(path, Optional.of(waiting)).ifPresent(before::add);
+        }
+        for (Route route : before) {
+            if (route instanceof Served served) {
+                served.awaitAnswers(deadlineNanos);
+            }
+        }
+        before.forEach(Route::stop);
+        queues.forEach((path, waiting) -> getServer().getScheduler().schedule(() -> forget(path, waiting), LONGEST_WAIT.toMillis(), TimeUnit.MILLISECONDS));
     }
 
     private void forget(String path, WaitingRequests waiting) {
@@ -171,19 +214,24 @@ final class PathRouter extends Handler.Abstract {
     @Override
     public boolean handle(Request request, Response response, Callback callback) throws Exception {
         String path = Request.getPathInContext(request);
-        Optional<Route> route = find(path);
-        if (route.isPresent() && route.get() instanceof WaitingRequests waiting) {
-            if (waiting.add(request, response, callback)) {
+        // A route that does not take the request was replaced since the lookup.
+        for (Optional<Route> route = find(path); route.isPresent(); route = findOther(path, route.get())) {
+            if (route.get() instanceof WaitingRequests waiting && waiting.add(request, response, callback)) {
                 return true;
             }
-            // Since the lookup, the path got a handler again, or the wait was ended.
-            route = find(path);
-        }
-        if (route.isPresent() && route.get() instanceof Served served && served.handler().handle(request, response, callback)) {
-            return true;
+            if (route.get() instanceof Served served && served.admit(request, response)) {
+                if (served.handler().handle(request, response, callback)) {
+                    return true;
+                }
+                break;
+            }
         }
         HttpResponses.notFound(response, callback);
         return true;
+    }
+
+    private Optional<Route> findOther(String path, Route tried) {
+        return find(path).filter(route -> route != tried);
     }
 
     private Optional<Route> find(String path) {

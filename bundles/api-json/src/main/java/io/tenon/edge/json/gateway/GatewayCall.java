@@ -182,8 +182,8 @@ final class GatewayCall extends ServerCall<InputStream, InputStream> implements 
         client.loop().execute(this::leave);
     }
 
-    boolean isStream() {
-        return !route.answersOnce();
+    boolean isLong() {
+        return !route.answersOnce() || route.waitsForOtherClients();
     }
 
     /** The client has left. */

@@ -15,6 +15,7 @@ import io.tenon.http.RequestExecutor;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.eclipse.jetty.http.HttpHeader;
@@ -25,13 +26,14 @@ import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
+import org.eclipse.jetty.util.component.Graceful;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 
 /** {@code /v3/...}: etcd's gRPC methods for clients that speak JSON. */
 @Component(service = Handler.class, property = {"tenon.http.path=/v3/*", "tenon.http.path=/v3beta/*"})
-public final class GatewayHandler extends Handler.Abstract {
+public final class GatewayHandler extends Handler.Abstract implements Graceful {
     private static final String ROOT = "/v3";
     private static final String OLD_ROOT = "/v3beta";
     private static final String TIMEOUT = "Grpc-Timeout";
@@ -117,6 +119,19 @@ public final class GatewayHandler extends Handler.Abstract {
         GatewayCall call = calls.start(route, client, CallHeaders.metadata(request.getHeaders()), patience);
         // Over HTTP/2 a client can abort a request without closing its connection.
         request.addFailureListener(gone -> client.loop().execute(call::leave));
+    }
+
+    /** Ends the calls that may wait without a limit. The client ports call it repeatedly while they wait for the answers of the others. */
+    @Override
+    public CompletableFuture<Void> shutdown() {
+        calls.endLongCalls();
+        return CompletableFuture.completedFuture(null);
+    }
+
+    /** Always false: this handler may serve the next version of the client ports. */
+    @Override
+    public boolean isShutdown() {
+        return false;
     }
 
     @Override

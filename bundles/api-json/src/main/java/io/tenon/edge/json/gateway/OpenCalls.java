@@ -55,9 +55,14 @@ final class OpenCalls {
         call.afterwards(DisconnectHandler.watch(client.channel(), call::leave));
     }
 
-    /** Ends the streams and waits for the other calls to be answered, for a bounded time. Must not be called on an event loop. */
+    /** Ends the streams, and the calls that wait for a lock or an election. */
+    void endLongCalls() {
+        open.stream().filter(GatewayCall::isLong).forEach(call -> call.stop(STOPPED));
+    }
+
+    /** Ends the long calls and waits for the others to be answered, for a bounded time. Must not be called on an event loop. */
     void end() {
-        open.stream().filter(GatewayCall::isStream).forEach(call -> call.stop(STOPPED));
+        endLongCalls();
         long deadlineNanos = System.nanoTime() + DRAIN_NANOS;
         while (!open.isEmpty() && System.nanoTime() - deadlineNanos < 0) {
             LockSupport.parkNanos(POLL_NANOS);

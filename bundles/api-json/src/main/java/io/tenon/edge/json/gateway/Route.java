@@ -100,4 +100,9 @@ record Route(String path, MethodDescriptor method) {
     boolean answersOnce() {
         return !method.isServerStreaming();
     }
+
+    /** True if the answer comes only when other clients have released a lock or resigned. */
+    boolean waitsForOtherClients() {
+        return fullName().equals("v3lockpb.Lock/Lock") || fullName().equals("v3electionpb.Election/Campaign");
+    }
 }
