@@ -55,6 +55,9 @@ final class RollingCommand implements Callable<Integer> {
     @Option(names = "--leader", description = "act on the leader in every round, instead of on each member in turn")
     private boolean onlyLeader;
 
+    @Option(names = "--together", description = "update all members at the same moment, as a shared deploy folder does")
+    private boolean together;
+
     @Option(names = "--bundles", split = ",", paramLabel = "NAME", description = "bundles to update (default: ${DEFAULT-VALUE})",
             defaultValue = "raft,wal,transport-http,raft-prevote,raft-checkquorum,mvcc,lease,auth,watch,cluster,v2store,storage-mvstore,corruption,"
                     + "discovery,listener,api-grpc,api-json,metrics,history,console")
@@ -188,7 +191,7 @@ final class RollingCommand implements Callable<Integer> {
                         return;
                     }
                     for (String bundle : bundles) {
-                        repeat(procedure, name + " " + bundle, member -> steps.update(member, bundle));
+                        repeat(procedure, name + " " + bundle, member -> steps.update(together ? cluster.members() : List.of(member), bundle));
                     }
                 }
             }
@@ -208,9 +211,10 @@ final class RollingCommand implements Callable<Integer> {
                 errors += error.isPresent() ? 1 : 0;
                 TimeUnit.MILLISECONDS.sleep(pauseMillis);
                 load.awaitPending();
+                boolean all = together && procedure == Procedure.UPDATE;
                 System.err.printf("%s: %s, round %d of %d, %s (%s); so far %,d failed, longest wait %,.0f ms%s%n", cluster.name(), name, round + 1, rounds,
-                        member.name(), member == leader ? "leader" : "follower", figures.failed.sum(), figures.waits.getMaxValue() / 1e6,
-                        error.map(text -> "; this round failed: " + text).orElse(""));
+                        all ? "all members" : member.name(), all ? "together" : member == leader ? "leader" : "follower", figures.failed.sum(),
+                        figures.waits.getMaxValue() / 1e6, error.map(text -> "; this round failed: " + text).orElse(""));
             }
             rows.add(new Row(cluster.name(), name, rounds, errors, figures));
         }

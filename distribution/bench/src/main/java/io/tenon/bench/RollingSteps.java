@@ -83,7 +83,8 @@ final class RollingSteps implements AutoCloseable {
             if (!shells.containsKey(member)) {
                 Await.until("the shell of " + member.name(), () -> Files.exists(member.data().resolve("member/tenon/shell/socket")));
                 shells.put(member, ChildProcess.builder(OperatorShell.command(member.data())).redirectErrorStream(true).start());
-                String answer = ask(member, "status --json");
+                send(member, "status --json");
+                String answer = readAnswer(member);
                 if (!answer.startsWith("{")) {
                     throw new IllegalStateException("the shell of " + member.name() + " does not work: " + answer);
                 }
@@ -91,26 +92,35 @@ final class RollingSteps implements AutoCloseable {
         }
     }
 
-    /** The caller has called {@link #openShells}. */
-    Optional<String> update(MemberUnderTest member, String bundle) throws IOException {
-        String answer = ask(member, "update " + bundle);
-        if (answer.contains(" runs after ")) {
-            return Optional.empty();
+    /** Updates a bundle on these members at once. The caller has called {@link #openShells}. */
+    Optional<String> update(List<MemberUnderTest> members, String bundle) throws IOException {
+        for (MemberUnderTest member : members) {
+            send(member, "update " + bundle);
         }
-        // An error may have further lines, which must not be read as the next answer.
-        closeShell(member);
-        return Optional.of(answer);
+        Optional<String> error = Optional.empty();
+        for (MemberUnderTest member : members) {
+            String answer = readAnswer(member);
+            if (!answer.contains(" runs after ")) {
+                // An error may have further lines, which must not be read as the next answer.
+                closeShell(member);
+                error = Optional.of(answer);
+            }
+        }
+        return error;
+    }
+
+    private void send(MemberUnderTest member, String command) throws IOException {
+        Writer input = shells.get(member).outputWriter(StandardCharsets.UTF_8);
+        input.write(command + "\n");
+        input.flush();
     }
 
     /** Returns the first line of the answer. */
-    private String ask(MemberUnderTest member, String command) throws IOException {
+    private String readAnswer(MemberUnderTest member) throws IOException {
         Process shell = shells.get(member);
         CompletableFuture<Void> timeout = CompletableFuture.runAsync(shell::destroy,
                 CompletableFuture.delayedExecutor(SHELL_TIMEOUT_SECONDS, TimeUnit.SECONDS));
         try {
-            Writer input = shell.outputWriter(StandardCharsets.UTF_8);
-            input.write(command + "\n");
-            input.flush();
             return Objects.requireNonNullElse(shell.inputReader(StandardCharsets.UTF_8).readLine(), "the shell gave no answer");
         } finally {
             timeout.cancel(false);
