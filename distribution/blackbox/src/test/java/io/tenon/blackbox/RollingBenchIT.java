@@ -15,10 +15,10 @@ class RollingBenchIT {
     void noRequestFailsInARollingProcedure() {
         Path image = ServerKind.image().resolve("bin");
         CommandResult result = CommandResult.of(image.resolve("tenon-bench").toString(), "rolling", "--server", "tenon=" + image.resolve("tenon"),
-                "--procedure", "transfer,update,restart,kill", "--bundles", "raft", "--leader", "--rounds", "1", "--puts", "30", "--reads", "30",
-                "--warmup", "1", "--pause", "200");
+                "--procedure", "transfer,update,restart,kill", "--bundles", "raft,transport-http", "--together", "--leader", "--rounds", "1",
+                "--puts", "30", "--reads", "30", "--warmup", "1", "--pause", "200");
         String said = result.ok();
-        for (String procedure : List.of("transfer", "update raft", "restart", "kill")) {
+        for (String procedure : List.of("transfer", "update raft", "update transport-http", "restart", "kill")) {
             assertTrue(said.lines().anyMatch(line -> line.matches("\\| tenon \\| " + procedure + " \\| 1 \\| 0 \\| [1-9][0-9,]* \\| 0 \\|.*")),
                     result.output());
         }

@@ -183,6 +183,11 @@ public final class HttpTransport implements PeerTransport, MetricSource, AutoClo
         return peerRegistry.find(member).filter(Peer::takesCanonicalSnapshots).isPresent();
     }
 
+    @Override
+    public boolean hasIdentified(long member) {
+        return peerRegistry.find(member).filter(Peer::isIdentified).isPresent();
+    }
+
     /** True if streams to and from this member are up. */
     boolean isConnected(long member) {
         return !closed && peerRegistry.findMember(member).filter(Peer::isConnected).isPresent();

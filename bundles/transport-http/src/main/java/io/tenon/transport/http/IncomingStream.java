@@ -14,6 +14,7 @@ import java.net.URI;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -25,6 +26,8 @@ import org.slf4j.LoggerFactory;
  */
 final class IncomingStream {
     private static final long REDIAL_MILLIS = 100;
+    /** Two peers whose streams break at once would otherwise hasten each other without a pause. */
+    private static final long MIN_REDIAL_MILLIS = 5;
     private static final int OK = 200;
     private static final int GONE = 410;
     private static final Logger LOG = LoggerFactory.getLogger(IncomingStream.class);
@@ -36,6 +39,8 @@ final class IncomingStream {
     private final String name;
     private final Thread reader;
     private final CountDownLatch closed = new CountDownLatch(1);
+    /** Has a permit if the next attempt is due early. */
+    private final Semaphore retry = new Semaphore(0);
     private volatile Optional<Socket> socket = Optional.empty();
     private volatile OptionalLong upSinceNanos = OptionalLong.empty();
     /** The stream was up, and the peer's port has not refused a connection since. */
@@ -79,9 +84,24 @@ final class IncomingStream {
                     }
                     upSinceNanos = OptionalLong.empty();
                 }
-            } while (!closed.await(REDIAL_MILLIS, TimeUnit.MILLISECONDS));
+            } while (awaitNextAttempt());
         } catch (InterruptedException stop) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    /** False if the stream is closed. */
+    private boolean awaitNextAttempt() throws InterruptedException {
+        if (!closed.await(MIN_REDIAL_MILLIS, TimeUnit.MILLISECONDS) && retry.tryAcquire(REDIAL_MILLIS - MIN_REDIAL_MILLIS, TimeUnit.MILLISECONDS)) {
+            retry.drainPermits();
+        }
+        return !isClosed();
+    }
+
+    /** Shortens the wait for the next attempt, if the stream is down. Thread-safe. */
+    void retrySoon() {
+        if (upSinceNanos.isEmpty() && retry.availablePermits() == 0) {
+            retry.release();
         }
     }
 
@@ -162,6 +182,7 @@ final class IncomingStream {
     /** Thread-safe and idempotent. */
     void close() {
         closed.countDown();
+        retry.release();
         redial();
     }
 

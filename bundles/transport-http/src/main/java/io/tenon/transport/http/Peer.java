@@ -15,6 +15,7 @@ final class Peer {
     /** Empty for a node that is not known to be a member: it is only answered. */
     private final List<IncomingStream> incoming;
     private volatile boolean canonical;
+    private volatile boolean identified;
 
     private Peer(long id, List<URI> peerUrls, PeerServices parts, List<StreamType> received) {
         target = new PeerTarget(id, new PeerTarget.UrlPicker(peerUrls), new PeerTraffic());
@@ -51,6 +52,12 @@ final class Peer {
     /** @param form the form of snapshots that it asked for last */
     void wantsSnapshots(String form) {
         canonical = form.equals(PeerHeaders.CANONICAL);
+        identified = true;
+    }
+
+    /** True once the headers of a request or an answer have shown whether it is a member of Tenon. */
+    boolean isIdentified() {
+        return identified;
     }
 
     /** True if it gets the canonical export, and not etcd's database file. */
@@ -83,6 +90,8 @@ final class Peer {
 
     void attach(StreamType type, StreamSink sink) {
         sender(type).attach(sink);
+        // The peer is back, so the streams from it need not wait for their next attempt.
+        incoming.forEach(IncomingStream::retrySoon);
     }
 
     /** True if both streams are up, to it and from it. */

@@ -52,6 +52,18 @@ class HttpTransportTest {
     }
 
     @Test
+    void memberIsIdentifiedAtTheFirstContact() throws IOException {
+        try (TestNetwork.Member first = network.start(1, firstInbox, control)) {
+            firstInbox.await("the other member is known", _ -> first.transport().reaches(2));
+            assertFalse(first.transport().hasIdentified(2));
+            try (TestNetwork.Member second = network.start(2, secondInbox, control)) {
+                awaitConnected(first, second);
+                assertTrue(first.transport().hasIdentified(2) && first.transport().acceptsProposalTerms(2));
+            }
+        }
+    }
+
+    @Test
     void hostNamesMayHaveUnderscores() throws IOException {
         FakePeerBook names = new FakePeerBook(network.addresses().getFirst(),
                 new PeerAddress(2, List.of(URI.create("http://etcd_2" + HandNames.HERE + ":" + network.url(2).getPort()))));

@@ -41,6 +41,14 @@ public interface PeerTransport {
         return false;
     }
 
+    /**
+     * False until the transport has had contact with the member, and so cannot answer {@link #acceptsProposalTerms} yet. Proposals for it wait until then. A
+     * cheap read. Thread-safe.
+     */
+    default boolean hasIdentified(long member) {
+        return true;
+    }
+
     /** Sends a snapshot apart from the messages, so that it delays none; returns at once. Thread-safe. */
     void sendSnapshot(OutgoingSnapshot snapshot);
 }

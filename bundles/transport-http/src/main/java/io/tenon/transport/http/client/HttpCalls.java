@@ -116,40 +116,62 @@ public final class HttpCalls implements PeerCalls, AutoCloseable {
 
     @Override
     public void call(URI base, PeerRequest request, Duration limit, Reply<PeerAnswer> reply) {
-        Optional<UrlAddress> address = UrlAddress.of(base);
-        boolean isFile = SocketFile.of(base).isPresent();
+        call(new Call(base, request, isDirect(base, request) ? this::direct : this::pooled, reply), limit);
+    }
+
+    /** As {@link #call}, over a connection of its own and without the JDK's client. */
+    public void callDirectly(URI base, PeerRequest request, Duration limit, Reply<PeerAnswer> reply) {
+        call(new Call(base, request, this::direct, reply), limit);
+    }
+
+    private interface Sender {
+        CompletableFuture<PeerAnswer> send(URI base, PeerRequest request, Duration limit) throws IOException;
+    }
+
+    private record Call(URI base, PeerRequest request, Sender sender, Reply<PeerAnswer> reply) {
+
+        void send(Duration limit) {
+            try {
+                sender.send(base, request, limit).whenComplete((answer, failure) -> {
+                    if (failure == null) {
+                        reply.accept(answer);
+                    } else {
+                        fail(failure);
+                    }
+                });
+            } catch (IOException | IllegalArgumentException | IllegalStateException no) {
+                fail(no);
+            }
+        }
+
+        void fail(Throwable failure) {
+            reply.refuse(refusal(base, request, failure));
+        }
+    }
+
+    private void call(Call call, Duration limit) {
+        Optional<UrlAddress> address = UrlAddress.of(call.base);
+        boolean isFile = SocketFile.of(call.base).isPresent();
         if (address.isEmpty() && !isFile || isClosed()) {
-            reply.refuse(refusal(base, request, new IOException(isClosed() ? STOPPED : "no host and port")));
+            call.fail(new IOException(isClosed() ? STOPPED : "no host and port"));
         } else if (isFile || hostResolver.isKnown(address.get().host())) {
-            send(base, request, limit, reply);
+            call.send(limit);
         } else {
             long begunNanos = System.nanoTime();
             hostResolver.find(address.get().host()).orTimeout(limit.toNanos(), TimeUnit.NANOSECONDS).whenComplete((_, failure) -> {
                 Duration left = limit.minusNanos(System.nanoTime() - begunNanos);
                 if (failure == null && left.isPositive()) {
-                    send(base, request, left, reply);
+                    call.send(left);
                 } else {
-                    reply.refuse(refusal(base, request, failure == null ? new TimeoutException(LOOKUP) : failure));
+                    call.fail(failure == null ? new TimeoutException(LOOKUP) : failure);
                 }
             });
         }
     }
 
-    private void send(URI base, PeerRequest request, Duration limit, Reply<PeerAnswer> reply) {
-        try {
-            CompletableFuture<PeerAnswer> asked = isDirect(base, request) ? direct(base, request, limit)
-                    : client().sendAsync(build(base, request, limit), BodyHandlers.limiting(BodyHandlers.ofByteArray(), MOST_ANSWER_BYTES))
-                            .thenApply(HttpCalls::answer);
-            asked.whenComplete((answer, failure) -> {
-                if (failure == null) {
-                    reply.accept(answer);
-                } else {
-                    reply.refuse(refusal(base, request, failure));
-                }
-            });
-        } catch (IOException | IllegalArgumentException | IllegalStateException no) {
-            reply.refuse(refusal(base, request, no));
-        }
+    private CompletableFuture<PeerAnswer> pooled(URI base, PeerRequest request, Duration limit) {
+        return client().sendAsync(build(base, request, limit), BodyHandlers.limiting(BodyHandlers.ofByteArray(), MOST_ANSWER_BYTES))
+                .thenApply(HttpCalls::answer);
     }
 
     /**

@@ -101,6 +101,8 @@ public final class LeadershipHandover {
         if (consensus.isEmpty()) {
             return true;
         }
+        // A candidate may be the successor of a leader that is leaving, too. If it gave up, the cluster would wait for an election timeout.
+        waits.until(() -> consensus.get().status().role() != ConsensusStatus.Role.CANDIDATE || !hasConnectedQuorum(), timing.election());
         CompletableFuture<Void> confirmed = new CompletableFuture<>();
         consensus.get().beginLeaving(() -> confirmed.complete(null));
         waits.until(confirmed::isDone, timing.requestTimeout());
@@ -204,20 +206,26 @@ public final class LeadershipHandover {
 
     /** True if requests of this member can still be committed: it is the only voter, or it is connected to a quorum or to its leader. */
     public boolean canCommit() {
-        return otherVoters().isEmpty() || hasConnectedQuorum() || parts.consensus().get().map(Consensus::status)
+        return otherVoters().isEmpty() || hasConnectedQuorum() || isConnectedToLeader();
+    }
+
+    /** True if another member leads and is connected. */
+    public boolean isConnectedToLeader() {
+        return parts.consensus().get().map(Consensus::status)
                 .filter(now -> now.leader() != 0 && !now.isLeader() && links.connectedForNanos(now.leader()).isPresent()).isPresent();
     }
 
-    /**
-     * Members of Go etcd cannot propose again, so their proposals are passed on from here. A read request follows them on the same connection: its answer
-     * shows that they have arrived.
-     */
+    /** Members of Go etcd cannot propose again, so their proposals are passed on from here. */
     private void awaitSuccessor(Consensus consensus) {
         BooleanSupplier passedOn = () -> consensus.status().leader() != 0 && !consensus.holdsForwardedProposals();
         waits.until(() -> passedOn.getAsBoolean() || !hasConnectedQuorum(), timing.election().multipliedBy(MAX_SUCCESSOR_ELECTIONS));
-        if (!passedOn.getAsBoolean() || consensus.status().isLeader()) {
-            return;
+        if (passedOn.getAsBoolean() && !consensus.status().isLeader()) {
+            awaitArrival(consensus);
         }
+    }
+
+    /** Waits until the leader has the proposals that were sent to it: it answers a read request that follows them on the same connection. */
+    public void awaitArrival(Consensus consensus) {
         CompletableFuture<Void> answered = new CompletableFuture<>();
         consensus.readIndex(new ReadIndexReply() {
             @Override

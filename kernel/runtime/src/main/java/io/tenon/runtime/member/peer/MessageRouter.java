@@ -44,6 +44,10 @@ public final class MessageRouter implements MessageSink {
     public Forwarding forwardingTo(long leader) {
         for (PeerTransport transport : transports) {
             if (transport.reaches(leader)) {
+                if (!transport.hasIdentified(leader)) {
+                    // Sent without a term, the proposal could not be proposed again if the leader changes.
+                    return Forwarding.UNREACHABLE;
+                }
                 return transport.acceptsProposalTerms(leader) ? Forwarding.WITH_TERM : Forwarding.WITHOUT_TERM;
             }
         }

@@ -1,12 +1,16 @@
 package io.tenon.runtime.member.seat;
 
 import io.tenon.api.config.NodeConfig.Timing;
+import io.tenon.api.consensus.Consensus;
+import io.tenon.api.consensus.ConsensusStatus;
+import io.tenon.api.consensus.Message;
+import io.tenon.api.consensus.MessageType;
 import io.tenon.runtime.member.NodeParts;
 import io.tenon.runtime.member.leader.LeadershipHandover;
 import io.tenon.runtime.member.loop.WaitStrategy;
 import io.tenon.runtime.member.peer.Transports;
 import io.tenon.spi.transport.PeerTransport;
-import java.time.Duration;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,11 +25,12 @@ final class TransportSeat implements Seat<PeerTransport> {
     private final Transports transports;
     private final LeadershipHandover leadership;
     private final WaitStrategy waits;
-    private final Duration requestTimeout;
+    private final Timing timing;
+    private boolean held;
 
     TransportSeat(NodeParts parts, LeadershipHandover leadership, Timing timing, MemberSeats.Host host) {
         this.parts = parts;
-        requestTimeout = timing.requestTimeout();
+        this.timing = timing;
         transports = host.transports();
         this.leadership = leadership;
         waits = host.waits();
@@ -45,10 +50,28 @@ final class TransportSeat implements Seat<PeerTransport> {
     public void settle() {
         parts.messageRouter().transports(transports.inOrder());
         if (!transports.inOrder().isEmpty()) {
+            if (held) {
+                held = false;
+                rejoinLeader();
+            }
             parts.consensus().releaseProposals();
             leadership.stay(LeadershipHandover.Reason.TRANSPORT);
             // The proposals that waited are sent at a tick.
             parts.applyLoop().tickSoon();
+        }
+    }
+
+    /**
+     * Proposals that found no connection would wait for the next tick, and the leader would send the missed entries only after its next heartbeat. So the last
+     * heartbeat is repeated once the leader is connected, which Raft tolerates of every message.
+     */
+    private void rejoinLeader() {
+        Optional<Consensus> consensus = parts.consensus().get().filter(now -> now.status().leader() != 0 && !now.status().isLeader());
+        if (consensus.isPresent() && waits.until(leadership::isConnectedToLeader, timing.heartbeat())) {
+            ConsensusStatus now = consensus.get().status();
+            if (now.leader() != 0 && !now.isLeader()) {
+                consensus.get().receive(Message.of(MessageType.HEARTBEAT, now.id(), now.leader(), now.term()));
+            }
         }
     }
 
@@ -62,7 +85,12 @@ final class TransportSeat implements Seat<PeerTransport> {
             leadership.leave(LeadershipHandover.Reason.TRANSPORT);
             if (hasOtherMembers()) {
                 parts.consensus().holdProposals();
-                waits.until(() -> parts.pipeline().underWay() <= 0 || !leadership.hasConnectedLeader(), requestTimeout);
+                held = true;
+                if (!waits.until(() -> parts.pipeline().underWay() <= 0 || !leadership.hasConnectedLeader(), timing.heartbeat())) {
+                    // Their arrival is enough. One that a broken connection has lost is never applied, and a leader that transfers leadership to this member
+                    // keeps them until the update is over.
+                    parts.consensus().get().ifPresent(leadership::awaitArrival);
+                }
                 LOG.info("proposals wait for a transport under-way={}", parts.pipeline().underWay());
             }
         }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.tenon.api.loop.LoopHost;
 import io.tenon.runtime.member.leader.LeadershipHandover.Reason;
 import io.tenon.spi.consensus.ConsensusProvider;
+import io.tenon.spi.consensus.MessageSink.Forwarding;
 import io.tenon.spi.election.ElectionOption;
 import io.tenon.spi.election.ElectionRule;
 import io.tenon.spi.log.LogBeginning;
@@ -17,6 +18,7 @@ import io.tenon.spi.log.LogLocation;
 import io.tenon.spi.log.LogSession;
 import io.tenon.spi.log.LogStore;
 import io.tenon.spi.state.Handover;
+import io.tenon.spi.transport.PeerTransport;
 import io.tenon.testkit.state.RecordedReply;
 import io.tenon.wire.etcdserverpb.CompactionRequest;
 import io.tenon.wire.etcdserverpb.InternalRaftRequest;
@@ -159,6 +161,35 @@ class ConsensusSeatTest {
     }
 
     @Test
+    void candidateFinishesItsElectionBeforeItLeaves() {
+        member.lead(WARM, COLD);
+        member.campaignFor(Duration.ofMillis(200));
+        assertTrue(member.leadership.leave(Reason.UPDATE));
+        assertEquals(List.of("raft hands over to 2"), member.happened);
+    }
+
+    @Test
+    void nextTransportRepeatsTheLastHeartbeat() throws Exception {
+        member.lead(WARM, COLD);
+        member.leader = 2;
+        PeerTransport transport = member.transports.inOrder().getFirst();
+        member.withdraw(transport);
+        member.transports.add(transport);
+        member.deploy(transport);
+        assertEquals(List.of("raft hears of leader 2"), member.happened);
+    }
+
+    @Test
+    void proposalsWaitUntilTheLeaderIsIdentified() throws Exception {
+        member.lead(WARM, COLD);
+        member.deploy(member.transports.inOrder().getFirst());
+        member.disconnected.add(2L);
+        assertEquals(Forwarding.UNREACHABLE, member.parts.messageRouter().forwardingTo(2));
+        member.disconnected.clear();
+        assertEquals(Forwarding.WITH_TERM, member.parts.messageRouter().forwardingTo(2));
+    }
+
+    @Test
     void nextVoterIsTriedAfterAFailedTransfer() {
         member.lead(WARM, COLD);
         member.unresponsive.add(2L);
@@ -196,12 +227,13 @@ class ConsensusSeatTest {
     }
 
     @Test
-    void transportStaysWhileTheLeaderMayAnswer() throws Exception {
+    void transportWaitsForArrivalNotForALostProposal() throws Exception {
         member.lead(WARM, COLD);
         member.leader = 2;
         RecordedReply<Object> reply = propose();
         member.withdraw(member.transports.inOrder().getFirst());
-        assertTrue(reply.done(), "the request has timed out meanwhile");
+        assertEquals(1, member.readRequests, "the leader has confirmed the arrival");
+        assertFalse(reply.done(), "all other requests would have waited until this one timed out");
     }
 
     @Test

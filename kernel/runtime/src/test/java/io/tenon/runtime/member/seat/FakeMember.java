@@ -83,6 +83,8 @@ final class FakeMember implements WaitStrategy, DeployedProviders {
     private long applied;
     /** The leader that consensus reports. */
     long leader = 2;
+    int readRequests;
+    private OptionalLong winsAtNanos = OptionalLong.empty();
     private final ManualLoopHost host = new ManualLoopHost();
     private final FakeEngineSession rows = new FakeEngineSession();
     private final List<Object> deployed = new ArrayList<>();
@@ -216,13 +218,14 @@ final class FakeMember implements WaitStrategy, DeployedProviders {
         return start -> {
             happened.add(name + " started with " + start.rules());
             return (Consensus) proxy((_, method, arguments) -> switch (method.getName()) {
-                case "status" -> new ConsensusStatus(1, leader == 1 ? Role.LEADER : Role.FOLLOWER, leader, 1, 0, 0, false, Set.of());
+                case "status" -> status();
                 case "propose" -> proposed.add((Proposal) arguments[0]) ? null : name;
                 case "changeRules" -> happened.add(name + " goes by " + arguments[0]) ? null : name;
                 case "receive" -> happened.add(name + " hears of leader " + ((Message) arguments[0]).from());
                 case "progress" -> tellProgress(arguments[0]);
                 case "transferLeadership" -> transfer(name, (Long) arguments[0]);
                 case "readIndex" -> {
+                    readRequests++;
                     ((ReadIndexReply) arguments[0]).confirmed(0);
                     yield name;
                 }
@@ -231,6 +234,18 @@ final class FakeMember implements WaitStrategy, DeployedProviders {
                 default -> throw new AssertionError(method);
             }, Consensus.class);
         };
+    }
+
+    private ConsensusStatus status() {
+        if (winsAtNanos.isPresent() && host.nowNanos() - winsAtNanos.getAsLong() < 0) {
+            return new ConsensusStatus(1, Role.CANDIDATE, 0, 1, 0, 0, false, Set.of());
+        }
+        return new ConsensusStatus(1, leader == 1 ? Role.LEADER : Role.FOLLOWER, leader, 1, 0, 0, false, Set.of());
+    }
+
+    /** After {@link #lead}: the member is only a candidate for this time. */
+    void campaignFor(Duration time) {
+        winsAtNanos = OptionalLong.of(host.nowNanos() + time.toNanos());
     }
 
     @SuppressWarnings("unchecked") // The type of the method's argument.
@@ -257,6 +272,7 @@ final class FakeMember implements WaitStrategy, DeployedProviders {
                 (_, method, arguments) -> switch (method.getName()) {
                     case "name" -> "connected";
                     case "order" -> 1;
+                    case "hasIdentified" -> !disconnected.contains(arguments[0]);
                     case "connectedForNanos" -> disconnected.contains(arguments[0]) ? OptionalLong.empty()
                             : OptionalLong.of((arguments[0].equals(2L) ? second : third).toNanos());
                     default -> true;
