@@ -19,7 +19,7 @@
   <modules>
     <module>kernel</module>
     <module>bundles</module>
-    <module>distribution/harness</module>
+    <module>distribution/tests/harness</module>
     <!-- Before the image, which takes it in. -->
     <module>distribution/bench</module>
     <module>distribution/offline</module>
@@ -343,7 +343,7 @@
             <phase>pre-integration-test</phase>
             <goals><goal>exec</goal></goals>
             <configuration>
-              <executable>${project.basedir}/distribution/test-programs/fetch</executable>
+              <executable>${project.basedir}/distribution/tests/programs/fetch</executable>
               <arguments>
                 <argument>${test.programs}</argument>
                 <!-- Without integration tests there is nothing to fetch. -->
@@ -430,9 +430,9 @@
       <activation><property><name>embedded</name></property></activation>
       <properties><skipTests>true</skipTests><java.checks.off>-XepDisableAllChecks</java.checks.off></properties>
       <modules>
-        <module>distribution/embedded-host</module>
-        <module>distribution/embedded</module>
-        <module>distribution/embedded-runtime</module>
+        <module>distribution/embedded/host</module>
+        <module>distribution/embedded/api</module>
+        <module>distribution/embedded/runtime</module>
       </modules>
     </profile>
     <profile>
@@ -459,20 +459,20 @@
         </pluginManagement>
       </build>
       <modules>
-        <module>distribution/simulator</module>
-        <module>distribution/members</module>
+        <module>distribution/tests/simulator</module>
+        <module>distribution/tests/members</module>
         <!-- For others to copy; deployed into a running node by the tests that follow. -->
         <module>distribution/template</module>
-        <module>distribution/blackbox</module>
-        <module>distribution/chaos</module>
-        <module>distribution/browser</module>
+        <module>distribution/tests/blackbox</module>
+        <module>distribution/tests/chaos</module>
+        <module>distribution/tests/browser</module>
         <module>distribution/packages</module>
-        <module>distribution/embedded-host</module>
-        <module>distribution/embedded</module>
-        <module>distribution/embedded-runtime</module>
-        <module>distribution/test-programs</module>
+        <module>distribution/embedded/host</module>
+        <module>distribution/embedded/api</module>
+        <module>distribution/embedded/runtime</module>
+        <module>distribution/tests/programs</module>
         <!-- Last: it reads what the others have built. -->
-        <module>distribution/tidy</module>
+        <module>distribution/tests/tidy</module>
       </modules>
     </profile>
     <profile>

@@ -3,17 +3,27 @@ package io.tenon.testkit.process;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Programs that integration tests need and a machine may lack: {@code etcd}, {@code etcdctl}, {@code etcdutl} and {@code script}. The build fetches them by
- * {@code distribution/test-programs/fetch}; the path is never searched. The system property {@code tenon.test.programs} is for programs that run elsewhere
+ * {@code distribution/tests/programs/fetch}; the path is never searched. The system property {@code tenon.test.programs} is for programs that run elsewhere
  * than in a module of {@code distribution}.
  */
 public final class TestPrograms {
-    private static final Path FOLDER = Path.of(System.getProperty("tenon.test.programs", "../../target/etcd/usr/bin")).toAbsolutePath().normalize();
+    private static final Path FOLDER = Optional.ofNullable(System.getProperty("tenon.test.programs")).map(Path::of)
+            .orElseGet(() -> sourceRoot().resolve("target/etcd/usr/bin")).toAbsolutePath().normalize();
 
     private TestPrograms() {
+    }
+
+    /** Tests run in the folder of their module, at any depth below the root. Outside of the source tree, this is the working directory. */
+    private static Path sourceRoot() {
+        Path here = Path.of("").toAbsolutePath();
+        return Stream.iterate(here, Objects::nonNull, Path::getParent).filter(folder -> Files.isDirectory(folder.resolve("distribution/tests/programs")))
+                .findFirst().orElse(here);
     }
 
     /** The program, or empty if this machine cannot have it. */
@@ -21,11 +31,11 @@ public final class TestPrograms {
         return Optional.of(FOLDER.resolve(name)).filter(Files::isExecutable);
     }
 
-    /** Why a program is missing; tests are skipped with this text, and {@code distribution/test-programs/skipped} looks for its beginning. */
+    /** Why a program is missing; tests are skipped with this text, and {@code distribution/tests/programs/skipped} looks for its beginning. */
     public static String missing() {
         Path reason = FOLDER.resolve("../../missing").normalize();
         try {
-            return "etcd and its tools are missing: " + (Files.exists(reason) ? Files.readString(reason).strip() : "run distribution/test-programs/fetch");
+            return "etcd and its tools are missing: " + (Files.exists(reason) ? Files.readString(reason).strip() : "run distribution/tests/programs/fetch");
         } catch (IOException unreadable) {
             return "etcd and its tools are missing, and the reason cannot be read: " + unreadable;
         }

@@ -1,0 +1,303 @@
+package io.tenon.browser;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.gson.JsonParser;
+import com.google.protobuf.ByteString;
+import io.tenon.harness.Await;
+import io.tenon.harness.CommandResult;
+import io.tenon.harness.ServerAddresses;
+import io.tenon.harness.ServerKind;
+import io.tenon.harness.ServerProcess;
+import io.tenon.testkit.FreePorts;
+import io.tenon.testkit.TestAuthority;
+import io.tenon.wire.authpb.Permission;
+import io.tenon.wire.etcdserverpb.AuthEnableRequest;
+import io.tenon.wire.etcdserverpb.AuthRoleAddRequest;
+import io.tenon.wire.etcdserverpb.AuthRoleGrantPermissionRequest;
+import io.tenon.wire.etcdserverpb.AuthUserAddRequest;
+import io.tenon.wire.etcdserverpb.AuthUserGrantRoleRequest;
+import io.tenon.wire.etcdserverpb.CompactionRequest;
+import io.tenon.wire.etcdserverpb.DeleteRangeRequest;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.net.Socket;
+import java.net.URI;
+import java.net.URLConnection;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyStore;
+import java.security.cert.CertificateFactory;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import javax.net.SocketFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.openqa.selenium.Keys;
+
+/** Who gets into the console, and what each caller may do. */
+class AccessIT {
+    /** The method, the path and the right of a row in the table of the API. */
+    private static final Pattern DOCUMENTED = Pattern.compile("\\| `(GET|PUT|POST|DELETE) ([\\w/]+)[^`]*` \\| (anyone|user|root|owner) \\|");
+    /** Shorter than Jetty's idle timeout, which would end the connections that a test keeps waiting. */
+    private static final int READ_TIMEOUT_MILLIS = 25_000;
+
+    @TempDir
+    private Path folder;
+
+    /** Writes HTTP itself, because clients do not let the caller choose the header Host. */
+    private record Client(SocketFactory sockets, int port, String token) {
+
+        static Client of(String address) {
+            return new Client(SocketFactory.getDefault(), URI.create(address).getPort(), address.substring(address.indexOf("#t=") + 3));
+        }
+
+        Client with(String other) {
+            return new Client(sockets, port, other);
+        }
+
+        /** Sends the head of a request, and no body. The caller closes the socket. */
+        Socket begin(String request, int bodyBytes) throws IOException {
+            Socket socket = sockets.createSocket("127.0.0.1", port);
+            socket.setSoTimeout(READ_TIMEOUT_MILLIS);
+            socket.getOutputStream().write((request + " HTTP/1.1\r\nHost: 127.0.0.1\r\nAuthorization: Bearer " + token + "\r\nContent-Length: " + bodyBytes
+                    + "\r\n\r\n").getBytes(StandardCharsets.UTF_8));
+            return socket;
+        }
+
+        String send(String request, String host, String body, String... headers) throws IOException {
+            try (Socket socket = sockets.createSocket("127.0.0.1", port)) {
+                socket.setSoTimeout(READ_TIMEOUT_MILLIS);
+                socket.getOutputStream().write((request + " HTTP/1.1\r\nHost: " + host + "\r\nConnection: close\r\nAuthorization: Bearer " + token + "\r\n"
+                        + String.join("", headers) + "Content-Length: " + body.length() + "\r\n\r\n" + body).getBytes(StandardCharsets.UTF_8));
+                return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            }
+        }
+
+        int status(String request) throws IOException {
+            return statusOf(send(request, "127.0.0.1:" + port, ""));
+        }
+
+        String body(String request, String body) throws IOException {
+            return send(request, "127.0.0.1:" + port, body).split("\r\n\r\n", 2)[1];
+        }
+
+        Client logIn(String user) throws IOException {
+            return with(JsonParser.parseString(body("POST /api/login?user=" + user, "secret")).getAsJsonObject().get("token").getAsString());
+        }
+    }
+
+    private static int statusOf(String answer) {
+        return Integer.parseInt(answer.split(" ", 3)[1]);
+    }
+
+    /** The requests of {@code docs/console-api.md} that need one of these rights. */
+    private static List<String> documented(String... rights) throws IOException {
+        Matcher rows = DOCUMENTED.matcher(Files.readString(Path.of("../../../docs/console-api.md")));
+        List<String> requests = rows.results().filter(row -> List.of(rights).contains(row.group(3))).map(row -> row.group(1) + " /api/" + row.group(2)).toList();
+        assertFalse(requests.isEmpty());
+        return requests;
+    }
+
+    @Test
+    void ownersPortNeedsItsTokenHostAndOrigin() throws Exception {
+        try (ConsoleNode node = ConsoleNode.start(folder)) {
+            Client owner = Client.of(ConsoleNode.address(node.console()));
+            Client viewer = Client.of(ConsoleNode.address(node.console("--read-only")));
+            for (String request : documented("user", "root", "owner")) {
+                assertEquals(401, owner.with("").status(request), request);
+                assertEquals(401, owner.with(viewer.token).status(request), request);
+                if (!request.startsWith("GET")) {
+                    assertEquals(403, viewer.status(request), request);
+                }
+            }
+            assertEquals(200, viewer.status("GET /api/folder"));
+            assertEquals(421, statusOf(owner.send("GET /api/folder", "rebound.example:" + owner.port, "")));
+            assertEquals(421, statusOf(owner.send("GET /", "127.0.0.1.example", "")));
+            assertEquals(403, statusOf(owner.send("PUT /api/key?key=a&expected=0", "localhost:1", "", "Origin: http://localhost:2\r\n")));
+            assertEquals(403, statusOf(owner.send("GET /api/folder", "localhost:1", "", "Origin: null\r\n")));
+            assertTrue(node.get("a").isEmpty());
+            // As behind a forwarded port.
+            assertEquals(200, statusOf(owner.send("PUT /api/key?key=a&expected=0", "localhost:1", "", "Origin: http://localhost:1\r\n")));
+            assertEquals(200, statusOf(owner.send("GET /api/folder", "[::1]:1", "")));
+            assertTrue(owner.send("GET /", "localhost", "").contains("frame-ancestors 'none'"));
+            for (String path : List.of("/../META-INF/MANIFEST.MF", "/%2e%2e/OSGI-INF/x.js", "/lib", "/api/key?key=%ff", "/api/key", "/api/charts?after=x",
+                    "/api/lease?id=--help", "/api/folder?prefix=a&from=b")) {
+                assertEquals(4, owner.status("GET " + path) / 100, path);
+            }
+            assertTrue(owner.body("POST /api/bundles/upload", "no jar").contains("no complete jar"));
+        }
+    }
+
+    @Test
+    void portClosesWithItsCommandAndReopensWithNewToken() throws Exception {
+        int port = FreePorts.next();
+        try (ConsoleNode node = ConsoleNode.start(folder)) {
+            ServerProcess console = node.console("--port", Integer.toString(port));
+            Client first = Client.of(ConsoleNode.address(console));
+            CommandResult taken = CommandResult.of(ServerKind.TENON.requireProgram().toString(), "console", "--data-dir", folder.resolve("m1").toString(),
+                    "--port=" + port);
+            assertTrue(taken.exitCode() == 2 && taken.err().contains("cannot listen on 127.0.0.1:" + port), taken.output());
+
+            node.shell().run("update console").ok();
+            Client second = Await.value("a new address", () -> Client.of(ConsoleNode.address(console)), client -> !client.equals(first));
+            assertEquals(List.of(port, 401, 200), List.of(second.port, first.status("GET /api/session"), second.status("GET /api/session")));
+
+            node.shell().run("update shell");
+            Client third = Await.value("another address", () -> Client.of(ConsoleNode.address(console)), client -> !client.equals(second));
+            assertEquals(List.of(401, 200), List.of(second.status("GET /api/session"), third.status("GET /api/session")));
+
+            console.kill();
+            Await.until("a closed port", () -> !new ServerAddresses("127.0.0.1", port, 0, 0).isOpen());
+        }
+    }
+
+    @Test
+    void watchSaysWhereToContinue() throws Exception {
+        try (ConsoleNode node = ConsoleNode.start(folder)) {
+            node.put("a", "");
+            Client owner = Client.of(ConsoleNode.address(node.console()));
+            URLConnection watch = URI.create("http://127.0.0.1:" + owner.port + "/api/watch").toURL().openConnection();
+            watch.setRequestProperty("Authorization", "Bearer " + owner.token);
+            try (BufferedReader lines = new BufferedReader(new InputStreamReader(watch.getInputStream(), StandardCharsets.UTF_8))) {
+                Await.value("a line with the first revision", lines::readLine, "{\"events\":[],\"next\":3}"::equals);
+                node.put("b", "");
+                assertTrue(Await.value("an event", lines::readLine, line -> line.contains("put")).endsWith("\"next\":4}"));
+            }
+        }
+    }
+
+    /** The user alice may read and write below /app/. */
+    private static void enableAuthentication(ConsoleNode node) {
+        node.put("/app/name", "hers");
+        node.put("/secret/name", "not hers");
+        node.call("KV/Compact", CompactionRequest.newBuilder().setRevision(5).setPhysical(true));
+        for (String[] user : new String[][] {{"root", "root"}, {"alice", "app"}}) {
+            node.call("Auth/UserAdd", AuthUserAddRequest.newBuilder().setName(user[0]).setPassword("secret"));
+            node.call("Auth/RoleAdd", AuthRoleAddRequest.newBuilder().setName(user[1]));
+            node.call("Auth/UserGrantRole", AuthUserGrantRoleRequest.newBuilder().setUser(user[0]).setRole(user[1]));
+        }
+        node.call("Auth/RoleGrantPermission", AuthRoleGrantPermissionRequest.newBuilder().setName("app").setPerm(Permission.newBuilder()
+                .setPermType(Permission.Type.READWRITE).setKey(ByteString.copyFromUtf8("/app/")).setRangeEnd(ByteString.copyFromUtf8("/app0"))));
+        node.call("Auth/AuthEnable", AuthEnableRequest.newBuilder());
+    }
+
+    @Test
+    void usersPortObeysRoles() throws Exception {
+        int port = FreePorts.next();
+        TestAuthority authority = TestAuthority.in(folder);
+        TestAuthority.Issued issued = authority.issue("console", "ip:127.0.0.1");
+        try (ConsoleNode node = ConsoleNode.start(folder, "--bcrypt-cost=4", "--tenon-console-url=https://127.0.0.1:" + port,
+                "--tenon-console-cert-file=" + issued.certificate(), "--tenon-console-key-file=" + issued.key())) {
+            node.awaitPrinted("serving the console");
+            Await.until("the bundle history", () -> node.shell().run("deleted").exitCode() == 0);
+            node.put("/app/old", "of the tenant before");
+            node.call("KV/DeleteRange", DeleteRangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("/app/old")));
+            enableAuthentication(node);
+            Client stranger = new Client(trusting(authority.certificate()), port, "");
+            Client alice = stranger.logIn("alice");
+            Client root = stranger.logIn("root");
+            for (String request : documented("user", "root", "owner")) {
+                assertEquals(401, stranger.status(request), request);
+            }
+            for (String request : documented("root", "owner")) {
+                assertEquals(403, alice.status(request), request);
+            }
+            for (String request : documented("owner")) {
+                assertEquals(403, root.status(request), request);
+            }
+            for (String request : List.of("GET /api/key?key=", "GET /api/value?key=", "GET /api/history?key=", "GET /api/folder?prefix=",
+                    "GET /api/search?prefix=", "PUT /api/key?expected=1&key=", "DELETE /api/key?expected=1&key=", "DELETE /api/folder?revision=1&prefix=")) {
+                assertEquals(403, alice.status(request + "/secret/name"), request);
+                assertEquals(request.startsWith("GET") ? 200 : 409, alice.status(request + "/app/name"), request);
+            }
+            assertEquals(403, alice.status("GET /api/watch?prefix=/"));
+            assertEquals(403, alice.status("GET /api/user?name=root"));
+            assertNotEquals(200, statusOf(stranger.send("POST /api/login?user=alice", "127.0.0.1", "wrong")));
+            assertEquals(400, statusOf(root.send("GET /api/session", "not-in-the-certificate.example", "")));
+            Client owner = Client.of(ConsoleNode.address(node.console()));
+            assertEquals(200, owner.status("PUT /api/key?key=/secret/owner&expected=0"));
+            assertOnlyRootReadsTheBin(alice, root);
+            assertSlowCallersLeaveThePortToOthers(alice, root, owner);
+            logInByKeyboard(port);
+        }
+    }
+
+    private static void assertOnlyRootReadsTheBin(Client alice, Client root) throws Exception {
+        String value = "GET /api/value?key=/app/old&revision=2";
+        Await.until("the deleted value in the bin", () -> root.body("GET /api/deleted", "").contains("\"bin\""));
+        assertEquals("of the tenant before", root.body(value, ""));
+        assertTrue(alice.body(value, "").contains("required revision has been compacted"));
+        assertEquals("[]", alice.body("GET /api/history?key=/app/old", ""));
+    }
+
+    private static int readStatus(Socket socket) throws IOException {
+        return statusOf(new String(socket.getInputStream().readNBytes("HTTP/1.1 200 ".length()), StandardCharsets.UTF_8));
+    }
+
+    private static void assertSlowCallersLeaveThePortToOthers(Client alice, Client root, Client owner) throws IOException {
+        List<Socket> open = new ArrayList<>();
+        try {
+            List<Integer> statuses = new ArrayList<>();
+            for (Client client : List.of(alice, alice, alice, alice, alice, alice, alice, root, owner)) {
+                open.add(client.begin("GET /api/watch?prefix=/app/", 0));
+                statuses.add(readStatus(open.getLast()));
+            }
+            assertEquals(List.of(200, 200, 200, 200, 200, 200, 503, 200, 200), statuses);
+            // More than the port has threads and connections.
+            for (int login = 0; login < 140; login++) {
+                open.add(root.with("").begin("POST /api/login?user=alice", 4000));
+            }
+            assertEquals(200, root.logIn("root").status("GET /api/session"));
+        } finally {
+            for (Socket socket : open) {
+                socket.close();
+            }
+        }
+    }
+
+    private void logInByKeyboard(int port) throws IOException {
+        try (Browser browser = new Browser(folder, Browser.Scheme.LIGHT)) {
+            browser.open("https://127.0.0.1:" + port + "/#/keys", "Log in to Tenon");
+            browser.type("input[name=user]", "alice", Keys.TAB, "secret", Keys.ENTER);
+            browser.awaitText("You may read /app/ prefix");
+            assertFalse(browser.text().contains("Bundles"));
+            browser.click("/app/");
+            browser.click("name");
+            browser.awaitText("hers");
+            browser.click("Log out");
+            browser.type("input[name=user]", "root", Keys.TAB, "secret", Keys.ENTER);
+            browser.click("Users");
+            browser.click("alice");
+            browser.awaitText("read and write keys that begin with /app/ app");
+            browser.type("input[name=key]", "/secret/name", Keys.ENTER);
+            browser.awaitText("alice may not read and may not write /secret/name");
+            browser.type("input[name=key]", "/app/x", Keys.ENTER);
+            browser.awaitText("alice may read and may write /app/x");
+            assertEquals(List.of(), browser.errors());
+        }
+    }
+
+    private static SocketFactory trusting(Path authority) throws Exception {
+        KeyStore trusted = KeyStore.getInstance("PKCS12");
+        trusted.load(null, null);
+        try (InputStream in = Files.newInputStream(authority)) {
+            trusted.setCertificateEntry("authority", CertificateFactory.getInstance("X.509").generateCertificate(in));
+        }
+        TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+        trust.init(trusted);
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(null, trust.getTrustManagers(), null);
+        return context.getSocketFactory();
+    }
+}

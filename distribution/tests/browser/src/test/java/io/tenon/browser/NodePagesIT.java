@@ -1,0 +1,127 @@
+package io.tenon.browser;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.tenon.harness.Await;
+import io.tenon.harness.ServerKind;
+import io.tenon.harness.ServerProcess;
+import io.tenon.wire.etcdserverpb.AlarmRequest;
+import io.tenon.wire.etcdserverpb.AlarmType;
+import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The pages about the node and its cluster. */
+class NodePagesIT {
+    private static final Path TEMPLATE = Path.of(System.getProperty("tenon.template", "../../template/target/storage-example-1.0.0.jar"))
+            .toAbsolutePath().normalize();
+
+    @TempDir
+    private Path folder;
+
+    @Test
+    void overviewNamesProblemsBesideAGoMember() throws Exception {
+        assumeTrue(ServerKind.ETCD.program().isPresent(), ServerKind.ETCD::remedy);
+        try (Browser browser = new Browser(folder, Browser.Scheme.LIGHT)) {
+            List<ConsoleNode> members = ConsoleNode.cluster(folder, ConsoleNode.SHORT_LIVED, List.of(ServerKind.TENON, ServerKind.TENON, ServerKind.ETCD));
+            try (ConsoleNode first = members.get(0); ConsoleNode second = members.get(1); ConsoleNode go = members.get(2)) {
+                browser.open(ConsoleNode.address(first.console()), "All members answer");
+                Await.value("lag and size of the Go member", browser::text, text -> text.matches(".* m3 \\w+ up \\w+ etcd 3\\.5\\.\\d+ 0 [0-9.]+ KiB .*"));
+                browser.go("compare");
+                browser.click("Compare now");
+                browser.awaitText("ll members have the same data");
+                browser.go("cluster");
+                go.call("Maintenance/Alarm", AlarmRequest.newBuilder().setAction(AlarmRequest.AlarmAction.ACTIVATE).setAlarm(AlarmType.NOSPACE).setMemberID(1));
+                browser.awaitText("etcdctl defrag --cluster && etcdctl alarm disarm");
+                go.pause();
+                browser.awaitText("m3 does not answer. Start it again, or remove it if it is lost. etcdctl member remove ");
+                second.kill();
+                browser.awaitText("There is no quorum, so nothing can be written. Start m2 or m3 again.");
+                browser.go("keys");
+                browser.awaitText("The store is empty.");
+                assertEquals(List.of(), browser.errors());
+            }
+        }
+    }
+
+    @Test
+    void uploadedEngineGetsTheDataAndShowsItsPage() throws Exception {
+        try (Browser browser = new Browser(folder, Browser.Scheme.LIGHT); ConsoleNode node = ConsoleNode.start(folder)) {
+            node.fill(1_000, number -> ConsoleNode.putOf("/key/" + number, "value"));
+            browser.open(ConsoleNode.address(node.console()), "All members answer");
+            browser.click("Bundles");
+            browser.click("Update lease");
+            browser.awaitText("lease 0.1.0 runs after");
+            browser.type("input[name=jar]", broken(TEMPLATE).toString());
+            browser.click("Deploy");
+            browser.awaitText("Rolled back: ");
+            browser.type("input[name=jar]", TEMPLATE.toString());
+            browser.click("Deploy");
+            browser.awaitText("1.0.0 runs after");
+
+            browser.click("Storage");
+            browser.find("select[name=engine]").sendKeys("example");
+            browser.click("Dry run");
+            browser.awaitText("Swap from mvstore to example?");
+            browser.click("Begin the swap");
+            browser.awaitText("Swapped from mvstore to example");
+            browser.click("Example");
+            browser.awaitText("The example bundle Engine example");
+
+            browser.click("Bundles");
+            browser.click("Stop history");
+            browser.click("Stop history");
+            browser.awaitText("history is stopped.");
+            browser.click("Deleted");
+            browser.awaitText("the bundle history, which restores keys, does not run");
+            node.shell().run("start history").ok();
+            browser.awaitText("No such deletion is recorded");
+            assertEquals("value", node.value("/key/7"));
+            assertEquals(List.of(), browser.errors());
+        }
+    }
+
+    /** A copy that lacks the class of a component. */
+    private Path broken(Path jar) throws IOException {
+        Path copy = Files.copy(jar, folder.resolve("broken.jar"));
+        try (FileSystem content = FileSystems.newFileSystem(copy)) {
+            Files.delete(content.getPath("com/example/storage/ExampleEngine.class"));
+        }
+        return copy;
+    }
+
+    @Test
+    void viewerSeesEveryPageInANarrowDarkWindow() throws Exception {
+        try (Browser browser = new Browser(folder, Browser.Scheme.DARK); ConsoleNode node = ConsoleNode.start(folder)) {
+            String key = "/narrow/" + "long".repeat(100);
+            node.put(key, "value".repeat(100));
+            ServerProcess console = node.console("--read-only");
+            browser.resize(500, 800);
+            browser.open(ConsoleNode.address(console), "read-only");
+            assertFalse(((String) browser.run("return location.href")).contains("t="));
+            assertEquals("rgb(17, 21, 28)", browser.run("return getComputedStyle(document.body).backgroundColor"));
+            for (String page : List.of("cluster", "keys?prefix=/narrow/", "key?key=" + key, "watch", "deleted", "leases", "users", "slow", "compare", "storage",
+                    "bundles")) {
+                browser.go(page);
+                assertEquals(List.of(0L, 0L), List.of(browser.count(".notice.error"), browser.count("button.danger, input[type=file]")), browser::text);
+                assertTrue((Boolean) browser.run("return document.documentElement.scrollWidth <= innerWidth"), page + " is wider than the window");
+            }
+            assertEquals(List.of(), browser.run("return performance.getEntriesByType('resource').map(r => r.name).filter(n => !n.startsWith(location.origin))"));
+
+            node.kill();
+            browser.awaitText("The node does not answer.");
+            node.start();
+            browser.awaitText("Open the address that bin/tenon console has printed.");
+            browser.open(ConsoleNode.address(console), "All members answer");
+            assertEquals(List.of(), browser.errors());
+        }
+    }
+}

@@ -1,0 +1,36 @@
+package io.tenon.chaos.swap;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.tenon.chaos.RequiredPrograms;
+import io.tenon.chaos.load.LoadSettings;
+import io.tenon.harness.ServerKind;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The short form of {@code distribution/tests/chaos/chaos swap}: fewer keys and requests, and one engine. */
+class SwapUnderLoadIT {
+    private static final List<String> ENGINES = List.of("rocksdb");
+    /** A sync that takes long on a busy disk is no reason for an election, of which requests would notice. */
+    private static final List<String> FLAGS = List.of("--election-timeout", "3000");
+
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    private Path folder;
+
+    @Test
+    void engineSwapsDoNotAffectClients() throws Exception {
+        RequiredPrograms.require(List.of(ServerKind.TENON));
+        LoadSettings settings = new LoadSettings(3, 180, 100, 3, 4, 4, 1);
+        SwapUnderLoad.Plan plan = new SwapUnderLoad.Plan(3, FLAGS, ENGINES, settings, new ConstantKeys(20_000, 256), 60, 16, 5, 5);
+        SwapUnderLoad.Report report = new SwapUnderLoad(plan, folder, System.err).run();
+        report.print(System.err);
+        assertEquals(List.of(), report.anomalies());
+        assertTrue(report.isClean(), () -> report.failures().toString());
+        assertEquals(1 + 3 * ENGINES.size(), report.lines().size());
+        report.lines().forEach(line -> assertTrue(line.summary().requests() > 100, line.toString()));
+    }
+}
