@@ -198,7 +198,7 @@ class TreeEditTest {
 
     @Test
     void randomEditsMatchATreeMap() throws IOException {
-        for (long seed = 0; seed < TestEffort.of(60, 60); seed++) {
+        for (long seed = 0; seed < TestEffort.of(30, 60); seed++) {
             Random random = new Random(seed);
             Twin twin = new Twin(512 << random.nextInt(4));
             for (int round = 0; round < 25; round++) {

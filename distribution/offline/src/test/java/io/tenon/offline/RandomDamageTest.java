@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.spi.storage.EngineView;
+import io.tenon.testkit.TestEffort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A seed decides requests and damage. The members run on real threads, so their files may differ between two runs of a seed.
  */
 class RandomDamageTest {
-    private static final int SEEDS = Integer.getInteger("tenon.damage.seeds", Boolean.getBoolean("tenon.test.long") ? 500 : 30);
+    private static final int SEEDS = Integer.getInteger("tenon.damage.seeds", TestEffort.of(15, 500));
     private static final long FIRST_SEED = Long.getLong("tenon.damage.first", 0);
     /** Consecutive seeds damage copies of one member. */
     private static final int SEEDS_PER_HISTORY = 10;

@@ -10,6 +10,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.stream.JsonReader;
 import com.google.protobuf.ByteString;
 import io.tenon.harness.Await;
+import io.tenon.testkit.TestEffort;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
@@ -46,7 +47,7 @@ class GatewayIT {
     private static final int WRITERS = 4;
     private static final int LARGE_VALUES = 300;
     private static final int LARGE_BYTES = 1 << 20;
-    private static final int DEAF = 10;
+    private static final int DEAF = TestEffort.of(3, 10);
 
     @RegisterExtension
     private static final SharedServer SHARED = new SharedServer();

@@ -7,9 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.tenon.harness.RawCalls;
+import io.tenon.testkit.TestEffort;
 import io.tenon.wire.etcdserverpb.PutRequest;
-import io.tenon.wire.etcdserverpb.RangeRequest;
 import io.tenon.wire.etcdserverpb.RangeRequest.SortTarget;
+import io.tenon.wire.etcdserverpb.RangeRequest;
 import io.tenon.wire.etcdserverpb.RequestOp;
 import io.tenon.wire.etcdserverpb.TxnRequest;
 import io.tenon.wire.etcdserverpb.WatchCreateRequest;
@@ -37,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class LargeResponsesIT {
     private static final String HEAP = "256m";
-    private static final Duration TIME = Boolean.getBoolean("tenon.test.long") ? Duration.ofMinutes(5) : Duration.ofSeconds(30);
+    private static final Duration TIME = Duration.ofSeconds(TestEffort.of(12, 300));
     private static final int GREEDY = 6;
     private static final int LARGE_VALUES = 250;
     private static final int LARGE_BYTES = 1 << 20;

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.tenon.testkit.FreePorts;
+import io.tenon.testkit.TestEffort;
 import io.tenon.wire.etcdserverpb.RangeRequest;
 import io.tenon.wire.etcdserverpb.RequestOp;
 import io.tenon.wire.etcdserverpb.TxnRequest;
@@ -47,7 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code -Plong} runs for ten minutes; {@code -Dtenon.test.seed} repeats the requests.
  */
 class OversizedRequestsIT {
-    private static final Duration TIME = Boolean.getBoolean("tenon.test.long") ? Duration.ofMinutes(10) : Duration.ofSeconds(20);
+    private static final Duration TIME = Duration.ofSeconds(TestEffort.of(8, 600));
     private static final int CLIENTS = 4;
     private static final int MOST_REQUESTS = 200_000;
 

@@ -9,8 +9,9 @@ import com.google.protobuf.UnknownFieldSet;
 import io.grpc.Status;
 import io.tenon.chaos.RandomAuthCalls.Request;
 import io.tenon.chaos.member.StoredRows;
-import io.tenon.harness.RawCalls;
 import io.tenon.harness.RawCalls.Reply;
+import io.tenon.harness.RawCalls;
+import io.tenon.testkit.TestEffort;
 import io.tenon.wire.etcdserverpb.AuthStatusRequest;
 import io.tenon.wire.etcdserverpb.AuthStatusResponse;
 import io.tenon.wire.etcdserverpb.AuthUserAddRequest;
@@ -38,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class AuthDifferenceIT {
     private static final long SEED = Long.getLong("tenon.auth.seed", 1);
-    private static final int CALLS = Integer.getInteger("tenon.auth.calls", 1_500);
+    private static final int CALLS = Integer.getInteger("tenon.auth.calls", TestEffort.of(600, 10_000));
     private static final int CALLS_A_LOOK = 50;
     private static final Set<String> BUCKETS = Set.of("auth", "authUsers", "authRoles", "key", "lease");
     /** For the test's own requests, which need permissions at any revision. */

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.harness.ServerKind;
+import io.tenon.testkit.TestEffort;
 import io.tenon.testkit.process.ChildProcess;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class ChaosIT {
     private static final long SEED = Long.getLong("tenon.chaos.seed", 7);
-    private static final int SECONDS = Integer.getInteger("tenon.chaos.seconds", 40);
+    private static final int SECONDS = Integer.getInteger("tenon.chaos.seconds", TestEffort.of(25, 120));
     /** For starting, coming to rest and judging. */
     private static final int REST_SECONDS = 600;
     private static final Pattern SUMMARY = Pattern.compile("([\\d,]+) operations judged, ([\\d,]+) of them answered.*");

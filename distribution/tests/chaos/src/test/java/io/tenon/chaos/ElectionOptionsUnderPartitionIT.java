@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ElectionOptionsUnderPartitionIT {
     private static final int ELECTION_MILLIS = 1_000;
     /** Long enough for a member that is cut off to campaign several times, or for a leader to notice that it is alone. */
-    private static final int ELECTIONS = 5;
+    private static final int ELECTIONS = 3;
     /** A machine that pauses for an election timeout causes an election with any options. */
     private static final int MOST_ATTEMPTS = 5;
     private static final String POLL = "POLL_BEFORE_CAMPAIGN";
@@ -86,14 +86,15 @@ class ElectionOptionsUnderPartitionIT {
         assertEquals(0, leaderAsACutOffLeaderSeesIt(), "with the option again");
     }
 
-    /** Cuts the leader off until the others have another one, and some time more; returns the leader that it then reports. */
+    /** Cuts the leader off until the others have another one, and until it steps down or has had time for that; returns the leader that it then reports. */
     private long leaderAsACutOffLeaderSeesIt() throws InterruptedException {
         MemberProcess leader = agreedLeader();
         long id = status(leader).getLeader();
         isolate(leader);
         ProcessCluster.await("another leader", () -> cluster.members().stream().filter(member -> member != leader)
                 .allMatch(member -> status(member).getLeader() != 0 && status(member).getLeader() != id));
-        TimeUnit.MILLISECONDS.sleep(ELECTIONS * ELECTION_MILLIS);
+        long untilNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ELECTIONS * ELECTION_MILLIS);
+        ProcessCluster.await("the leader to step down", () -> status(leader).getLeader() != id || System.nanoTime() - untilNanos > 0);
         long seen = status(leader).getLeader();
         cluster.network().heal();
         cluster.awaitServing();

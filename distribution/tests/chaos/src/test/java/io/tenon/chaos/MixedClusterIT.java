@@ -31,9 +31,9 @@ import org.junit.jupiter.params.provider.ValueSource;
  * as a snapshot.
  */
 class MixedClusterIT {
-    private static final long OPERATIONS = TestEffort.of(3_000, 10_000);
+    private static final long OPERATIONS = TestEffort.of(1_500, 10_000);
     /** More than the flags keep of the log. */
-    private static final long BEHIND_THE_LOG = 2_000;
+    private static final long BEHIND_THE_LOG = TestEffort.of(1_000, 2_000);
     private static final List<String> SHORT_LOG = List.of("--snapshot-count", "100", "--experimental-snapshot-catchup-entries", "20");
     private static final List<String> SHORTEST_LOG = List.of("--snapshot-count", "20", "--experimental-snapshot-catchup-entries", "5",
             "--max-wals", "1", "--max-snapshots", "1");

@@ -7,6 +7,7 @@ import io.tenon.blackbox.EtcdClient;
 import io.tenon.blackbox.InitialCluster;
 import io.tenon.harness.Await;
 import io.tenon.testkit.FreePorts;
+import io.tenon.testkit.TestEffort;
 import java.lang.ref.WeakReference;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Three nodes in this process, each in a framework of its own, form one cluster, over {@code transport-local} or over HTTP. */
 class EmbeddedClusterIT {
+    private static final int ROUNDS = Integer.getInteger("tenon.swap.rounds", TestEffort.of(2, 10));
     /** Its members cannot reach each other over HTTP. */
     private static final InitialCluster LOCAL = new InitialCluster(new TreeMap<>(Map.of("a", "http://127.0.0.1:" + FreePorts.refusing(),
             "b", "http://127.0.0.1:" + FreePorts.refusing(), "c", "http://127.0.0.1:" + FreePorts.refusing())));
@@ -190,7 +192,7 @@ class EmbeddedClusterIT {
             findings.longestMillis();
             long followers = 0;
             long leaders = 0;
-            for (int round = 1; round <= UpdateRounds.ROUNDS; round++) {
+            for (int round = 1; round <= ROUNDS; round++) {
                 nodes.get(follower()).update(bundle);
                 awaitProgress(findings, "the update of a follower in round " + round);
                 followers = Math.max(followers, findings.longestMillis());
@@ -203,7 +205,7 @@ class EmbeddedClusterIT {
             }
             assertEquals(List.of(), findings.wrong());
             System.err.printf("%s: %d updates of a follower, longest stall %d ms; %d of the leader, longest stall %d ms; 0 failed of %,d requests%n", bundle,
-                    UpdateRounds.ROUNDS, followers, UpdateRounds.ROUNDS, leaders, findings.answered());
+                    ROUNDS, followers, ROUNDS, leaders, findings.answered());
         } finally {
             loads.forEach(UpdateLoad::close);
         }

@@ -51,12 +51,12 @@ final class UpdateRounds {
             assertTrue(node.isActive(), bundle + " in round " + round);
             stalls.add(load.longestMillis());
             if (round == early) {
-                before = bundleLeaks.measure(node, bundle);
+                before = ROUNDS > EARLY ? bundleLeaks.measure(node, bundle) : bundleLeaks.current(node, bundle);
                 load.longestMillis(); // garbage collections delay clients
             }
         }
         double seconds = (System.nanoTime() - startNanos) / 1e9;
-        BundleLeaks.Figures after = bundleLeaks.measure(node, bundle);
+        BundleLeaks.Figures after = ROUNDS > EARLY ? bundleLeaks.measure(node, bundle) : bundleLeaks.awaitSpare(node, bundle, before);
         load.longestMillis();
         stalls.sort(null);
         System.err.printf("%s: %d updates, 0 failed of %,d requests (%.0f a second), stalls %d ms at the median, %d ms at the longest (%d ms before); "
@@ -70,7 +70,7 @@ final class UpdateRounds {
         if (ROUNDS > EARLY) {
             assertTrue(after.atMost(before), figures);
         } else {
-            assertTrue(after.loaders() <= 1 + BundleLeaks.SPARE && after.threads() <= before.threads() + BundleLeaks.SPARE_THREADS, figures);
+            assertTrue(after.hasOnlySpareBeyond(before), figures);
         }
     }
 
@@ -104,6 +104,10 @@ final class UpdateRounds {
                         && (compilerProfiles() || metaspaceBytes * 100 <= before.metaspaceBytes * 101);
             }
 
+            boolean hasOnlySpareBeyond(Figures before) {
+                return loaders <= 1 + SPARE && threads <= before.threads + SPARE_THREADS;
+            }
+
             @Override
             public String toString() {
                 return String.format("%d class loaders, %d threads, %.1f MiB of metaspace", loaders, threads, metaspaceBytes / 1048576.0);
@@ -113,6 +117,22 @@ final class UpdateRounds {
         /** Called before a bundle is updated. */
         void remember(EmbeddedNode node, String bundle) {
             generations.computeIfAbsent(bundle, _ -> new ArrayList<>()).add(new WeakReference<>(node.loader(bundle)));
+        }
+
+        /** The figures without waiting for anything to be freed. */
+        Figures current(EmbeddedNode node, String bundle) {
+            return new Figures(1 + old(bundle, node.loader(bundle)), countThreads(), metaspaceBytes());
+        }
+
+        /** Runs the collector until only the spare loaders and threads are left or the time is over, and returns the figures. */
+        Figures awaitSpare(EmbeddedNode node, String bundle, Figures before) throws InterruptedException {
+            long untilNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(COLLECT_SECONDS);
+            Figures now = current(node, bundle);
+            while (!now.hasOnlySpareBeyond(before) && System.nanoTime() - untilNanos < 0) {
+                TimeUnit.NANOSECONDS.sleep(Math.max(2 * collectionNanos(), TimeUnit.MILLISECONDS.toNanos(LOOK_MILLIS)));
+                now = current(node, bundle);
+            }
+            return now;
         }
 
         /** Runs the collector until nothing more is freed or the time is over, and returns the figures. */

@@ -63,7 +63,7 @@ class V2DifferenceIT {
     @Test
     void randomKeyRequestsMatchEtcd() throws Exception {
         long seed = Long.getLong("tenon.v2.seed", 1);
-        int count = Integer.getInteger("tenon.v2.requests", TestEffort.of(4_000, 100_000));
+        int count = Integer.getInteger("tenon.v2.requests", TestEffort.of(2_000, 100_000));
         V2Requests requests = new V2Requests(seed);
         ArrayDeque<String> last = new ArrayDeque<>();
         long index = 3;

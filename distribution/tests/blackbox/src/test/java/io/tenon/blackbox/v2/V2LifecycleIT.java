@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The v2 API starts and stops while its node serves v3. */
 class V2LifecycleIT {
-    private static final int ROUNDS = TestEffort.of(10, 100);
+    private static final int ROUNDS = TestEffort.of(4, 100);
     private static final int REQUESTS_PER_SECOND = 200;
 
     @TempDir

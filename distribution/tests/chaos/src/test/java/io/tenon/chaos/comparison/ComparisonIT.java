@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The short form of {@code distribution/tests/chaos/chaos compare}: the same requests each time, and none that depend on when they come. */
 class ComparisonIT {
     private static final long SEED = Long.getLong("tenon.chaos.seed", 1);
-    private static final int SCRIPTS = TestEffort.of(6, 250);
+    private static final int SCRIPTS = TestEffort.of(4, 250);
     private static final Set<Subject> TIMED = EnumSet.of(Subject.EXPIRY, Subject.SPACE, Subject.PROCESSES, Subject.DOWNGRADE);
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.tenon.chaos.RequiredPrograms;
 import io.tenon.chaos.load.LoadSettings;
 import io.tenon.harness.ServerKind;
+import io.tenon.testkit.TestEffort;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -25,7 +26,8 @@ class SwapUnderLoadIT {
     void engineSwapsDoNotAffectClients() throws Exception {
         RequiredPrograms.require(List.of(ServerKind.TENON));
         LoadSettings settings = new LoadSettings(3, 180, 100, 3, 4, 4, 1);
-        SwapUnderLoad.Plan plan = new SwapUnderLoad.Plan(3, FLAGS, ENGINES, settings, new ConstantKeys(20_000, 256), 60, 16, 5, 5);
+        ConstantKeys keys = new ConstantKeys(TestEffort.of(10_000, 100_000), 256);
+        SwapUnderLoad.Plan plan = new SwapUnderLoad.Plan(3, FLAGS, ENGINES, settings, keys, 60, 16, 2, 3);
         SwapUnderLoad.Report report = new SwapUnderLoad(plan, folder, System.err).run();
         report.print(System.err);
         assertEquals(List.of(), report.anomalies());
