@@ -268,9 +268,10 @@ public final class ClientPorts implements AutoCloseable {
         services.endWaiting(STOPPED);
         services.endStreams(STOPPED);
         long begunNanos = System.nanoTime();
-        http.close(unanswered -> continueDrain(begunNanos, () -> unanswered.getAsBoolean() && keepWaiting.getAsBoolean()));
+        // A JSON call with a chunked body is known to be complete only by its gRPC call.
+        http.close(waiting -> continueDrain(begunNanos, () -> (waiting.getAsBoolean() || services.hasShortCalls()) && keepWaiting.getAsBoolean()));
         try {
-            if (!awaitCalls(keepWaiting)) {
+            if (!awaitCalls(begunNanos, keepWaiting)) {
                 services.endCalls(STOPPED);
                 if (!awaitTermination(GOODBYE_MILLIS)) {
                     servers().forEach(Server::shutdownNow);
@@ -286,8 +287,7 @@ public final class ClientPorts implements AutoCloseable {
     }
 
     /** Returns whether all gRPC connections have ended. A client that only fails to close its connection is not waited for beyond {@link #DRAIN_NANOS}. */
-    private boolean awaitCalls(BooleanSupplier keepWaiting) throws InterruptedException {
-        long begunNanos = System.nanoTime();
+    private boolean awaitCalls(long begunNanos, BooleanSupplier keepWaiting) throws InterruptedException {
         while (!awaitTermination(DRAIN_POLL_MILLIS)) {
             if (!continueDrain(begunNanos, () -> services.hasShortCalls() && keepWaiting.getAsBoolean())) {
                 return false;

@@ -49,6 +49,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
@@ -372,6 +373,25 @@ class ClientPortsTest {
             });
             String all = new String(client.getInputStream().readAllBytes(), US_ASCII);
             assertTrue(answered.isDone() && all.startsWith("HTTP/1.1 200 OK\r\n") && all.contains("Connection: close"), all);
+        }
+    }
+
+    @Test
+    void drainDoesNotWaitForAWithheldBody() throws Exception {
+        var begun = new CompletableFuture<Void>();
+        ports.http().addHandler("/reads", () -> new Handler.Abstract() {
+            @Override
+            public boolean handle(Request request, Response response, Callback callback) {
+                Content.Source.consumeAll(request, callback);
+                return begun.complete(null);
+            }
+        });
+        try (Socket client = socket("POST /reads HTTP/1.1\r\nHost: x\r\nContent-Length: 100\r\n\r\nonly a part")) {
+            begun.get(10, TimeUnit.SECONDS);
+            ports.drain(() -> {
+                throw new AssertionError("no client waits for this member");
+            });
+            assertFalse(new String(client.getInputStream().readAllBytes(), US_ASCII).startsWith("HTTP/1.1 200"));
         }
     }
 

@@ -71,8 +71,9 @@ final class CallTracker {
         open.stream().filter(call -> !call.ending && !call.isShort()).forEach(call -> call.endSoon(status));
     }
 
+    /** A client that withholds its request or does not read its answer does not count, or it could delay the calls of all others in an update. */
     boolean hasShortCalls() {
-        return open.stream().anyMatch(TrackedCall::isShort);
+        return open.stream().anyMatch(call -> call.awaitsAnswer && call.isShort());
     }
 
     /**
@@ -123,6 +124,8 @@ final class CallTracker {
         private boolean closed;
         /** If true, the client's messages no longer reach the service. Set by the thread that ends the call. */
         private volatile boolean ending;
+        /** True from the end of the request until the service has closed the call. Read by the thread that drains. */
+        private volatile boolean awaitsAnswer;
 
         TrackedCall(Object owner, ServerCall<Q, A> call, MethodDescriptor<Q, A> method, CallCounts.MethodCounts counts) {
             super(call);
@@ -186,6 +189,7 @@ final class CallTracker {
         private void over(Status.Code code) {
             if (!closed) {
                 closed = true;
+                awaitsAnswer = false;
                 counts.handled(code, startNanos);
             }
         }
@@ -233,6 +237,7 @@ final class CallTracker {
 
         @Override
         public void onHalfClose() {
+            call.awaitsAnswer = !call.closed;
             if (!call.ending) {
                 next.onHalfClose();
             }

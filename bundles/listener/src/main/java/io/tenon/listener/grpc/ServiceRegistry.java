@@ -143,7 +143,7 @@ public final class ServiceRegistry extends HandlerRegistry implements NodeCalls,
         trackers().forEach(tracker -> tracker.endLongCalls(status));
     }
 
-    /** True while a call is open that {@link #endStreams} does not end. */
+    /** True while a call that {@link #endStreams} does not end waits for its answer. */
     public boolean hasShortCalls() {
         return trackers().stream().anyMatch(CallTracker::hasShortCalls);
     }

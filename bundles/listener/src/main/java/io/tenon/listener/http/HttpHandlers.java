@@ -68,14 +68,14 @@ public final class HttpHandlers {
         whenStarted(jetty -> jetty.router().remove(paths));
     }
 
-    /** The work runs without the lock, which the event loops take for each new connection. */
+    /** Waits for a start in progress, so that changes keep their order. The work runs without the lock, which the event loops take for each new connection. */
     private void whenStarted(Consumer<JettyServer> work) {
         CompletableFuture<JettyServer> started;
         synchronized (this) {
             started = engine;
         }
         if (started != null) {
-            started.thenAccept(work);
+            started.thenApply(Optional::of).exceptionally(notStarted -> Optional.empty()).join().ifPresent(work);
         }
     }
 
@@ -109,7 +109,7 @@ public final class HttpHandlers {
     /**
      * Waits for open requests, closes every HTTP/1.1 connection and joins Jetty's threads. Idempotent.
      *
-     * @param keepWaiting is asked repeatedly while requests are open; its argument tells whether one of them has no response headers yet
+     * @param keepWaiting is asked repeatedly while requests are open; its argument tells whether one of them was received in full and has no response yet
      */
     public void close(Predicate<BooleanSupplier> keepWaiting) {
         CompletableFuture<JettyServer> last;

@@ -10,7 +10,6 @@ import io.tenon.listener.port.ListenAddress;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -76,7 +75,7 @@ record JettyServer(Server server, NettyConnector connector, DrainingHandler requ
     }
 
     private void awaitRequests(Predicate<BooleanSupplier> keepWaiting) {
-        while (!requests.open.isEmpty() && !Thread.currentThread().isInterrupted() && keepWaiting.test(requests::hasUnanswered)) {
+        while (!requests.open.isEmpty() && !Thread.currentThread().isInterrupted() && keepWaiting.test(requests.open::hasWaitingClient)) {
             router.endLongPolls();
             LockSupport.parkNanos(DRAIN_POLL_NANOS);
         }
@@ -84,21 +83,16 @@ record JettyServer(Server server, NettyConnector connector, DrainingHandler requ
 
     /** Tracks the requests in flight. While the last ones end, a new one is still served; after that it is refused, so that none is executed unanswered. */
     private static final class DrainingHandler extends Handler.Wrapper {
-        private final Set<Response> open = ConcurrentHashMap.newKeySet();
+        private final OpenRequests open = new OpenRequests();
         private volatile boolean refusing;
 
         DrainingHandler(Handler next) {
             super(next);
         }
 
-        boolean hasUnanswered() {
-            return open.stream().anyMatch(response -> !response.isCommitted());
-        }
-
         @Override
         public boolean handle(Request request, Response response, Callback callback) throws Exception {
-            open.add(response);
-            Request.addCompletionListener(request, failure -> open.remove(response));
+            open.add(request, response);
             if (refusing) {
                 HttpResponses.plain(response, HttpStatus.SERVICE_UNAVAILABLE_503, "503 service unavailable", callback);
                 return true;

@@ -9,9 +9,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Queue;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
@@ -36,6 +35,8 @@ final class PathRouter extends Handler.Abstract {
     private static final Duration LONGEST_WAIT = Duration.ofSeconds(5);
     /** Limit of waiting requests per path. */
     private static final int MOST_REQUESTS = 1024;
+    /** Time for the rest of a request's body when its handler is removed. */
+    private static final long BODY_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     /** The state of a path. */
@@ -46,7 +47,7 @@ final class PathRouter extends Handler.Abstract {
     /** A handler, which is created and started once. */
     private final class Served implements Route {
         private final Supplier<Handler> source;
-        private final Set<Response> open = ConcurrentHashMap.newKeySet();
+        private final OpenRequests open = new OpenRequests();
         private Handler handler;
         private volatile boolean removed;
 
@@ -56,19 +57,19 @@ final class PathRouter extends Handler.Abstract {
 
         /** Registers a request before it is handled. False if the handler was removed since the lookup, so that nothing would wait for the answer. */
         boolean admit(Request request, Response response) {
-            open.add(response);
+            open.add(request, response);
             if (removed) {
                 open.remove(response);
                 return false;
             }
-            Request.addCompletionListener(request, _ -> open.remove(response));
             return true;
         }
 
-        /** A response that has begun is a stream, or about to end; {@link #stop} ends it. */
+        /** Responses that have begun are left to {@link #stop}. */
         void awaitAnswers(long deadlineNanos) {
             removed = true;
-            while (open.stream().anyMatch(response -> !response.isCommitted()) && System.nanoTime() - deadlineNanos < 0
+            long bodiesDueNanos = System.nanoTime() + BODY_TIMEOUT_NANOS;
+            while ((System.nanoTime() - bodiesDueNanos < 0 ? open.hasUnanswered() : open.hasWaitingClient()) && System.nanoTime() - deadlineNanos < 0
                     && !Thread.currentThread().isInterrupted()) {
                 endLongPolls();
                 LockSupport.parkNanos(POLL_NANOS);
@@ -151,8 +152,11 @@ final class PathRouter extends Handler.Abstract {
     }
 
     private volatile Map<String, Route> routes = Map.of();
+    /** The handlers of a bundle are removed one after the other. They share a deadline, because requests for the first one wait for all of them. */
+    private volatile OptionalLong drainDeadlineNanos = OptionalLong.empty();
 
     void put(String path, Supplier<Handler> source) {
+        drainDeadlineNanos = OptionalLong.empty();
         var served = new Served(source);
         Optional<Route> before = replace(path, Optional.of(served));
         if (before.isPresent() && before.get() instanceof WaitingRequests waiting) {
@@ -167,7 +171,8 @@ final class PathRouter extends Handler.Abstract {
      * requests wait for another handler, for a bounded time.
      */
     void remove(List<String> paths) {
-        long deadlineNanos = System.nanoTime() + WaitingCalls.DRAIN_TIMEOUT.toNanos();
+        long deadlineNanos = drainDeadlineNanos.orElse(System.nanoTime() + WaitingCalls.DRAIN_TIMEOUT.toNanos());
+        drainDeadlineNanos = OptionalLong.of(deadlineNanos);
         Map<String, WaitingRequests> queues = new HashMap<>();
         List<Route> before = new ArrayList<>();
         for (String path : paths) {
@@ -188,6 +193,7 @@ final class PathRouter extends Handler.Abstract {
         synchronized (this) {
             if (routes.get(path) == waiting) {
                 replace(path, Optional.empty());
+                drainDeadlineNanos = OptionalLong.empty();
             }
         }
         waiting.stop();

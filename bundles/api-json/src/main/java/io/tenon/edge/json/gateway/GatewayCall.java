@@ -13,6 +13,7 @@ import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.eclipse.jetty.io.EofException;
@@ -31,6 +32,7 @@ final class GatewayCall extends ServerCall<InputStream, InputStream> implements 
     private final JsonResponseWriter responseWriter;
     private final Attributes attributes;
     private final List<Runnable> afterwards = new ArrayList<>();
+    private final AtomicBoolean stopping = new AtomicBoolean();
     private Optional<Listener<InputStream>> listener = Optional.empty();
     /** A request that the method has not asked for yet. */
     private Optional<Next.Message> arrived = Optional.empty();
@@ -174,7 +176,9 @@ final class GatewayCall extends ServerCall<InputStream, InputStream> implements 
 
     /** Ends the call from another thread than its event loop. */
     void stop(Status status) {
-        client.loop().execute(() -> end(status));
+        if (stopping.compareAndSet(false, true)) {
+            client.loop().execute(() -> end(status));
+        }
     }
 
     /** The client has left, as another thread has noticed. */
