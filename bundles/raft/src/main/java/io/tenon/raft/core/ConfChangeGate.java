@@ -20,11 +20,19 @@ final class ConfChangeGate {
      * because the entries of earlier leaders are not searched.
      */
     private long pendingIndex;
+    /** The log's end when this leader was elected. */
+    private final long inheritedIndex;
 
     ConfChangeGate(Member member) {
         this.member = member;
         log = member.log();
-        pendingIndex = log.lastIndex();
+        inheritedIndex = log.lastIndex();
+        pendingIndex = inheritedIndex;
+    }
+
+    /** True until the entries of earlier leaders are applied. */
+    boolean awaitsInheritedEntries() {
+        return log.applied() < inheritedIndex;
     }
 
     /** True if no configuration change can be pending. */

@@ -145,6 +145,10 @@ final class Leader implements Role {
         return admitted;
     }
 
+    boolean awaitsInheritedEntries() {
+        return gate.awaitsInheritedEntries();
+    }
+
     private StepResult admit(long payloadBytes) {
         if (!member.configuration().isMember(member.id())) {
             return StepResult.NO_LEADER;

@@ -207,6 +207,11 @@ public final class RaftCore {
         return log.term(log.commit()) == member.term();
     }
 
+    /** True if this member leads, and would ignore a configuration change because it has not applied the entries of earlier leaders yet. */
+    public boolean awaitsInheritedEntries() {
+        return member.role() instanceof Leader leader && leader.awaitsInheritedEntries();
+    }
+
     public long lastIndex() {
         return log.lastIndex();
     }

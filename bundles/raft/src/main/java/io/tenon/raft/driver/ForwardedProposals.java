@@ -1,17 +1,24 @@
 package io.tenon.raft.driver;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import io.tenon.api.consensus.ConsensusStatus;
+import io.tenon.api.consensus.Entry;
+import io.tenon.api.consensus.EntryType;
 import io.tenon.api.consensus.Message;
 import io.tenon.api.consensus.MessageType;
+import io.tenon.api.consensus.Snapshot;
 import io.tenon.raft.core.Input;
 import io.tenon.raft.core.RaftCore;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Proposals that other members forwarded while this one transferred leadership, or knew no leader; etcd loses them. They are offered again as soon as they can
  * be taken. One that names a term is for the leader of that term alone: it is logged if the transfer is given up, and otherwise its sender proposes it
- * again. One without a term, from Go etcd or an earlier version, is passed on to the next leader. Owned by the raft loop.
+ * again. One without a term, from Go etcd or an earlier version, is passed on to the next leader. A new leader also keeps a change of members
+ * until it has applied the entries of earlier leaders. Owned by the raft loop.
  */
 final class ForwardedProposals {
     /** The limit of the kept entries, each with {@link #ENTRY_OVERHEAD_BYTES}; exceeded by one message at most. */
@@ -49,8 +56,13 @@ final class ForwardedProposals {
             dropped.add(proposal.entries().size());
             return;
         }
-        long sizeBytes = proposal.entries().stream().mapToLong(entry -> entry.data().size() + ENTRY_OVERHEAD_BYTES).sum();
-        kept.add(new Kept(proposal, sizeBytes, tick + maxAgeTicks));
+        // A proposal has no use for the other fields, but a peer may fill them. The entries are copied because they may share the message's buffer.
+        List<Entry> entries = proposal.entries().stream()
+                .map(entry -> new Entry(0, 0, entry.type(), UnsafeByteOperations.unsafeWrap(entry.data().toByteArray()))).toList();
+        long sizeBytes = entries.stream().mapToLong(entry -> entry.data().size() + ENTRY_OVERHEAD_BYTES).sum();
+        Message plain = new Message(MessageType.PROPOSE, proposal.to(), proposal.from(), proposal.term(), 0, 0, entries, 0, Snapshot.EMPTY, false, 0,
+                ByteString.EMPTY);
+        kept.add(new Kept(plain, sizeBytes, tick + maxAgeTicks));
         keptBytes += sizeBytes;
     }
 
@@ -62,6 +74,9 @@ final class ForwardedProposals {
                 // This member never leads in that term again, so the sender will learn of a later one.
                 return true;
             }
+        }
+        if (core.awaitsInheritedEntries() && proposal.entries().stream().anyMatch(entry -> entry.type() != EntryType.NORMAL)) {
+            return false;
         }
         return switch (core.step(new Input.Receive(proposal))) {
             case TRANSFERRING, NO_LEADER -> false;

@@ -1,18 +1,13 @@
 package io.tenon.raft.driver;
 
-import com.google.protobuf.ByteString;
 import io.tenon.api.consensus.ConfChange;
 import io.tenon.api.consensus.ConfState;
 import io.tenon.api.consensus.ConsensusStatus;
 import io.tenon.api.consensus.Entry;
 import io.tenon.api.consensus.EntryType;
 import io.tenon.api.consensus.HardState;
-import io.tenon.api.consensus.LogMark;
 import io.tenon.api.consensus.Message;
-import io.tenon.api.consensus.MessageType;
 import io.tenon.api.consensus.PeerProgress;
-import io.tenon.api.consensus.Proposal;
-import io.tenon.api.consensus.Proposal.DropReason;
 import io.tenon.api.consensus.ReadIndexReply;
 import io.tenon.api.consensus.Snapshot;
 import io.tenon.api.loop.Loop;
@@ -20,7 +15,6 @@ import io.tenon.api.loop.LoopHost;
 import io.tenon.raft.core.Input;
 import io.tenon.raft.core.Outbox;
 import io.tenon.raft.core.RaftCore;
-import io.tenon.raft.core.StepResult;
 import io.tenon.raft.core.TraceEvent;
 import io.tenon.spi.consensus.CommitSink;
 import io.tenon.spi.consensus.ConsensusStart;
@@ -33,7 +27,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -53,10 +46,6 @@ import org.slf4j.LoggerFactory;
  * a page of 1 MiB a step.
  */
 final class RaftLoop implements Loop {
-    /** Proposals in one core step, and their payload bytes (exceeded by one chunk at most). */
-    static final int MOST_PROPOSALS_A_STEP = 2_048;
-    static final long MOST_PROPOSAL_BYTES_A_STEP = 1 << 20;
-    private static final int PROPOSAL_CHUNK = 16;
     static final int MOST_MESSAGES_A_STEP = 256;
     /** With these rules a pre-vote cannot depose a leader that has not been heard yet, as after the restart of one member. */
     private static final Set<ElectionRule> HARMLESS = Set.of(ElectionRule.POLL_BEFORE_CAMPAIGN, ElectionRule.PROTECT_LIVE_LEADER);
@@ -73,11 +62,11 @@ final class RaftLoop implements Loop {
     private final RaftCore core;
     private final OutboxWriter writer;
     private final ForwardedProposals forwarded;
+    private final ProposalBatcher proposals;
     private final ReadIndexRounds reads;
     private final Ticker ticker;
     /** Consumers of the inboxes, made once: until a method is optimized, the JVM makes such an object by a native call. */
     private final Consumer<Message> receiveMessage;
-    private final Consumer<Proposal> gatherProposal = this::gather;
     private final Consumer<ReadIndexReply> gatherRead;
     private final LongAdder lateHeartbeats = new LongAdder();
     private final int electionTicks;
@@ -109,10 +98,6 @@ final class RaftLoop implements Loop {
     private Optional<Outbox> restoring = Optional.empty();
     /** The same snapshot from the moment when its saving begins. */
     private Optional<CompletableFuture<Snapshot>> saving = Optional.empty();
-    /** Proposals for the next core step, and the payloads of those that are normal entries. */
-    private final List<Proposal> proposals = new ArrayList<>();
-    private List<ByteString> payloads = new ArrayList<>();
-    private long proposalBytes;
     /** Callbacks that wait for the status at the end of this step. */
     private final List<Runnable> behindStatus = new ArrayList<>();
     /** Committed entries that the apply loop has refused. The core hands out no more than {@link RaftDriver#APPLYING_BYTES} before some are applied. */
@@ -130,6 +115,7 @@ final class RaftLoop implements Loop {
         writer = new OutboxWriter(log, core, peers);
         loops = start.loops();
         forwarded = new ForwardedProposals(core, start.electionTicks());
+        proposals = new ProposalBatcher(core, inboxes.proposals, peers);
         reads = new ReadIndexRounds(core, id, start.random().nextLong(), start.electionTicks());
         receiveMessage = forwarded::receive;
         gatherRead = reads::gather;
@@ -329,7 +315,7 @@ final class RaftLoop implements Loop {
             behindMessages.clear();
         }
         forwarded.offerKept();
-        work += takeProposals();
+        work += proposals.take();
         // While all rounds are in use, reads wait and share the next one.
         if (reads.hasRoom()) {
             work += inboxes.reads.drain(gatherRead, RaftDriver.MOST_READS);
@@ -347,84 +333,6 @@ final class RaftLoop implements Loop {
         behindOutbox.forEach(Runnable::run);
         behindOutbox.clear();
         return count;
-    }
-
-    /** Makes one core step of all that wait: one append to the log and one message to each follower, however many there are. */
-    private int takeProposals() {
-        proposalBytes = 0;
-        int taken = 0;
-        int chunk;
-        do {
-            chunk = inboxes.proposals.drain(gatherProposal, PROPOSAL_CHUNK);
-            taken += chunk;
-        } while (chunk == PROPOSAL_CHUNK && taken < MOST_PROPOSALS_A_STEP && proposalBytes < MOST_PROPOSAL_BYTES_A_STEP);
-        proposeGathered();
-        return taken;
-    }
-
-    private void gather(Proposal proposal) {
-        OptionalLong term = proposal.onlyInTerm();
-        if (term.isPresent() && !(core.status().isLeader() && core.status().term() == term.getAsLong())) {
-            proposal.dropped(DropReason.DEPOSED);
-            return;
-        }
-        proposalBytes += proposal.data().size();
-        if (proposal.type() == EntryType.NORMAL) {
-            proposals.add(proposal);
-            payloads.add(proposal.data());
-        } else {
-            // Earlier proposals keep their place in the order.
-            proposeGathered();
-            proposals.add(proposal);
-            propose(new Input.ProposeConfChange(proposal.type(), proposal.data()));
-        }
-    }
-
-    private void proposeGathered() {
-        if (!proposals.isEmpty()) {
-            List<ByteString> step = payloads;
-            payloads = new ArrayList<>(step.size());
-            propose(new Input.Propose(step));
-        }
-    }
-
-    /** The core forwards proposals as etcd does. A leader that accepts their term gets them from here, so that a change of leader loses none (ADR 46). */
-    private void propose(Input gathered) {
-        ConsensusStatus now = core.status();
-        if (now.isLeader() || now.leader() == 0) {
-            answerProposals(core.step(gathered));
-            return;
-        }
-        switch (peers.forwardingTo(now.leader())) {
-            case UNREACHABLE -> answerProposals(StepResult.NO_LEADER);
-            case WITHOUT_TERM -> answerProposals(core.step(gathered));
-            case WITH_TERM -> {
-                List<Entry> entries = new ArrayList<>(proposals.size());
-                for (Proposal proposal : proposals) {
-                    entries.add(new Entry(0, 0, proposal.type(), proposal.data()));
-                    proposal.forwarded(now.term());
-                }
-                proposals.clear();
-                peers.send(List.of(new Message(MessageType.PROPOSE, now.leader(), id, now.term(), 0, 0, entries, 0, Snapshot.EMPTY, false, 0,
-                        ByteString.EMPTY)));
-            }
-        }
-    }
-
-    private void answerProposals(StepResult result) {
-        switch (result) {
-            case TAKEN -> {
-                ConsensusStatus now = core.status();
-                long index = now.lastIndex() - proposals.size();
-                for (Proposal proposal : proposals) {
-                    proposal.accepted(now.isLeader() ? new LogMark(now.term(), ++index) : LogMark.ZERO);
-                }
-            }
-            case NO_LEADER, UNKNOWN_PEER -> proposals.forEach(proposal -> proposal.dropped(DropReason.NO_LEADER));
-            case TRANSFERRING -> proposals.forEach(proposal -> proposal.dropped(DropReason.TRANSFERRING));
-            case TOO_MUCH_UNCOMMITTED -> proposals.forEach(proposal -> proposal.dropped(DropReason.TOO_MUCH_UNCOMMITTED));
-        }
-        proposals.clear();
     }
 
     /** Until its first campaign: it is refused while a configuration change is committed and not yet applied. */

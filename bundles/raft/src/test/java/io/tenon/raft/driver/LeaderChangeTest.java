@@ -15,6 +15,8 @@ import io.tenon.api.consensus.Proposal;
 import io.tenon.api.consensus.Snapshot;
 import io.tenon.raft.driver.DriverHarness.RecordedProposal;
 import io.tenon.spi.consensus.MessageSink.Forwarding;
+import io.tenon.wire.raftpb.ConfChange;
+import io.tenon.wire.raftpb.ConfChangeType;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -103,6 +105,26 @@ class LeaderChangeTest {
         receive(driver, proposal(4, 1));
         receive(driver, proposal(5, 1));
         assertEquals(last + 1, driver.status().lastIndex());
+    }
+
+    @Test
+    void changeOfMembersWaitsForInheritedEntries() {
+        RaftDriver driver = follow(4);
+        receive(driver, new Message(MessageType.APPEND, SELF, 2, 4, 0, 0, List.of(new Entry(4, 1, EntryType.NORMAL, ByteString.EMPTY)), 0, Snapshot.EMPTY,
+                false, 0, ByteString.EMPTY));
+        receive(driver, Message.of(MessageType.TIMEOUT_NOW, SELF, 2, 4));
+        receive(driver, Message.of(MessageType.VOTE_RESPONSE, SELF, 2, 5));
+        ByteString addLearner = ConfChange.newBuilder().setType(ConfChangeType.ConfChangeAddLearnerNode).setNodeId(4).build().toByteString();
+        receive(driver, new Message(MessageType.PROPOSE, SELF, 2, 5, 0, 0, List.of(new Entry(0, 0, EntryType.CONF_CHANGE, addLearner)), 0, Snapshot.EMPTY,
+                false, 0, ByteString.EMPTY));
+        assertEquals(2, driver.status().lastIndex(), "only the leader's empty entry is logged");
+
+        receive(driver, DriverHarness.accepted(2, 5, 2));
+        driver.applied(2);
+        harness.settle();
+
+        Entry logged = harness.sent(MessageType.APPEND).stream().flatMap(append -> append.entries().stream()).toList().getLast();
+        assertEquals(new Entry(5, 3, EntryType.CONF_CHANGE, addLearner), logged);
     }
 
     @Test

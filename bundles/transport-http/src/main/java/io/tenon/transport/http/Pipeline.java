@@ -50,7 +50,9 @@ final class Pipeline {
 
     /** False if the queue is full: the message is not taken. */
     boolean offer(Message message) {
-        return message.type() == MessageType.PROPOSE ? proposals.offer(message, System.nanoTime()) : waiting.offer(message);
+        // A read request does not overtake proposals: a member that leaves takes its answer as the proof of their arrival.
+        boolean ordered = message.type() == MessageType.PROPOSE || message.type() == MessageType.READ_INDEX && !proposals.isEmpty();
+        return ordered ? proposals.offer(message, System.nanoTime()) : waiting.offer(message);
     }
 
     /** Bytes of waiting messages, without proposals. */

@@ -198,10 +198,9 @@ public final class LeadershipHandover {
         return connected > 0 && 2 * (connected + 1) > others.size() + 1;
     }
 
-    /** True if proposals can be committed: a quorum is connected, and this member leads or is connected to its leader. */
+    /** True if proposals can be committed: this member is connected to its leader, or leads a connected quorum. */
     public boolean hasConnectedLeader() {
-        return hasConnectedQuorum() && parts.consensus().get().map(Consensus::status)
-                .filter(now -> now.isLeader() || now.leader() != 0 && links.connectedForNanos(now.leader()).isPresent()).isPresent();
+        return isConnectedToLeader() || hasConnectedQuorum() && parts.consensus().get().filter(consensus -> consensus.status().isLeader()).isPresent();
     }
 
     /** True if requests of this member can still be committed: it is the only voter, or it is connected to a quorum or to its leader. */

@@ -51,6 +51,11 @@ public final class PendingConfChanges {
         return waiting.isEmpty();
     }
 
+    /** As {@link ProposalPipeline#underWay}. */
+    int underWay() {
+        return waiting.size() - dropped.size();
+    }
+
     private void drop(Waiting change) {
         dropped.add(change);
         onDropped.run();

@@ -327,7 +327,7 @@ public final class ProposalPipeline {
 
     /** Number of requests that consensus has accepted and that are not applied yet. Walks over the dropped ones. */
     public int underWay() {
-        return waiting.size() - dropped.size();
+        return waiting.size() - dropped.size() + changes.underWay();
     }
 
     public long nextId() {
