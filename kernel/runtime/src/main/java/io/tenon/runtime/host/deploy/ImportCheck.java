@@ -25,6 +25,14 @@ final class ImportCheck {
      * @param offered versions of every package that the framework and its bundles export
      */
     static Optional<String> complaint(BundleJar jar, Map<String, SortedSet<Version>> offered) {
+        try {
+            return firstUnsatisfied(jar, offered);
+        } catch (IllegalArgumentException malformedVersion) {
+            return Optional.of("is no bundle: " + malformedVersion.getMessage());
+        }
+    }
+
+    private static Optional<String> firstUnsatisfied(BundleJar jar, Map<String, SortedSet<Version>> offered) {
         for (ManifestClause need : jar.needs()) {
             if (OPTIONAL.equals(need.directives().get(Constants.RESOLUTION_DIRECTIVE))) {
                 continue;

@@ -45,6 +45,11 @@ class ImportCheckTest {
     }
 
     @Test
+    void malformedVersionRangeIsRefused() {
+        assertEquals(Optional.of("is no bundle"), complaint("org.lib;version=\"[one,2\"", "").map(text -> text.split(":", 2)[0]));
+    }
+
+    @Test
     void optionalAndOwnPackagesMayBeMissing() {
         assertEquals(Optional.empty(), complaint("org.missing;resolution:=optional,org.own;version=\"[1,2)\"", "org.own;version=1.1"));
     }
