@@ -1,5 +1,6 @@
 package io.tenon.console;
 
+import static com.google.gson.JsonParser.parseString;
 import static io.tenon.console.http.Route.Right.ANYONE;
 import static io.tenon.console.http.Route.Right.OWNER;
 import static io.tenon.console.http.Route.Right.ROOT;
@@ -7,6 +8,7 @@ import static io.tenon.console.http.Route.Right.USER;
 import static io.tenon.console.http.Route.json;
 
 import io.tenon.api.auth.Demand;
+import io.tenon.api.command.OperatorCommands;
 import io.tenon.api.history.RestoreRequest.Mode;
 import io.tenon.console.http.ApiException;
 import io.tenon.console.http.Caller;
@@ -20,7 +22,6 @@ import io.tenon.console.keys.LiveWatches;
 import io.tenon.console.node.BundleChanges;
 import io.tenon.console.node.ClusterOverview;
 import io.tenon.console.node.MetricHistory;
-import io.tenon.console.node.ShellCommands;
 import io.tenon.console.node.StorageSwaps;
 import io.tenon.spi.console.PageSource;
 import java.util.List;
@@ -34,7 +35,8 @@ final class ConsoleApi {
     private static final String POST = "POST";
     private static final String DELETE = "DELETE";
     /** The shell asks the leader about each one. */
-    private static final String MOST_LEASES = "200";
+    private static final int MAX_LEASES = 200;
+    private static final int MAX_LEASE_KEYS = 500;
 
     private final NodeServices node;
     private final MetricHistory metrics;
@@ -77,7 +79,7 @@ final class ConsoleApi {
         var folders = new KeyFolders(node.keys);
         var reads = new KeyReads(node.keys, node.recovery);
         var writes = new KeyWrites(node.keys, node.recovery, node.config.limits().maxRequestBytes());
-        ShellCommands shell = node.shell;
+        OperatorCommands commands = node.commands;
         return List.of(
                 json(GET, "folder", USER, folders::children),
                 json(GET, "search", USER, folders::search),
@@ -88,42 +90,42 @@ final class ConsoleApi {
                 json("PUT", "key", USER, writes::put),
                 json(DELETE, "key", USER, writes::delete),
                 json(DELETE, "folder", USER, writes::deletePrefix),
-                json(GET, "deleted", ROOT, _ -> shell.run("deleted", "--all")),
+                json(GET, "deleted", ROOT, _ -> parseString(commands.deleted())),
                 new Route(GET, "undelete", ROOT, exchange -> writes.undelete(exchange, Mode.DRY_RUN)),
                 new Route(POST, "undelete", ROOT, exchange -> writes.undelete(exchange, Mode.WRITE)),
-                json(GET, "leases", ROOT, _ -> shell.run("leases", "--limit", MOST_LEASES)),
-                json(GET, "lease", ROOT, exchange -> shell.run("leases", leaseId(exchange), "--limit", "500")));
+                json(GET, "leases", ROOT, _ -> parseString(commands.leases(MAX_LEASES))),
+                json(GET, "lease", ROOT, exchange -> parseString(commands.lease(leaseId(exchange), MAX_LEASE_KEYS))));
     }
 
-    private static String leaseId(Exchange exchange) {
+    private static long leaseId(Exchange exchange) {
         String id = exchange.text("id");
         if (!id.matches("[0-9a-fA-F]{1,16}")) {
-            throw new IllegalArgumentException("the id of a lease is a hexadecimal number, not \"" + id + "\"");
+            throw ApiException.badRequest("the id of a lease is a hexadecimal number, not \"" + id + "\"");
         }
-        return id;
+        return Long.parseUnsignedLong(id, 16);
     }
 
     private List<Route> nodeRoutes() {
         var overview = new ClusterOverview(node.overview, node.config);
-        ShellCommands shell = node.shell;
-        var bundles = new BundleChanges(node.deployments, shell, node.config.dataDirectory());
+        OperatorCommands commands = node.commands;
+        var bundles = new BundleChanges(node.deployments, commands, node.bundles, node.config.dataDirectory());
         var swaps = new StorageSwaps(node.swaps);
         return List.of(
                 json(GET, "cluster", USER, _ -> overview.read()),
                 json(GET, "charts", USER, exchange -> metrics.after(exchange.number("after", 0))),
-                json(GET, "slow", ROOT, _ -> shell.run("slow")),
-                json(GET, "compare", ROOT, _ -> shell.run("compare")),
-                json(POST, "compare", ROOT, _ -> shell.run("compare", "--now")),
-                json(GET, "storage", ROOT, _ -> shell.run("storage")),
+                json(GET, "slow", ROOT, _ -> parseString(commands.slowRequests())),
+                json(GET, "compare", ROOT, _ -> parseString(commands.lastComparison())),
+                json(POST, "compare", ROOT, _ -> parseString(commands.compareNow())),
+                json(GET, "storage", ROOT, _ -> parseString(commands.storage())),
                 json(GET, "swap", ROOT, _ -> swaps.progress()),
                 json(GET, "swap/check", ROOT, swaps::check),
                 json(POST, "swap", ROOT, swaps::begin),
                 json(DELETE, "swap", ROOT, _ -> swaps.cancel()),
-                json(GET, "bundles", ROOT, _ -> shell.run("bundles")),
+                json(GET, "bundles", ROOT, _ -> parseString(commands.bundles())),
                 json(POST, "bundles/upload", OWNER, bundles::upload),
                 json(POST, "bundles/update", OWNER, bundles::update),
-                json(POST, "bundles/start", OWNER, exchange -> bundles.setState(exchange, "start")),
-                json(POST, "bundles/stop", OWNER, exchange -> bundles.setState(exchange, "stop")),
+                json(POST, "bundles/start", OWNER, bundles::start),
+                json(POST, "bundles/stop", OWNER, bundles::stop),
                 json(GET, "pages/", ROOT, this::contributed));
     }
 
@@ -136,7 +138,13 @@ final class ConsoleApi {
     }
 
     private Object contributed(Exchange exchange) {
-        return pages.get().stream().filter(page -> page.name().equals(exchange.name())).findFirst()
-                .orElseThrow(() -> new ApiException(HttpStatus.NOT_FOUND_404, "the bundle of this page does not run")).data(exchange.query());
+        PageSource source = pages.get().stream().filter(page -> page.name().equals(exchange.name())).findFirst()
+                .orElseThrow(() -> new ApiException(HttpStatus.NOT_FOUND_404, "the bundle of this page does not run"));
+        try {
+            return source.data(exchange.query());
+        } catch (IllegalArgumentException refused) {
+            // The contract of PageSource names this type for a wrong query.
+            throw ApiException.badRequest(refused.getMessage());
+        }
     }
 }

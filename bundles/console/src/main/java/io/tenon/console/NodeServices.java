@@ -5,6 +5,7 @@ import io.tenon.api.auth.Auth;
 import io.tenon.api.auth.Gate;
 import io.tenon.api.cluster.Cluster;
 import io.tenon.api.cluster.Reconfiguration;
+import io.tenon.api.command.OperatorCommands;
 import io.tenon.api.comparison.MemberComparison;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.deploy.Deployments;
@@ -17,9 +18,7 @@ import io.tenon.api.status.StatusBoard;
 import io.tenon.api.swap.EngineSwaps;
 import io.tenon.api.watch.Watches;
 import io.tenon.console.node.ClusterOverview;
-import io.tenon.console.node.ShellCommands;
 import io.tenon.spi.transport.PeerCalls;
-import org.apache.felix.service.command.CommandProcessor;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -29,7 +28,8 @@ import org.osgi.service.component.annotations.Reference;
 @Component(service = NodeServices.class)
 public final class NodeServices {
     final NodeConfig config;
-    final ShellCommands shell;
+    final BundleContext bundles;
+    final OperatorCommands commands;
     final ClusterOverview.Services overview;
     final KeyValues keys;
     final Watches watches;
@@ -42,7 +42,7 @@ public final class NodeServices {
     final RequestMemory memory;
 
     @Activate
-    public NodeServices(BundleContext bundles, @Reference NodeConfig config, @Reference CommandProcessor processor,
+    public NodeServices(BundleContext bundles, @Reference NodeConfig config, @Reference(target = Slot.TARGET) OperatorCommands commands,
                         @Reference(target = Slot.TARGET) KeyValues keys, @Reference(target = Slot.TARGET) Watches watches,
                         @Reference(target = Slot.TARGET) KeyRecovery recovery, @Reference(target = Slot.TARGET) Auth auth,
                         @Reference(target = Slot.TARGET) Gate gate, @Reference(target = Slot.TARGET) Proposals proposals,
@@ -52,7 +52,8 @@ public final class NodeServices {
                         @Reference(target = Slot.TARGET) Reconfiguration consensus, @Reference(target = Slot.TARGET) MemberComparison comparison,
                         @Reference(target = Slot.TARGET) PeerCalls peers) {
         this.config = config;
-        shell = new ShellCommands(bundles, processor);
+        this.bundles = bundles;
+        this.commands = commands;
         overview = new ClusterOverview.Services(board, cluster, maintenance, consensus, comparison, peers);
         this.keys = keys;
         this.watches = watches;

@@ -30,8 +30,8 @@ public record ReplyFuture<T>(CompletableFuture<T> answer) {
     /**
      * Waits for the answer.
      *
-     * @throws RefusedException      the request was refused
-     * @throws IllegalStateException there was no answer in time
+     * @throws RefusedException     the request was refused
+     * @throws NodeTimeoutException there was no answer in time
      */
     public T await() throws InterruptedException {
         return await(PATIENCE_SECONDS);
@@ -44,7 +44,7 @@ public record ReplyFuture<T>(CompletableFuture<T> answer) {
         } catch (ExecutionException refused) {
             throw refused.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(refused.getCause());
         } catch (TimeoutException late) {
-            throw new IllegalStateException("the node did not answer within " + seconds + " s", late);
+            throw new NodeTimeoutException("the node did not answer within " + seconds + " s", late);
         }
     }
 }

@@ -15,6 +15,16 @@ public final class ApiException extends RuntimeException {
         this.status = status;
     }
 
+    /** The request is wrong: status 400. */
+    public static ApiException badRequest(String message) {
+        return new ApiException(HttpStatus.BAD_REQUEST_400, message);
+    }
+
+    /** The request cannot be served now: status 503. */
+    public static ApiException unavailable(String message) {
+        return new ApiException(HttpStatus.SERVICE_UNAVAILABLE_503, message);
+    }
+
     /** A refusal of the node, with etcd's text. */
     static ApiException of(Refusal refusal) {
         return new ApiException(switch (refusal.code()) {

@@ -1,11 +1,11 @@
 package io.tenon.console.http;
 
+import io.tenon.api.NodeTimeoutException;
 import io.tenon.api.RefusedException;
 import io.tenon.api.config.ConsoleChoice;
 import io.tenon.api.swap.SwapRefusedException;
 import io.tenon.http.HttpResponses;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -24,6 +24,7 @@ import org.slf4j.LoggerFactory;
 final class ConsoleHandler extends Handler.Abstract {
     private static final Logger LOG = LoggerFactory.getLogger(ConsoleHandler.class);
     private static final String API = "/api/";
+    private static final String INTERNAL_ERROR = "internal error; the log of the node has the cause";
 
     private final ConsolePort.Site site;
     private final ConsolePort.Rules rules;
@@ -90,16 +91,25 @@ final class ConsoleHandler extends Handler.Abstract {
 
     /** @throws IOException the browser has disconnected */
     private void answer(String method, String path, Exchange exchange) throws IOException {
+        // The message of an exception may contain paths and keys, so only callers who may read all of these get it.
+        boolean showsCause = false;
         try {
             Route route = route(method, path);
             exchange.caller().require(route.right());
+            showsCause = route.right() == Route.Right.ROOT || route.right() == Route.Right.OWNER;
             if (exchange.isReadOnly() && !HttpMethod.GET.is(method)) {
                 throw new ApiException(HttpStatus.FORBIDDEN_403, "this console is read-only");
             }
             exchange.begin(route.right());
             route.action().run(exchange);
-        } catch (Exception failure) {
-            exchange.sendError(refusal(failure, path));
+        } catch (Exception | LinkageError failure) {
+            Optional<ApiException> refusal = refusal(failure);
+            // A failed write is the normal end of every watch.
+            if (refusal.isEmpty() && !exchange.isDisconnected()) {
+                LOG.error("a request to the console has failed path=\"{}\"", path, failure);
+            }
+            String text = showsCause ? failure.toString() : INTERNAL_ERROR;
+            exchange.sendError(refusal.orElseGet(() -> new ApiException(HttpStatus.INTERNAL_SERVER_ERROR_500, text)));
         }
     }
 
@@ -110,22 +120,17 @@ final class ConsoleHandler extends Handler.Abstract {
                 : new ApiException(HttpStatus.METHOD_NOT_ALLOWED_405, "this path does not take " + method));
     }
 
-    private static ApiException refusal(Exception failure, String path) {
+    /** The answer to an expected error; empty for a bug or an I/O error. */
+    private static Optional<ApiException> refusal(Throwable failure) {
         return switch (failure) {
-            case ApiException refusal -> refusal;
-            case RefusedException refused -> ApiException.of(refused.refusal());
-            case SwapRefusedException refused -> new ApiException(HttpStatus.UNPROCESSABLE_ENTITY_422, refused.getMessage());
-            case HttpException malformed -> new ApiException(malformed.getCode(), malformed.getReason());
-            case IllegalArgumentException wrong -> new ApiException(HttpStatus.BAD_REQUEST_400, wrong.getMessage());
-            // Services say so while a part of the node is missing.
-            case IllegalStateException missing -> new ApiException(HttpStatus.SERVICE_UNAVAILABLE_503, missing.getMessage());
-            case InterruptedException _ -> new ApiException(HttpStatus.SERVICE_UNAVAILABLE_503, "the console stops");
-            // Of a file, or of the connection: then the answer cannot be sent either.
-            case IOException _, UncheckedIOException _ -> new ApiException(HttpStatus.INTERNAL_SERVER_ERROR_500, failure.toString());
-            default -> {
-                LOG.warn("a request to the console has failed path=\"{}\"", path, failure);
-                yield new ApiException(HttpStatus.INTERNAL_SERVER_ERROR_500, failure.toString());
-            }
+            case ApiException refusal -> Optional.of(refusal);
+            case RefusedException refused -> Optional.of(ApiException.of(refused.refusal()));
+            case SwapRefusedException refused -> Optional.of(new ApiException(HttpStatus.UNPROCESSABLE_ENTITY_422, refused.getMessage()));
+            case HttpException malformed -> Optional.of(new ApiException(malformed.getCode(), malformed.getReason()));
+            case NodeTimeoutException late -> Optional.of(ApiException.unavailable(late.getMessage()));
+            // A service that cannot declare InterruptedException wraps it.
+            default -> failure instanceof InterruptedException || failure.getCause() instanceof InterruptedException
+                    ? Optional.of(ApiException.unavailable("the console stops")) : Optional.empty();
         };
     }
 }

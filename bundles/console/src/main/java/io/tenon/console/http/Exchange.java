@@ -47,6 +47,7 @@ public final class Exchange implements AutoCloseable {
     /** Give back the memory and the shares that this request holds. */
     private final List<Runnable> releases = new ArrayList<>();
     private final Optional<ByteBuffer> smallBody;
+    private boolean writeFailed;
 
     Exchange(Request request, Response response, ConsolePort.Rules rules, PortLimits limits) {
         this.request = request;
@@ -125,7 +126,7 @@ public final class Exchange implements AutoCloseable {
     public long number(String name) {
         String text = text(name);
         if (!text.matches("[0-9]{1,18}")) {
-            throw new IllegalArgumentException("the parameter " + name + " must be a number, not \"" + text + "\"");
+            throw ApiException.badRequest("the parameter " + name + " must be a number, not \"" + text + "\"");
         }
         return Long.parseLong(text);
     }
@@ -169,7 +170,7 @@ public final class Exchange implements AutoCloseable {
 
     public void sendJson(Object answer) throws IOException {
         response.getHeaders().put(HttpHeader.CONTENT_TYPE, HttpResponses.JSON);
-        Content.Sink.write(response, true, ByteBuffer.wrap(GSON.toJson(answer).getBytes(StandardCharsets.UTF_8)));
+        write(true, ByteBuffer.wrap(GSON.toJson(answer).getBytes(StandardCharsets.UTF_8)));
     }
 
     /** Sends one more line of an answer that has a JSON value in each line. */
@@ -177,15 +178,29 @@ public final class Exchange implements AutoCloseable {
         if (!response.isCommitted()) {
             response.getHeaders().put(HttpHeader.CONTENT_TYPE, "application/x-ndjson");
         }
-        Content.Sink.write(response, false, ByteBuffer.wrap((GSON.toJson(line) + "\n").getBytes(StandardCharsets.UTF_8)));
+        write(false, ByteBuffer.wrap((GSON.toJson(line) + "\n").getBytes(StandardCharsets.UTF_8)));
     }
 
     public void sendBytes(ByteString bytes) throws IOException {
         response.getHeaders().put(HttpHeader.CONTENT_TYPE, "application/octet-stream").put(HttpHeader.CONTENT_LENGTH, bytes.size());
         // In pieces: the JDK copies all that is written at once to memory outside of the heap.
         for (int at = 0; at < bytes.size(); at += RequestMemory.FREE_BYTES) {
-            Content.Sink.write(response, false, bytes.substring(at, Math.min(bytes.size(), at + RequestMemory.FREE_BYTES)).asReadOnlyByteBuffer());
+            write(false, bytes.substring(at, Math.min(bytes.size(), at + RequestMemory.FREE_BYTES)).asReadOnlyByteBuffer());
         }
+    }
+
+    private void write(boolean last, ByteBuffer bytes) throws IOException {
+        try {
+            Content.Sink.write(response, last, bytes);
+        } catch (IOException disconnected) {
+            writeFailed = true;
+            throw disconnected;
+        }
+    }
+
+    /** Whether a part of the answer could not be sent, because the connection has ended. */
+    boolean isDisconnected() {
+        return writeFailed;
     }
 
     /** As the whole answer, or as the last line of one that has begun. */

@@ -12,6 +12,7 @@ import io.tenon.api.auth.Gate;
 import io.tenon.api.auth.NodeOwner;
 import io.tenon.api.kv.KeyPrefix;
 import io.tenon.api.proposal.Proposals;
+import io.tenon.console.http.ApiException;
 import io.tenon.console.http.Caller;
 import io.tenon.console.http.Exchange;
 import io.tenon.wire.authpb.Permission;
@@ -69,7 +70,7 @@ public final class Accounts {
     /** The body is the password. */
     public Object logIn(Exchange exchange) throws IOException, InterruptedException {
         if (exchange.caller() instanceof Caller.Owner) {
-            throw new IllegalArgumentException("this console takes no passwords; open the address that bin/tenon console has printed");
+            throw ApiException.badRequest("this console takes no passwords; open the address that bin/tenon console has printed");
         }
         String password = new String(exchange.body(MOST_PASSWORD_BYTES, "the limit for a password").readAllBytes(), StandardCharsets.UTF_8);
         AuthenticateRequest request = AuthenticateRequest.newBuilder().setName(exchange.text("user")).setPassword(password).build();

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.tenon.api.kv.KeyPrefix;
 import io.tenon.api.kv.KeyValues;
 import io.tenon.api.kv.RangeResult;
+import io.tenon.console.http.ApiException;
 import io.tenon.console.http.Exchange;
 import io.tenon.wire.mvccpb.KeyValue;
 import java.util.ArrayList;
@@ -66,7 +67,7 @@ public final class KeyFolders {
         ByteString prefix = exchange.key("prefix");
         ByteString from = exchange.key("from");
         if (prefix.size() > MOST_KEY_BYTES || !from.isEmpty() && !from.startsWith(prefix)) {
-            throw new IllegalArgumentException("a prefix has at most " + MOST_KEY_BYTES + " bytes, and the parameter from begins with it");
+            throw ApiException.badRequest("a prefix has at most " + MOST_KEY_BYTES + " bytes, and the parameter from begins with it");
         }
         return exchange.caller().read(StoredKeys.toReadPrefix(prefix), () -> list(prefix, from.isEmpty() ? prefix : from, depth));
     }

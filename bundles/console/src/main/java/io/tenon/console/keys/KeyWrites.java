@@ -67,7 +67,7 @@ public final class KeyWrites {
     public Object deletePrefix(Exchange exchange) throws InterruptedException {
         ByteString prefix = exchange.key("prefix");
         if (prefix.isEmpty()) {
-            throw new IllegalArgumentException("the console does not delete all keys at once; name a prefix");
+            throw ApiException.badRequest("the console does not delete all keys at once; name a prefix");
         }
         Compare.Builder notNewer = Compare.newBuilder().setKey(prefix).setRangeEnd(KeyPrefix.end(prefix)).setTarget(Compare.CompareTarget.MOD)
                 .setResult(Compare.CompareResult.LESS).setModRevision(exchange.number("revision") + 1);

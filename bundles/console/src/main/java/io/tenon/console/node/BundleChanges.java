@@ -1,7 +1,10 @@
 package io.tenon.console.node;
 
+import com.google.gson.JsonParser;
+import io.tenon.api.command.OperatorCommands;
 import io.tenon.api.deploy.DeployOutcome;
 import io.tenon.api.deploy.Deployments;
+import io.tenon.console.http.ApiException;
 import io.tenon.console.http.Exchange;
 import java.io.IOException;
 import java.io.InputStream;
@@ -16,6 +19,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.jar.JarFile;
 import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
 
 /** Updates, starts and stops bundles. Thread-safe. */
@@ -24,7 +28,8 @@ public final class BundleChanges {
     private static final Set<String> NEEDED = Set.of("io.tenon.shell", "io.tenon.console");
 
     private final Deployments deployments;
-    private final ShellCommands shell;
+    private final OperatorCommands commands;
+    private final BundleContext bundles;
     /** Always the same file, so that a process that is killed during an upload leaves at most one. */
     private final Path upload;
     private final Semaphore uploading = new Semaphore(1);
@@ -35,9 +40,10 @@ public final class BundleChanges {
     record Outcome(Result outcome, String text) {
     }
 
-    public BundleChanges(Deployments deployments, ShellCommands shell, Path dataDirectory) {
+    public BundleChanges(Deployments deployments, OperatorCommands commands, BundleContext bundles, Path dataDirectory) {
         this.deployments = deployments;
-        this.shell = shell;
+        this.commands = commands;
+        this.bundles = bundles;
         upload = dataDirectory.resolve("member/tenon/console-upload.jar");
     }
 
@@ -45,7 +51,7 @@ public final class BundleChanges {
     public Object upload(Exchange exchange) throws Exception {
         InputStream body = exchange.body(MOST_JAR_BYTES, "the limit for a jar");
         if (!uploading.tryAcquire()) {
-            throw new IllegalStateException("another jar is being deployed");
+            throw ApiException.unavailable("another jar is being deployed");
         }
         return detached(() -> {
             try {
@@ -64,9 +70,9 @@ public final class BundleChanges {
     private static String symbolicName(Path file) {
         try (JarFile jar = new JarFile(file.toFile())) {
             return Optional.ofNullable(jar.getManifest()).map(manifest -> manifest.getMainAttributes().getValue(Constants.BUNDLE_SYMBOLICNAME))
-                    .orElseThrow(() -> new IllegalArgumentException("this jar is no bundle: it has no Bundle-SymbolicName")).split(";", -1)[0].strip();
+                    .orElseThrow(() -> ApiException.badRequest("this jar is no bundle: it has no Bundle-SymbolicName")).split(";", -1)[0].strip();
         } catch (IOException malformed) {
-            throw new IllegalArgumentException("this file is no complete jar: " + malformed.getMessage(), malformed);
+            throw ApiException.badRequest("this file is no complete jar: " + malformed.getMessage());
         }
     }
 
@@ -78,13 +84,22 @@ public final class BundleChanges {
                 ? new Outcome(Result.REFUSED, "this bundle was uploaded, and its file is not kept; upload it again") : outcome;
     }
 
-    /** @param command {@code start} or {@code stop} */
-    public Object setState(Exchange exchange, String command) throws Exception {
+    public Object start(Exchange exchange) throws Exception {
+        long id = changeableId(exchange);
+        return JsonParser.parseString(detached(() -> commands.startBundle(id)));
+    }
+
+    public Object stop(Exchange exchange) throws Exception {
+        long id = changeableId(exchange);
+        return JsonParser.parseString(detached(() -> commands.stopBundle(id)));
+    }
+
+    private long changeableId(Exchange exchange) {
         long id = exchange.number("id");
-        if (Optional.ofNullable(shell.bundles().getBundle(id)).map(Bundle::getSymbolicName).filter(NEEDED::contains).isPresent()) {
-            throw new IllegalArgumentException("the console needs this bundle, and could not start it again");
+        if (Optional.ofNullable(bundles.getBundle(id)).map(Bundle::getSymbolicName).filter(NEEDED::contains).isPresent()) {
+            throw ApiException.badRequest("the console needs this bundle, and could not start it again");
         }
-        return detached(() -> shell.run(command, Long.toString(id)));
+        return id;
     }
 
     private static Outcome outcome(DeployOutcome outcome) {

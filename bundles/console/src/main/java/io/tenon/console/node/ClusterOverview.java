@@ -1,5 +1,6 @@
 package io.tenon.console.node;
 
+import io.tenon.api.NodeTimeoutException;
 import io.tenon.api.RefusedException;
 import io.tenon.api.Reply;
 import io.tenon.api.ReplyFuture;
@@ -79,7 +80,7 @@ public final class ClusterOverview {
         try {
             ClusterState cluster = cluster();
             return new Overview(Optional.of(cluster), Problem.of(cluster, services.board.lacks(), comparison));
-        } catch (RefusedException | IllegalStateException unanswered) {
+        } catch (RefusedException | NodeTimeoutException unanswered) {
             List<Lack> lacks = services.board.lacks();
             if (lacks.isEmpty()) {
                 throw unanswered;

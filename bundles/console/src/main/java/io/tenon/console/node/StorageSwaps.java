@@ -6,6 +6,7 @@ import io.tenon.api.swap.SwapPhase;
 import io.tenon.api.swap.SwapPlan;
 import io.tenon.api.swap.SwapProgress;
 import io.tenon.api.swap.SwapRefusedException;
+import io.tenon.console.http.ApiException;
 import io.tenon.console.http.Exchange;
 import java.time.Duration;
 import java.util.Optional;
@@ -44,13 +45,16 @@ public record StorageSwaps(EngineSwaps swaps) {
 
     public Object cancel() {
         if (!swaps.cancel()) {
-            throw new IllegalStateException("there is no swap to cancel");
+            throw ApiException.unavailable("there is no swap to cancel");
         }
         return progress();
     }
 
     private static SwapPlan plan(Exchange exchange) {
         long mib = exchange.number("rate", SwapPlan.DEFAULT_BYTES_PER_SECOND / MIB);
+        if (mib == 0) {
+            throw ApiException.badRequest("a swap copies at least one byte a second, not 0");
+        }
         return new SwapPlan(exchange.text("engine"), Math.min(mib, MOST_MIB) * MIB, exchange.text("handOver").equals("true"));
     }
 }

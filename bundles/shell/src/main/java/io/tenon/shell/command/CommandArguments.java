@@ -106,6 +106,15 @@ public final class CommandArguments {
 
     /** An error of one line, which refers to the command's help. */
     IllegalArgumentException complaint(String what) {
-        return new IllegalArgumentException("tenon:" + command + ": " + what + "; help " + command + " tells more");
+        return new UsageException("tenon:" + command + ": " + what + "; help " + command + " tells more");
+    }
+
+    /** The caller has given wrong arguments. Any other {@link IllegalArgumentException} of a command is a bug. */
+    static final class UsageException extends IllegalArgumentException {
+        private static final long serialVersionUID = 1L;
+
+        UsageException(String message) {
+            super(message);
+        }
     }
 }

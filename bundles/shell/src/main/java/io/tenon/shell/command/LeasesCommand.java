@@ -1,9 +1,11 @@
 package io.tenon.shell.command;
 
 import com.google.protobuf.ByteString;
+import io.tenon.api.Refusal;
 import io.tenon.api.RefusedException;
 import io.tenon.api.ReplyFuture;
 import io.tenon.api.Slot;
+import io.tenon.api.StatusCode;
 import io.tenon.api.auth.NodeOwner;
 import io.tenon.api.lease.Leases;
 import io.tenon.shell.text.AmountFormat;
@@ -62,7 +64,8 @@ public final class LeasesCommand extends Command {
     private Report one(long id, long limit) throws InterruptedException {
         LeaseTimeToLiveResponse lease = ask(id).await();
         if (lease.getTTL() < 0) {
-            throw new IllegalStateException("there is no lease " + Long.toHexString(id));
+            // Not NOT_FOUND: the released API of the console answers an unknown lease with status 503.
+            throw Refusal.of(StatusCode.UNAVAILABLE, "there is no lease " + Long.toHexString(id)).asException();
         }
         Report report = new Report().fact("lease", Cell.lease(id)).fact("ttl", "ttlSeconds", Cell.seconds(lease.getGrantedTTL()))
                 .fact("remaining", "remainingSeconds", Cell.seconds(lease.getTTL()));

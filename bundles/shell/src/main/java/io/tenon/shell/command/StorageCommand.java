@@ -1,8 +1,10 @@
 package io.tenon.shell.command;
 
 import com.google.protobuf.ByteString;
+import io.tenon.api.Refusal;
 import io.tenon.api.ReplyFuture;
 import io.tenon.api.Slot;
+import io.tenon.api.StatusCode;
 import io.tenon.api.auth.NodeOwner;
 import io.tenon.api.history.KeyRecovery;
 import io.tenon.api.kv.KeyHistory;
@@ -101,7 +103,7 @@ public final class StorageCommand extends Command {
     private Report overview() throws InterruptedException {
         Report report = new Report();
         StorageStatus storage = board.read().running().map(NodeStatus.Running::storage)
-                .orElseThrow(() -> new IllegalStateException("the node has not booted; tenon:diag tells what is missing"));
+                .orElseThrow(() -> Refusal.of(StatusCode.UNAVAILABLE, "the node has not booted; tenon:diag tells what is missing").asException());
         report.fact("engine", Cell.of(storage.engine())).fact("size", "inUseBytes", StatusCommand.size(storage));
         if (storage.state() == StorageStatus.State.ATTACHED) {
             report.fact("keys", Cell.count(keys())).fact("revision", Cell.number(history.revision()));

@@ -36,6 +36,7 @@ import java.security.KeyStore;
 import java.security.cert.CertificateFactory;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.SocketFactory;
@@ -136,6 +137,18 @@ class AccessIT {
                 assertEquals(4, owner.status("GET " + path) / 100, path);
             }
             assertTrue(owner.body("POST /api/bundles/upload", "no jar").contains("no complete jar"));
+            assertRefusalsKeepStatusAndText(owner);
+        }
+    }
+
+    private static void assertRefusalsKeepStatusAndText(Client owner) throws IOException {
+        for (String[] refusal : new String[][] {{"GET /api/lease?id=5", "503", "there is no lease 5"}, {"GET /api/lease?id=x", "400", "hexadecimal"},
+                {"POST /api/bundles/stop?id=9999", "400", "there is no bundle 9999"}, {"POST /api/bundles/upload", "400", "no complete jar"},
+                {"DELETE /api/swap", "503", "there is no swap to cancel"}, {"GET /api/swap/check?engine=bolt&rate=0", "400", "at least one byte a second"},
+                {"DELETE /api/folder?revision=1", "400", "name a prefix"}, {"GET /api/folder?prefix=a&from=b", "400", "from begins with it"},
+                {"POST /api/login", "400", "takes no passwords"}}) {
+            String answer = owner.send(refusal[0], "localhost", "");
+            assertTrue(statusOf(answer) == Integer.parseInt(refusal[1]) && answer.contains(refusal[2]), refusal[0] + ": " + answer);
         }
     }
 
@@ -230,7 +243,24 @@ class AccessIT {
             assertOnlyRootReadsTheBin(alice, root);
             assertSlowCallersLeaveThePortToOthers(alice, root, owner);
             logInByKeyboard(port);
+            assertCommandsSurviveAnUpdateOfTheShell(node, root, owner);
+            assertFalse(node.log().contains("a request to the console has failed"), "refusals and ended watches are not logged");
         }
+    }
+
+    /** The owner's port closes with the shell, so the log tells when the update is over. */
+    private static void assertCommandsSurviveAnUpdateOfTheShell(ConsoleNode node, Client root, Client owner) throws IOException {
+        List<String> failed = new ArrayList<>();
+        try (Socket _ = owner.begin("POST /api/bundles/update?bundle=io.tenon.shell", 0)) {
+            Await.until("the updated shell", () -> {
+                boolean updated = node.log().lines().anyMatch(line -> line.contains("bundle deployed") && line.contains("io.tenon.shell"));
+                for (String path : List.of("deleted", "leases", "slow", "compare", "storage", "bundles")) {
+                    Optional.of(root.send("GET /api/" + path, "127.0.0.1", "")).filter(answer -> statusOf(answer) != 200).ifPresent(failed::add);
+                }
+                return updated;
+            });
+        }
+        assertEquals(List.of(), failed);
     }
 
     private static void assertOnlyRootReadsTheBin(Client alice, Client root) throws Exception {

@@ -39,7 +39,7 @@ public final class BundleSelection {
     private static final Set<String> ONLY_BY_NAME = Set.of("delete-limit", "tracing", "backup");
     /** Callers are told so while no bundle provides these. Profiles that were written for an older image do not name the bundles. */
     private static final Set<String> DISPENSABLE = Set.of("the service io.tenon.api.comparison.MemberComparison",
-            "the service io.tenon.api.history.KeyRecovery");
+            "the service io.tenon.api.history.KeyRecovery", "the service io.tenon.api.command.OperatorCommands");
 
     private BundleSelection() {
     }

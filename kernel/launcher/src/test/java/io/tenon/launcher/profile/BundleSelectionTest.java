@@ -93,6 +93,15 @@ class BundleSelectionTest {
     }
 
     @Test
+    void consoleNeedsNoShellInItsProfile() throws IOException, ProfileException {
+        part("tenon-shell-0.1.0.jar", Map.of("Provide-Capability", "osgi.service;objectClass:List<String>=\"io.tenon.api.command.OperatorCommands\""));
+        part("tenon-console-0.1.0.jar", Map.of("Require-Capability",
+                "osgi.service;filter:=\"(objectClass=io.tenon.api.command.OperatorCommands)\";effective:=active"));
+        Set<String> chosen = chosen(NODE + "[mine]\n@node\nconsole", "mine");
+        assertTrue(chosen.contains("console") && !chosen.contains("shell"), chosen.toString());
+    }
+
+    @Test
     void requiredLibrariesAreAdded() throws IOException, ProfileException {
         part("tenon-lib-one-0.1.0.jar", Map.of("Export-Package", "org.one", "Import-Package", "org.two"));
         part("tenon-lib-two-0.1.0.jar", Map.of("Export-Package", "org.two"));

@@ -140,6 +140,7 @@ final class Lifecycle implements ProviderTracker.Listener {
                 services.slots().peerCallsSeat(),
                 services.slots().memberComparisonSeat(),
                 services.slots().keyRecoverySeat(),
+                services.slots().operatorCommandsSeat(),
                 Seat.of(DatabaseForm.class, form -> services.databaseFiles().form(Optional.of(form)),
                         gone -> services.databaseFiles().form(providerTracker.first(DatabaseForm.class))),
                 Seat.of(ClusterDiscovery.class, asked -> { }, discovery::left));

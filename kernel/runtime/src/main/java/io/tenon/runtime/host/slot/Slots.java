@@ -10,6 +10,7 @@ import io.tenon.api.auth.Auth;
 import io.tenon.api.auth.Demand;
 import io.tenon.api.auth.Gate;
 import io.tenon.api.cluster.Cluster;
+import io.tenon.api.command.OperatorCommands;
 import io.tenon.api.comparison.ComparisonResult;
 import io.tenon.api.comparison.MemberComparison;
 import io.tenon.api.consensus.Message;
@@ -94,6 +95,7 @@ public final class Slots {
     private final WatchesSlot watches = new WatchesSlot();
     private final PeerInboxSlot inbox = new PeerInboxSlot();
     private final KeyRecoverySlot keyRecovery = new KeyRecoverySlot();
+    private final OperatorCommandsSlot operatorCommands = new OperatorCommandsSlot();
     /** Slots of the services that bundles of state machines provide. */
     private final List<ServiceSlot<?>> ofState;
 
@@ -122,6 +124,7 @@ public final class Slots {
         services.put(WatcherList.class, watches);
         services.put(PeerInbox.class, inbox);
         services.put(KeyRecovery.class, keyRecovery);
+        services.put(OperatorCommands.class, operatorCommands);
         return services;
     }
 
@@ -160,6 +163,11 @@ public final class Slots {
     /** The seat of the recovery of keys, which a node may lack. */
     public Seat<KeyRecovery> keyRecoverySeat() {
         return Seat.of(KeyRecovery.class, keyRecovery.slotQueue::provide, keyRecovery.slotQueue::withdraw);
+    }
+
+    /** The seat of the shell's commands, which a node may lack. */
+    public Seat<OperatorCommands> operatorCommandsSeat() {
+        return Seat.of(OperatorCommands.class, operatorCommands::provide, operatorCommands::withdraw);
     }
 
     /** Sets the inbox for transports, while a member runs. */

@@ -1,5 +1,6 @@
 package io.tenon.runtime.member.swap;
 
+import io.tenon.api.NodeTimeoutException;
 import io.tenon.api.swap.SwapCheck;
 import io.tenon.api.swap.SwapPlan;
 import io.tenon.api.swap.SwapProgress;
@@ -113,8 +114,10 @@ public final class SwapRunner {
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted while a swap ended", interrupted);
-        } catch (ExecutionException | TimeoutException late) {
-            throw new IllegalStateException("a swap did not end within " + END_SECONDS + " s", late);
+        } catch (ExecutionException bug) {
+            throw new IllegalStateException("a swap failed while it ended", bug.getCause());
+        } catch (TimeoutException late) {
+            throw new NodeTimeoutException("a swap did not end within " + END_SECONDS + " s", late);
         }
     }
 
