@@ -76,6 +76,9 @@ final class RollingCommand implements Callable<Integer> {
     @Option(names = "--pause", paramLabel = "MS", defaultValue = "1000", description = "load after each round, which counts for it (default: ${DEFAULT-VALUE})")
     private int pauseMillis;
 
+    @Option(names = "--overlap", description = "begin the next round without waiting for the open requests; much faster with --sync-delay")
+    private boolean overlap;
+
     @Option(names = "--logs", paramLabel = "FOLDER", description = "copy the members' logs to this folder")
     private Optional<Path> logs = Optional.empty();
 
@@ -210,7 +213,9 @@ final class RollingCommand implements Callable<Integer> {
                 Optional<String> error = action.runOn(member);
                 errors += error.isPresent() ? 1 : 0;
                 TimeUnit.MILLISECONDS.sleep(pauseMillis);
-                load.awaitPending();
+                if (!overlap || round == rounds - 1) {
+                    load.awaitPending();
+                }
                 boolean all = together && procedure == Procedure.UPDATE;
                 System.err.printf("%s: %s, round %d of %d, %s (%s); so far %,d failed, longest wait %,.0f ms%s%n", cluster.name(), name, round + 1, rounds,
                         all ? "all members" : member.name(), all ? "together" : member == leader ? "leader" : "follower", figures.failed.sum(),

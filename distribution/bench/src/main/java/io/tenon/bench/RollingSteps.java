@@ -68,7 +68,7 @@ final class RollingSteps implements AutoCloseable {
     Optional<String> transfer(MemberUnderTest leader) throws Exception {
         List<MemberUnderTest> members = cluster.members();
         MemberUnderTest target = members.get((members.indexOf(leader) + 1) % members.size());
-        long id = target.status().orElseThrow(() -> new IllegalStateException(target.name() + " does not answer")).getHeader().getMemberId();
+        long id = Await.value("the status of " + target.name(), target::status, Optional::isPresent).orElseThrow().getHeader().getMemberId();
         try {
             leader.connection().await(MOVE_LEADER, MoveLeaderRequest.newBuilder().setTargetID(id).build().toByteArray());
             return Optional.empty();
