@@ -54,7 +54,7 @@ final class ColdCommand implements Callable<Integer> {
         List<Seen> all = new ArrayList<>();
         servers.forEach(text -> all.add(new Seen(text.substring(0, text.indexOf('=')), new ArrayList<>())));
         for (int round = 1; round <= rounds; round++) {
-            for (int at = 0; at < servers.size(); at++) {
+            for (int at : Rounds.order(IntStream.range(0, servers.size()).boxed().toList(), round - 1)) {
                 List<Histogram> each = measure(servers.get(at), seconds);
                 all.get(at).rounds.add(each);
                 System.err.printf("%-12s round %d  %,d requests in %d s%n", all.get(at).server, round,

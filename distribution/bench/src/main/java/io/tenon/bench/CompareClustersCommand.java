@@ -55,7 +55,7 @@ final class CompareClustersCommand implements Callable<Integer> {
             ResultTable table = new ResultTable(clusters.all().stream().map(ClusterUnderTest::name).toList());
             for (Map.Entry<String, Row> row : ROWS.entrySet()) {
                 for (int round = 0; row.getKey().contains(only) && round < rounds; round++) {
-                    for (ClusterUnderTest cluster : clusters.all()) {
+                    for (ClusterUnderTest cluster : Rounds.order(clusters.all(), round)) {
                         LoadResult result = run(row.getValue(), cluster);
                         table.add(row.getKey(), cluster.name(), result);
                         System.err.printf("%-64s round %d %-8s %,10.0f /s%n", row.getKey(), round + 1, cluster.name(), result.perSecond());

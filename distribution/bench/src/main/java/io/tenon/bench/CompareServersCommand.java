@@ -78,7 +78,7 @@ final class CompareServersCommand implements Callable<Integer> {
         Set<ServerUnderTest> filled = new HashSet<>();
         for (Map.Entry<String, String> named : ROWS.entrySet()) {
             for (int round = 0; named.getKey().contains(only) && round < rounds; round++) {
-                for (ServerUnderTest server : running) {
+                for (ServerUnderTest server : Rounds.order(running, round)) {
                     String line = named.getValue();
                     // The first load that reads, whichever --only leaves, fills the key space for all.
                     boolean fill = line.contains(EXISTING_KEYS) && filled.add(server);

@@ -129,7 +129,7 @@ final class OrdinaryCommand implements Callable<Integer> {
         }
         Map<String, List<Round>> all = new LinkedHashMap<>();
         for (int round = 1; round <= rounds; round++) {
-            for (String text : servers) {
+            for (String text : Rounds.order(servers, round - 1)) {
                 Round each = measure(text, windows, restarts);
                 String name = ClusterUnderTest.NamedCommand.parse(text).name();
                 all.computeIfAbsent(name, _ -> new ArrayList<>()).add(each);
@@ -224,9 +224,10 @@ final class OrdinaryCommand implements Callable<Integer> {
     }
 
     private static String latencies(List<Window> seen, Function<Window, Histogram> kind) {
-        return DoubleStream.of(50, 99, 100)
-                .mapToObj(percentile -> String.format("%.1f", median(seen, window -> kind.apply(window).getValueAtPercentile(percentile) / 1e6)))
-                .collect(Collectors.joining(" | "));
+        return DoubleStream.of(50, 99, 100).mapToObj(percentile -> {
+            double[] millis = seen.stream().mapToDouble(window -> kind.apply(window).getValueAtPercentile(percentile) / 1e6).toArray();
+            return percentile == 100 ? String.format("%.1f", Arrays.stream(millis).max().orElseThrow()) : Rounds.withSpread("%.1f", millis);
+        }).collect(Collectors.joining(" | "));
     }
 
     private static double median(List<Window> seen, ToDoubleFunction<Window> figure) {

@@ -30,7 +30,9 @@ final class ReportCommand implements Callable<Integer> {
             new Section("One member", "The loads come one after the other, so the first rows have code that is still being compiled.",
                     "compare --seconds 3 --warmup 2 --rounds %1$d"),
             new Section("Clusters of three", "CPU is that of all three members, which share the machine with the load.",
-                    "cluster --seconds 6 --warmup 10 --rounds %1$d"),
+                    "cluster --seconds 5 --warmup 4 --rounds %1$d"),
+            new Section("Clusters of three after their start", "New clusters get 100 puts and 200 linearizable reads a second. CPU is that of all members.",
+                    "ordinary --windows 20 --restarts 0 --rounds %1$d"),
             new Section("Failover", "From SIGKILL of the leader to the next acknowledged write.", "failover --kills %2$d"),
             new Section("Starts", "From the start of the processes of a new cluster until every member has answered a linearizable read.", "start --rounds %1$d"),
             new Section("First seconds after a start", "Puts of 64 clients.", "cold --seconds 10 --rounds %1$d"),
@@ -52,7 +54,7 @@ final class ReportCommand implements Callable<Integer> {
     @Option(names = "--rounds", defaultValue = "3", description = "times each load is run on each server (default: ${DEFAULT-VALUE})")
     private int rounds;
 
-    @Option(names = "--only", defaultValue = "", description = "sections whose title contains this text")
+    @Option(names = "--only", defaultValue = "", description = "measure only the sections whose title contains this text, and keep the page's others")
     private String only;
 
     @Option(names = "--kube-apiserver", paramLabel = "PROGRAM", description = "adds a section with this kube-apiserver as the client")
@@ -71,32 +73,44 @@ final class ReportCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        StringBuilder page = new StringBuilder("# Performance figures\n\nWritten by `tenon-bench report`; `docs/performance.md` explains them.\n\n");
-        page.append("* ").append(LocalDate.now(ZoneOffset.UTC)).append(", ").append(machine()).append(", clients and servers together on loopback.\n");
-        for (String server : servers) {
-            page.append("* ").append(server, 0, server.indexOf('=')).append(": ").append(version(server)).append('\n');
-        }
+        FiguresPage page = only.isEmpty() || Files.notExists(output) ? new FiguresPage(head()) : FiguresPage.parse(Files.readString(output));
         Stream<Section> kubernetes = apiServer.stream().map(program -> new Section("kube-apiserver", "Clusters of three that have just started, with TLS. CPU is "
                 + "that of all members.", "kubernetes"));
         List<Section> chosen = Stream.concat(SECTIONS.stream(), kubernetes).filter(section -> section.title.contains(only)).toList();
-        if (apiServer.isPresent()) {
-            page.append("* ").append(version("=" + apiServer.get())).append('\n');
-        }
+        // The head of a page that is kept may name another day or machine.
+        String measured = only.isEmpty() ? "" : "\n\nMeasured on " + LocalDate.now(ZoneOffset.UTC) + ": " + machine() + ".";
         if (etcdBenchmark.isPresent() && BY_ETCD.contains(only)) {
-            page.append("\n## ").append(BY_ETCD).append("\n\n`distribution/bench/etcd-benchmark`\n\nOne member, after a round that warms it up.\n\n")
-                    .append(tableByEtcd(etcdBenchmark.get()));
-            Files.writeString(output, page);
+            page.put(BY_ETCD, "`distribution/bench/etcd-benchmark`" + measured + "\n\nOne member, after a round that warms it up.\n\n"
+                    + tableByEtcd(etcdBenchmark.get()));
+            Files.writeString(output, page.text());
         }
         for (int at = 0; at < chosen.size(); at++) {
             Section section = chosen.get(at);
             System.err.printf("%n%s (%d of %d)%n", section.title, at + 1, chosen.size());
-            page.append("\n## ").append(section.title).append("\n\n`tenon-bench ").append(section.line(rounds)).append("`\n\n").append(section.note).append("\n\n")
-                    .append(table(section));
+            page.put(section.title, "`tenon-bench " + section.line(rounds) + "`" + measured + "\n\n" + section.note + "\n\n" + table(section));
             // A later section that fails does not cost the earlier ones.
-            Files.writeString(output, page);
+            Files.writeString(output, page.text());
         }
         System.err.println("written to " + output);
         return 0;
+    }
+
+    private String head() throws IOException, InterruptedException {
+        StringBuilder head = new StringBuilder("""
+                # Performance figures
+
+                Written by `tenon-bench report`; [Performance](performance.md) explains them. With several rounds, the order of the
+                servers alternates, and a figure is the median, with the lowest and the highest round in brackets.
+
+                """);
+        head.append("* ").append(LocalDate.now(ZoneOffset.UTC)).append(", ").append(machine()).append(", clients and servers together on loopback.\n");
+        for (String server : servers) {
+            head.append("* ").append(server, 0, server.indexOf('=')).append(": ").append(version(server)).append('\n');
+        }
+        if (apiServer.isPresent()) {
+            head.append("* ").append(version("=" + apiServer.get())).append('\n');
+        }
+        return head.toString();
     }
 
     /** What a command prints: its table. Progress goes to standard error. */

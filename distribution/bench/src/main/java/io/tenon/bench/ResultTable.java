@@ -36,7 +36,7 @@ final class ResultTable {
             if (compared) {
                 List<LoadResult> one = results.get(servers.getFirst());
                 List<LoadResult> other = results.get(servers.get(1));
-                line.append(String.format(" | %.2f | %.2f | %.2f", ratio(one, other, LoadResult::perSecond), ratio(one, other, LoadResult::p99Millis),
+                line.append(String.format(" | %s | %s | %s", ratio(one, other, LoadResult::perSecond), ratio(one, other, LoadResult::p99Millis),
                         ratio(one, other, LoadResult::cpuMicros)));
             }
             out.println(line.append(" |"));
@@ -47,13 +47,13 @@ final class ResultTable {
         return median(results.stream().mapToDouble(figure).toArray());
     }
 
-    /** The median of the ratios of each round, not the ratio of the medians. */
-    private static double ratio(List<LoadResult> one, List<LoadResult> other, ToDoubleFunction<LoadResult> figure) {
+    /** The median of the ratios of each round, not the ratio of the medians, and their spread. */
+    private static String ratio(List<LoadResult> one, List<LoadResult> other, ToDoubleFunction<LoadResult> figure) {
         double[] ratios = new double[one.size()];
         for (int round = 0; round < ratios.length; round++) {
             ratios[round] = figure.applyAsDouble(one.get(round)) / figure.applyAsDouble(other.get(round));
         }
-        return median(ratios);
+        return Rounds.withSpread("%.2f", ratios);
     }
 
     static double median(double[] values) {

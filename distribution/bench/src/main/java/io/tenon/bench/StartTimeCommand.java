@@ -36,7 +36,7 @@ final class StartTimeCommand implements Callable<Integer> {
         for (int size : sizes) {
             // The first round warms up this process.
             for (int round = 0; round <= rounds; round++) {
-                for (String text : servers) {
+                for (String text : Rounds.order(servers, round + 1)) {
                     Start start = measure(text, size);
                     if (round > 0) {
                         starts.computeIfAbsent(new Row(start.server(), size), _ -> new ArrayList<>()).add(start);

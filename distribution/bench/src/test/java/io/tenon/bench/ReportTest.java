@@ -1,0 +1,29 @@
+package io.tenon.bench;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class ReportTest {
+
+    @Test
+    void orderOfServersAlternates() {
+        assertEquals(List.of("a", "b"), Rounds.order(List.of("a", "b"), 2));
+        assertEquals(List.of("b", "a"), Rounds.order(List.of("a", "b"), 3));
+    }
+
+    @Test
+    void spreadFollowsTheMedianOfSeveralRounds() {
+        assertEquals("2.0 (1.0 to 9.0)", Rounds.withSpread("%.1f", new double[] {9, 1, 2}));
+        assertEquals("3.0", Rounds.withSpread("%.1f", new double[] {3}));
+    }
+
+    @Test
+    void newSectionReplacesOnlyItsNamesake() {
+        FiguresPage page = FiguresPage.parse("# Head\n\n## One\n\nold\n\n## Two\n\nkept\n");
+        page.put("One", "new\n");
+        page.put("Three", "added");
+        assertEquals("# Head\n\n## One\n\nnew\n\n## Two\n\nkept\n\n## Three\n\nadded\n", page.text());
+    }
+}
