@@ -476,11 +476,19 @@
       </modules>
     </profile>
     <profile>
-      <!-- All unit tests, and whether the image starts, serves and stops: for every change, before the whole. -->
+      <!-- For every change: the fast unit tests, and whether the server starts, serves and stops. -->
       <id>quick</id>
       <properties>
         <test.quick>true</test.quick>
         <test.integration>smoke</test.integration>
+        <!-- Campaigns of random cases, damage and crashes, and the tests of whole members, take three quarters of the time of all unit tests. -->
+        <surefire.excludes>
+          **/*$*, **/Random*Test, **/*FuzzTest, **/*ModelTest, **/*DifferenceTest, **/*StressTest, **/*Damage*Test, **/*CrashTest, **/PowerFailureTest,
+          **/KilledProcessTest, **/SpaceTest, **/FailoverTimeTest, **/TreeEditTest, io/tenon/members/**, io/tenon/offline/**, io/tenon/simulator/**
+        </surefire.excludes>
+        <!-- Both cores are busy with two modules, and each further JVM has to warm up. -->
+        <test.forks>1</test.forks>
+        <maven.javadoc.skip>true</maven.javadoc.skip>
         <!-- Error Prone takes twice as long as the compiler. -->
         <java.checks.off>-XepDisableAllChecks</java.checks.off>
       </properties>
