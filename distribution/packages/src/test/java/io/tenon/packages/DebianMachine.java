@@ -20,8 +20,7 @@ final class DebianMachine implements AutoCloseable {
     /** @param folder gets the root file system and the log */
     DebianMachine(Path folder) throws IOException {
         Path root = folder.resolve("root");
-        String mirror = CommandResult.of("apt-get", "indextargets", "--format", "$(REPO_URI)").out().lines().filter(url -> url.matches(".*/debian/?"))
-                .limit(1).reduce("", String::concat);
+        String mirror = Packages.requireDebianMirror();
         CommandResult.of("mmdebstrap", "--quiet", "--variant=essential", "--include=systemd,adduser,libstdc++6,etcd-server,etcd-client",
                 "--dpkgopt=force-unsafe-io", "--dpkgopt=path-exclude=/usr/share/locale/*", "--aptopt=Acquire::Retries \"3\"", "trixie", root.toString(),
                 mirror).ok();

@@ -32,6 +32,13 @@ final class Packages {
         require(CommandResult.of("unshare", "--mount", "--net", "true").exitCode() == 0, "this user cannot make namespaces");
     }
 
+    /** The Debian mirror that this machine uses. Without one the test is skipped, or fails in continuous integration. */
+    static String requireDebianMirror() {
+        CommandResult mirror = CommandResult.of("../tests/programs/debian-mirror");
+        require(mirror.exitCode() == 0, mirror.err().strip());
+        return mirror.ok();
+    }
+
     private static void require(boolean holds, String reason) {
         if (!holds && System.getProperty("tenon.programs").equals("required")) {
             fail(reason);
