@@ -249,6 +249,8 @@
             <forkCount>${test.forks}</forkCount>
             <argLine>${test.jvm} -XX:+UseSerialGC</argLine>
             <excludedGroups>${test.left.out}</excludedGroups>
+            <!-- A script that a test calls must not start a second Maven in this tree. -->
+            <environmentVariables><TENON_NO_BUILD>true</TENON_NO_BUILD></environmentVariables>
             <systemPropertyVariables>
               <tenon.test.long>${test.long}</tenon.test.long>
               <tenon.test.quick>${test.quick}</tenon.test.quick>
@@ -264,6 +266,8 @@
             <groups>${test.integration}</groups>
             <argLine>${test.jvm}</argLine>
             <excludedGroups>${test.left.out}</excludedGroups>
+            <!-- A script that a test calls must not start a second Maven in this tree. -->
+            <environmentVariables><TENON_NO_BUILD>true</TENON_NO_BUILD></environmentVariables>
             <systemPropertyVariables>
               <tenon.test.long>${test.long}</tenon.test.long>
               <tenon.test.quick>${test.quick}</tenon.test.quick>
@@ -470,9 +474,10 @@
         <module>distribution/embedded/host</module>
         <module>distribution/embedded/api</module>
         <module>distribution/embedded/runtime</module>
-        <module>distribution/tests/programs</module>
-        <!-- Last: it reads what the others have built. -->
+        <!-- It reads what the others have built. -->
         <module>distribution/tests/tidy</module>
+        <!-- Last: it reads the reports of all tests. -->
+        <module>distribution/tests/programs</module>
       </modules>
     </profile>
     <profile>
@@ -491,6 +496,18 @@
         <maven.javadoc.skip>true</maven.javadoc.skip>
         <!-- Error Prone takes twice as long as the compiler. -->
         <java.checks.off>-XepDisableAllChecks</java.checks.off>
+      </properties>
+    </profile>
+    <profile>
+      <!-- The scripts in distribution/tests name a path that only the wanted module has. All other modules are built without their tests. -->
+      <id>dependency</id>
+      <activation>
+        <property><name>test.only</name></property>
+        <file><missing>${basedir}/${test.only}</missing></file>
+      </activation>
+      <properties>
+        <maven.test.skip>true</maven.test.skip>
+        <skipTests>true</skipTests>
       </properties>
     </profile>
     <profile>

@@ -36,4 +36,13 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- The simulator needs test classes of this module, so they are compiled even if only the tests of another module run. -->
+      <id>test-disk</id>
+      <activation><property><name>test.only</name></property></activation>
+      <properties><maven.test.skip>false</maven.test.skip></properties>
+    </profile>
+  </profiles>
 </project>

@@ -13,7 +13,12 @@
   <artifactId>tenon-test-programs</artifactId>
   <packaging>pom</packaging>
   <name>Tenon test programs</name>
-  <description>Says which tests were skipped because etcd could not be fetched. Built after the modules whose tests need it.</description>
+  <description>Prints the times of the tests, and says which tests were skipped for lack of a program. Built after all other modules.</description>
+
+  <properties>
+    <!-- .ci/run prints the times itself, also after a failure. -->
+    <test.times.skip>false</test.times.skip>
+  </properties>
 
   <dependencies>
     <dependency>
@@ -44,6 +49,27 @@
       <type>pom</type>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
+    <dependency>
+      <groupId>io.tenon</groupId>
+      <artifactId>tenon-members</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.tenon</groupId>
+      <artifactId>tenon-embedded-runtime</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.tenon</groupId>
+      <artifactId>tenon-tidy</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
   </dependencies>
 
   <build>
@@ -52,6 +78,16 @@
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
+          <execution>
+            <id>times</id>
+            <phase>verify</phase>
+            <goals><goal>exec</goal></goals>
+            <configuration>
+              <skip>${test.times.skip}</skip>
+              <executable>${project.basedir}/../times</executable>
+              <arguments><argument>--since</argument><argument>${maven.build.timestamp}</argument></arguments>
+            </configuration>
+          </execution>
           <execution>
             <id>skipped</id>
             <phase>verify</phase>

@@ -12,7 +12,7 @@
 
   <artifactId>tenon-tidy</artifactId>
   <name>Tenon tidy</name>
-  <description>Checks the built jars and the sources: dependencies between bundles, names of tests, sizes of files, methods and classes. Built last.</description>
+  <description>Checks the built jars and the sources: dependencies between bundles, names of tests, sizes of files, methods and classes. Lints and tests the scripts.</description>
 
   <properties>
     <!-- There is no jar. -->
@@ -36,6 +36,11 @@
       </exclusions>
     </dependency>
     <dependency>
+      <groupId>io.tenon</groupId>
+      <artifactId>tenon-harness</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>
@@ -44,6 +49,13 @@
 
   <build>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <systemPropertyVariables><tenon.programs>${test.programs}</tenon.programs></systemPropertyVariables>
+        </configuration>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>

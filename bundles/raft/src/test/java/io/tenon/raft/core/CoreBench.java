@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Times the core alone: three members in memory, messages passed by hand, everything durable and applied at once. It is no part of the build: run
- * it by name, {@code mvn -B -q -pl bundles/raft -am test -Dtest=CoreBench -Dsurefire.failIfNoSpecifiedTests=false}. The first rounds warm up; the
+ * it by name, {@code distribution/tests/run CoreBench}. The first rounds warm up; the
  * last of each row is printed. Times are CPU of the thread, for all three members together.
  */
 class CoreBench {

@@ -27,9 +27,7 @@ final class VerdictComparison {
     private static final long LIMIT_HOURS = 3;
     /** Tenon refuses it, and the answer of etcd depends on the version of Go that built it (CVE-2025-61727). */
     private static final Pattern WILDCARD_FOR_EXCLUDED_HOST = Pattern.compile("exclude 2: (?i:cluster\\.test).*dns:'\\*\\.test'");
-    private static final String REPEAT = """
-            mvn -o -B -q -pl distribution/tests/blackbox -am verify -Dtest=NONE -Dsurefire.failIfNoSpecifiedTests=false \\
-              -Dfailsafe.failIfNoSpecifiedTests=false -Dit.test='%s' -Dtenon.certificates.seed=%d -Dtenon.certificates.case=%d""";
+    private static final String REPEAT = "distribution/tests/run '%s' -Dtenon.certificates.seed=%d -Dtenon.certificates.case=%d";
 
     private final String test;
     private final CertificateAuthorities authorities;
