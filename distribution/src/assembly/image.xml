@@ -57,7 +57,13 @@
     <fileSet>
       <directory>..</directory>
       <outputDirectory>/</outputDirectory>
-      <includes><include>LICENSE</include></includes>
+      <!-- The manual has the same paths as in the sources, so that its relative links work. -->
+      <includes>
+        <include>LICENSE</include>
+        <include>README.md</include>
+        <include>CONTRIBUTING.md</include>
+        <include>docs/**</include>
+      </includes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>

@@ -39,10 +39,15 @@ class PrepareIT {
     }
 
     @Test
-    void archiveContainsAotCacheForSameJava() {
+    void archiveContainsManualAndAotCacheForSameJava() {
         Path archive = Path.of("target/tenon-" + VERSION + ".tar.gz").toAbsolutePath();
         CommandResult.of("tar", "-C", folder.toString(), "-xzf", archive.toString()).ok();
-        assertTakesClasses(folder.resolve("tenon-" + VERSION), Map.of());
+        Path home = folder.resolve("tenon-" + VERSION);
+        // LinkTest checks that links stay within these files, so a complete copy has working links.
+        for (String part : List.of("README.md", "CONTRIBUTING.md", "LICENSE", "docs")) {
+            CommandResult.of("diff", "--recursive", "--brief", "../" + part, home.resolve(part).toString()).ok();
+        }
+        assertTakesClasses(home, Map.of());
     }
 
     /** With this mode the JVM ends when it cannot use the file, before the flags are parsed. */
