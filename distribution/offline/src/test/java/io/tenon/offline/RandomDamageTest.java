@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Damages a stopped member at random, and runs the steps of {@code docs/operating.md} in random order, with attempts to start in between. Each result is
+ * Damages a stopped member at random, and runs the steps of {@code docs/troubleshooting.md} in random order, with starts in between. Each result is
  * complete, or is reported as incomplete. {@code -Dtenon.damage.seeds=2000} runs more seeds, and {@code -Dtenon.damage.first=N} begins at another one.
  * A seed decides requests and damage. The members run on real threads, so their files may differ between two runs of a seed.
  */

@@ -71,9 +71,9 @@ class CompatibilityPageIT {
     }
 
     private static String page(TenonServer server) throws Exception {
-        var page = new ArrayList<>(List.of("# What of etcd is served", "",
+        var page = new ArrayList<>(List.of("# Methods and paths of etcd", "",
                 "A test asks a running node for each of these, and compares this page with the answers. Flags, variables and keys of the configuration file are in",
-                "[flags.md](flags.md), metrics that differ in [operating.md](operating.md#metrics).", "", "## gRPC and the JSON gateway", "",
+                "[flags.md](flags.md). [Differences from etcd](differences.md) lists where answers differ.", "", "## gRPC and the JSON gateway", "",
                 "| method | gateway | since | |", "|---|---|---|---|"));
         try (RawCalls calls = new RawCalls(server.endpoint()); GatewayClient gateway = new GatewayClient(server)) {
             for (String[] method : methods()) {

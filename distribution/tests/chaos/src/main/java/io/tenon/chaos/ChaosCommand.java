@@ -81,7 +81,7 @@ final class ChaosCommand implements Callable<Integer> {
     @Option(names = "--keep", description = "keep data and logs even without an error")
     private boolean keep;
 
-    @Option(names = "--record", paramLabel = "PAGE", description = "write the run into the table of this Markdown page, such as docs/test-runs.md")
+    @Option(names = "--record", paramLabel = "PAGE", description = "write the run into the table of this Markdown page, which is created if necessary")
     private Optional<Path> record = Optional.empty();
 
     @Spec

@@ -45,7 +45,7 @@ final class SimulateCommand implements Callable<Integer> {
     @Option(names = "--keep-going", description = "do not stop at the first violation")
     private boolean keepGoing;
 
-    @Option(names = "--record", paramLabel = "PAGE", description = "write the run into the table of this Markdown page, such as docs/test-runs.md")
+    @Option(names = "--record", paramLabel = "PAGE", description = "write the run into the table of this Markdown page, which is created if necessary")
     private Optional<Path> record = Optional.empty();
 
     /** @param arguments as on the command line */

@@ -23,7 +23,7 @@ class FlagsPageTest {
     private static final String HEAD = """
             # Flags
 
-            Generated from the table of flags, and compared by a test (`mvn -q -pl kernel/launcher -am test -Dtest=FlagsPageTest -Dsurefire.failIfNoSpecifiedTests=false -Dtenon.docs.rewrite=true` updates it).
+            Generated from the table of flags, and compared by a test (`distribution/tests/run FlagsPageTest -Dtenon.docs.rewrite=true` updates it).
 
             Tenon accepts the flags of etcd 3.5, 3.6 and 3.7, whichever version it follows. A flag that it does not support is refused with a line that names the alternative; a flag without effect is logged.
 
@@ -45,7 +45,7 @@ class FlagsPageTest {
               client-cert-auth: true
             ```
 
-            A key is the flag's name, unless the tables give another one; `a: b` is the key `b` in the section `a`. Unknown keys are logged. The file may have up to 1 MiB. [Operating](operating.md#configuration) tells which notations of a value work.
+            A key is the flag's name, unless the tables give another one; `a: b` is the key `b` in the section `a`. Unknown keys are logged. The file may have up to 1 MiB. Tenon accepts [more notations of values](differences.md#configuration) than etcd.
 
             The versions after a default are those of etcd that have the flag, or this default.
             """;

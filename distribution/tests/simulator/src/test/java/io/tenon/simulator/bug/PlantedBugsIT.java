@@ -3,6 +3,7 @@ package io.tenon.simulator.bug;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -29,6 +30,15 @@ class PlantedBugsIT {
         for (PlantedBug bug : bugs(true)) {
             PatchedSources.of(bug, HOUSE).close();
         }
+    }
+
+    @Test
+    void trackRecordListsEveryBugAndMarksTheRareOnes() throws IOException {
+        List<String> files = PlantedBug.in(HOUSE.resolve("distribution/tests/simulator/bugs")).stream().map(bug -> bug.name().substring(0, 2))
+                .map(number -> RARE.contains(number) ? number + " rare" : number).sorted().toList();
+        List<String> rows = Files.readAllLines(HOUSE.resolve("docs/track-record.md")).stream().filter(line -> line.matches("\\| \\d\\d .*"))
+                .map(row -> row.substring(2, 4) + (row.endsWith("| rare |") ? " rare" : "")).toList();
+        assertEquals(files, rows);
     }
 
     private static List<PlantedBug> bugs(boolean rare) throws IOException {

@@ -1,0 +1,66 @@
+package io.tenon.blackbox.manual;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.tenon.harness.ServerAddresses;
+import io.tenon.harness.ServerKind;
+import io.tenon.harness.ServerProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Runs the commands of the README unchanged, in a folder that links to the distribution. Variables of etcd and etcdctl replace the default ports. The
+ * commands that build and test cannot run inside a test, so the test only checks that they name what exists.
+ */
+class ReadmeIT {
+    private static final Path SOURCES = Path.of("../../..");
+
+    @TempDir
+    private Path folder;
+
+    @Test
+    void commandsPrintWhatTheReadmeShows() throws IOException {
+        var readme = new ManualPage("README.md");
+        List<String> start = readme.take("Tenon").text().lines().toList();
+        assertEquals(List.of("mvn -Dserver package"), start.subList(0, start.size() - 1));
+        Path link = Files.createSymbolicLink(Files.createDirectories(folder.resolve("distribution/target")).resolve("tenon"), ServerKind.image());
+        var addresses = ServerAddresses.loopback();
+        var terminal = new Terminal(folder, UnaryOperator.identity(), Map.of("ETCDCTL_ENDPOINTS", addresses.endpoint()));
+        Map<String, String> ports = Map.of("ETCD_LISTEN_CLIENT_URLS", addresses.clientUrl(), "ETCD_ADVERTISE_CLIENT_URLS", addresses.clientUrl(),
+                "ETCD_LISTEN_PEER_URLS", addresses.peerUrl(), "ETCD_INITIAL_ADVERTISE_PEER_URLS", addresses.peerUrl());
+        try (var node = new ServerProcess(List.of("bash", "-c", "cd \"$0\" && exec " + start.getLast(), folder.toString()), ports, folder.resolve("log"))) {
+            node.start();
+            terminal.run(folder, readme.take("Tenon"));
+        }
+        // JUnit warns of links that lead out of its folder.
+        Files.delete(link);
+        List<String> tests = readme.take("Testing").text().lines().map(line -> line.replaceFirst(" +#.*", "")).toList();
+        assertEquals(List.of("mvn -B verify", "distribution/tests/run MemTableTest"), tests);
+        String found = terminal.run(SOURCES, tests.getLast() + " --list");
+        assertTrue(found.contains("/MemTableTest.java"), found);
+        assertEquals(List.of(), readme.remaining(), "blocks that no test runs");
+    }
+
+    @Test
+    void pagesWithoutTestHaveNoCommands() throws IOException {
+        assertEquals(List.of(), new ManualPage("docs/differences.md").remaining());
+        assertEquals(List.of(), new ManualPage("docs/security.md").remaining());
+    }
+
+    @Test
+    void onlyAnEllipsisMatchesOtherOutput() {
+        assertTrue(Terminal.matches("…\ntook … s\n", "a\nb\ntook 3 s\n"));
+        assertTrue(Terminal.matches("", ""));
+        assertFalse(Terminal.matches("", "a warning\n"));
+        assertFalse(Terminal.matches("took …\n", "took 3 s\nan error\n"));
+        assertFalse(Terminal.matches("…\na.c\n", "abc\n"));
+    }
+}
