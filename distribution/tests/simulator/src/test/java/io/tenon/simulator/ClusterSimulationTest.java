@@ -34,6 +34,12 @@ class ClusterSimulationTest {
         }
     }
 
+    /** In this run a leader gives a transfer up, logs an entry and stops, while the only other member has begun to campaign. */
+    @Test
+    void stoppingMemberWithTheLongestLogIsElected() {
+        assertEquals(Optional.empty(), run(42_006_097).complaint());
+    }
+
     @Test
     void runsOfSameSeedAreEqual() {
         for (long seed = 100; seed < 110; seed++) {

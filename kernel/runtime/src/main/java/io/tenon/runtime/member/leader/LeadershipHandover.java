@@ -16,6 +16,7 @@ import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
@@ -28,7 +29,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps leadership away from a member that is about to stop, or to replace a part that a leader needs. While the member is <em>leaving</em>, for any
  * {@link Reason}, it does not campaign, ask for leadership or accept it. Every wait is for a condition; the timeouts only bound it. See ADR 46. Used by the
- * lifecycle thread, except for {@link #askForLeadership}.
+ * lifecycle thread, except for the methods that run at ticks.
  */
 public final class LeadershipHandover {
     private static final Logger LOG = LoggerFactory.getLogger(LeadershipHandover.class);
@@ -69,6 +70,10 @@ public final class LeadershipHandover {
     /** Set by the lifecycle thread, and removed by either. */
     private final AtomicReference<Optional<Deputy>> deputy = new AtomicReference<>(Optional.empty());
     private long successor;
+    /** True from the beginning of a stop until the member may campaign again. Set by the lifecycle thread, and cleared by the apply loop. */
+    private volatile boolean stopsWithoutCampaign;
+    /** Since when a stopping member knows no leader. Owned by the apply loop. */
+    private OptionalLong leaderlessSinceNanos = OptionalLong.empty();
 
     /** The member that leads in the place of this one, and when this one asks for leadership. */
     private record Deputy(long id, long untilNanos) {
@@ -82,6 +87,7 @@ public final class LeadershipHandover {
         // The members of a new cluster are all equally cold.
         warmAtNanos = parts.host().nowNanos() + (parts.log().recovery().hardState().term() > 1 ? WARM_NANOS : 0);
         parts.applyLoop().onTick(this::askForLeadership);
+        parts.applyLoop().onTick(this::campaignIfNoOtherWins);
     }
 
     /**
@@ -96,6 +102,9 @@ public final class LeadershipHandover {
             asksAfterwards = led;
         }
         reasons.add(reason);
+        if (reason == Reason.STOP) {
+            stopsWithoutCampaign = true;
+        }
         asksAfterwards |= reason == Reason.CONSENSUS;
         Optional<Consensus> consensus = parts.consensus().get();
         if (consensus.isEmpty()) {
@@ -238,6 +247,23 @@ public final class LeadershipHandover {
             }
         });
         waits.until(() -> answered.isDone() || !hasConnectedLeader(), timing.requestTimeout());
+    }
+
+    /**
+     * A stopping member may have the only log that can win an election, while it waits for the answers to its clients. After an update it would campaign
+     * again; in a stop it does so when no other member was elected in time. Called on the apply loop, at ticks.
+     */
+    private void campaignIfNoOtherWins(long nowNanos) {
+        Optional<Consensus> consensus = parts.consensus().get();
+        if (!stopsWithoutCampaign || consensus.isEmpty() || consensus.get().status().leader() != 0) {
+            leaderlessSinceNanos = OptionalLong.empty();
+        } else if (leaderlessSinceNanos.isEmpty()) {
+            leaderlessSinceNanos = OptionalLong.of(nowNanos);
+        } else if (nowNanos - leaderlessSinceNanos.getAsLong() >= timing.election().multipliedBy(MAX_SUCCESSOR_ELECTIONS).toNanos()) {
+            LOG.info("no other member was elected; this member may campaign although it stops");
+            stopsWithoutCampaign = false;
+            consensus.get().endLeaving();
+        }
     }
 
     /**
