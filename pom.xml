@@ -104,6 +104,7 @@
       <dependency><groupId>io.tenon</groupId><artifactId>tenon-api</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tenon</groupId><artifactId>tenon-wire</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tenon</groupId><artifactId>tenon-runtime</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.tenon</groupId><artifactId>tenon-servers</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tenon</groupId><artifactId>tenon-testkit</artifactId><version>${project.version}</version></dependency>
       <!-- Bundles that other modules build against -->
       <dependency><groupId>io.tenon</groupId><artifactId>tenon-raft</artifactId><version>${project.version}</version></dependency>

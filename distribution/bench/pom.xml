@@ -53,21 +53,8 @@
       <artifactId>slf4j-api</artifactId>
     </dependency>
     <dependency>
-      <!-- This one and what it needs of the testkit are packed into this module's jar. -->
       <groupId>io.tenon</groupId>
-      <artifactId>tenon-harness</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.tenon</groupId>
-      <artifactId>tenon-testkit</artifactId>
-      <scope>provided</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
+      <artifactId>tenon-servers</artifactId>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
@@ -98,23 +85,14 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
-            <id>harness</id>
-            <phase>prepare-package</phase>
-            <goals><goal>unpack-dependencies</goal></goals>
-            <configuration>
-              <includeArtifactIds>tenon-harness,tenon-testkit</includeArtifactIds>
-              <includes>io/tenon/harness/*.class,io/tenon/testkit/FreePorts.class,io/tenon/testkit/TestAuthority*.class,io/tenon/testkit/process/ChildProcess*.class</includes>
-              <outputDirectory>${project.build.outputDirectory}</outputDirectory>
-            </configuration>
-          </execution>
-          <execution>
             <id>image-libraries</id>
             <phase>package</phase>
             <goals><goal>copy-dependencies</goal></goals>
             <configuration>
               <outputDirectory>${project.build.directory}/image/lib/bench</outputDirectory>
               <!-- The rest is in the image already. -->
-              <includeArtifactIds>picocli,HdrHistogram,gson</includeArtifactIds>
+              <includeArtifactIds>tenon-servers,picocli,HdrHistogram,gson</includeArtifactIds>
+              <overWriteReleases>true</overWriteReleases>
             </configuration>
           </execution>
         </executions>

@@ -28,6 +28,10 @@
       <artifactId>tenon-wire</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.tenon</groupId>
+      <artifactId>tenon-servers</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter-api</artifactId>
     </dependency>

@@ -50,9 +50,10 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <dependency><groupId>io.tenon</groupId><artifactId>tenon-servers</artifactId></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-harness</artifactId></dependency>
     <dependency>
-      <!-- Only for free ports and child processes, which need no other library. -->
+      <!-- Only for classes that need no other library. -->
       <groupId>io.tenon</groupId>
       <artifactId>tenon-testkit</artifactId>
       <exclusions>

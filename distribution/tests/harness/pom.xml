@@ -12,14 +12,15 @@
 
   <artifactId>tenon-harness</artifactId>
   <name>Tenon distribution: harness</name>
-  <description>Servers as processes, and gRPC calls in bytes, for all tests and tools that need them.</description>
+  <description>Finds the servers that the build has made or fetched, and makes gRPC calls in bytes, for the tests of whole servers.</description>
 
   <dependencies>
+    <dependency><groupId>io.tenon</groupId><artifactId>tenon-servers</artifactId></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-grpc</artifactId></dependency>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
     <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId></dependency>
     <dependency>
-      <!-- For child processes and free ports, which need nothing else. -->
+      <!-- For TestPrograms, which needs nothing else. -->
       <groupId>io.tenon</groupId>
       <artifactId>tenon-testkit</artifactId>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>

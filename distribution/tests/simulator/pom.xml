@@ -57,6 +57,8 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- Not only for tests: bugs/run takes its libraries from target/lib. -->
+    <dependency><groupId>io.tenon</groupId><artifactId>tenon-servers</artifactId></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
   </dependencies>
 

@@ -37,7 +37,7 @@
     </dependency>
     <dependency>
       <groupId>io.tenon</groupId>
-      <artifactId>tenon-harness</artifactId>
+      <artifactId>tenon-servers</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -3,8 +3,8 @@ package io.tenon.distribution;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.tenon.harness.CommandResult;
 import io.tenon.harness.ServerKind;
+import io.tenon.servers.CommandResult;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

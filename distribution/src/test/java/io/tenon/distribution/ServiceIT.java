@@ -3,9 +3,9 @@ package io.tenon.distribution;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.tenon.harness.Await;
-import io.tenon.harness.ServerAddresses;
 import io.tenon.harness.ServerKind;
+import io.tenon.servers.Await;
+import io.tenon.servers.ServerAddresses;
 import io.tenon.testkit.process.NotifySocket;
 import io.tenon.testkit.process.SupervisedProcess;
 import java.io.IOException;

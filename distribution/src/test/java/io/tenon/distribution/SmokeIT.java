@@ -3,11 +3,11 @@ package io.tenon.distribution;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.tenon.harness.CommandResult;
-import io.tenon.harness.OperatorShell;
-import io.tenon.harness.ServerAddresses;
 import io.tenon.harness.ServerKind;
-import io.tenon.harness.ServerProcess;
+import io.tenon.servers.CommandResult;
+import io.tenon.servers.OperatorShell;
+import io.tenon.servers.ServerAddresses;
+import io.tenon.servers.ServerProcess;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

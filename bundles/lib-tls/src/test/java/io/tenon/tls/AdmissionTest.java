@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.tenon.servers.LocalAuthority;
 import io.tenon.testkit.FakeDnsServer;
-import io.tenon.testkit.TestAuthority;
 import io.tenon.tls.Admission.ReverseLookup;
 import io.tenon.tls.TlsSettings.Access;
 import java.io.IOException;
@@ -34,7 +34,7 @@ class AdmissionTest {
 
     @BeforeEach
     void makeCertificate() throws IOException {
-        wildcard = Pem.certificates(TestAuthority.in(folder).issue("member", "dns:*.example.invalid").certificate());
+        wildcard = Pem.certificates(LocalAuthority.in(folder).issue("member", "dns:*.example.invalid").certificate());
     }
 
     private void check(ReverseLookup names, String address) throws IOException {
@@ -60,7 +60,7 @@ class AdmissionTest {
 
     @Test
     void wildcardNameIsNotResolved() throws IOException {
-        List<X509Certificate> certificate = Pem.certificates(TestAuthority.in(Files.createDirectories(folder.resolve("local")))
+        List<X509Certificate> certificate = Pem.certificates(LocalAuthority.in(Files.createDirectories(folder.resolve("local")))
                 .issue("member", "dns:*.localhost").certificate());
         Admission admission = Admission.of(SAME_ADDRESS, new ReverseLookup(folder.resolve("none"), "dns://127.0.0.1:1"));
         assertThrows(SSLException.class, () -> admission.check(certificate, InetAddress.ofLiteral("127.0.0.1")));

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.tenon.testkit.TestAuthority;
+import io.tenon.servers.LocalAuthority;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -18,14 +18,14 @@ class CertificateNamesTest {
     private Path folder;
 
     /** The subject is written from its end, as keytool wants it. */
-    private static String commonName(TestAuthority authority, String subject) throws IOException {
+    private static String commonName(LocalAuthority authority, String subject) throws IOException {
         X509Certificate certificate = Pem.certificates(authority.issueTo(subject).certificate()).getFirst();
         return Admission.commonName(certificate);
     }
 
     @Test
     void lastCommonNameIsTheUser() throws IOException {
-        TestAuthority authority = TestAuthority.in(folder);
+        LocalAuthority authority = LocalAuthority.in(folder);
         assertEquals("mary", commonName(authority, "CN=mary, CN=root"));
         assertEquals("mary", commonName(authority, "SURNAME=Doe+CN=mary+GIVENNAME=Mary, O=example"));
         assertEquals("mary", commonName(authority, "O=example+CN=mary, CN=root"));

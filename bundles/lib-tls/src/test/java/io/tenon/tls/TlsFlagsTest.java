@@ -2,7 +2,7 @@ package io.tenon.tls;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.tenon.testkit.TestAuthority;
+import io.tenon.servers.LocalAuthority;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,8 +25,8 @@ class TlsFlagsTest {
 
     @Test
     void sharedAuthorityIsFoundUnlessNamesAreRestricted() throws IOException {
-        Path first = TestAuthority.in(Files.createDirectories(folder.resolve("first"))).certificate();
-        Path second = TestAuthority.in(Files.createDirectories(folder.resolve("second"))).certificate();
+        Path first = LocalAuthority.in(Files.createDirectories(folder.resolve("first"))).certificate();
+        Path second = LocalAuthority.in(Files.createDirectories(folder.resolve("second"))).certificate();
         Path both = Files.writeString(folder.resolve("both.pem"), Files.readString(second) + Files.readString(first));
         assertEquals(Optional.of("CN=Test CA"), shared(both, first, Map.of()));
         assertEquals(Optional.empty(), shared(second, first, Map.of()));

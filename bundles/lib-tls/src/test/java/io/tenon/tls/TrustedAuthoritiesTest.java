@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.tenon.testkit.TestAuthority;
-import io.tenon.testkit.TestAuthority.Issued;
+import io.tenon.servers.LocalAuthority.Issued;
+import io.tenon.servers.LocalAuthority;
 import io.tenon.tls.TrustedAuthorities.CertificatePathSearch;
 import io.tenon.tls.TrustedAuthorities.Purpose;
 import java.io.IOException;
@@ -30,11 +30,11 @@ class TrustedAuthoritiesTest {
 
     @TempDir
     private static Path folder;
-    private static TestAuthority authority;
+    private static LocalAuthority authority;
 
     @BeforeAll
     static void makeAuthority() throws IOException {
-        authority = TestAuthority.in(Files.createDirectories(folder.resolve("valid")));
+        authority = LocalAuthority.in(Files.createDirectories(folder.resolve("valid")));
     }
 
     private static void verify(Path trusted, Issued certificate) throws IOException, CertificateException {
@@ -65,7 +65,7 @@ class TrustedAuthoritiesTest {
 
     @Test
     void expiredAuthorityIsRefusedUntilItIsRenewed() throws Exception {
-        TestAuthority expired = TestAuthority.expiredIn(Files.createDirectories(folder.resolve("expired")));
+        LocalAuthority expired = LocalAuthority.expiredIn(Files.createDirectories(folder.resolve("expired")));
         Issued alice = expired.issue("alice");
         assertRefused("certificate authority \"CN=Test CA\" expired on 20\\S+Z", expired.certificate(), alice);
         Path both = Files.writeString(folder.resolve("both.pem"), Files.readString(expired.certificate()) + Files.readString(authority.certificate()));
@@ -75,7 +75,7 @@ class TrustedAuthoritiesTest {
 
     @Test
     void unknownAuthorityIsNamed() throws IOException {
-        TestAuthority other = TestAuthority.in(Files.createDirectories(folder.resolve("other")));
+        LocalAuthority other = LocalAuthority.in(Files.createDirectories(folder.resolve("other")));
         assertRefused("certificate \"CN=alice\" is signed by unknown authority \"CN=Test CA\"", authority.certificate(), other.issue("alice"));
     }
 
@@ -98,7 +98,7 @@ class TrustedAuthoritiesTest {
 
     @Test
     void authoritySignsOnlyForTheNamesItMay() throws Exception {
-        TestAuthority limited = TestAuthority.ofDomainIn(Files.createDirectories(folder.resolve("limited")));
+        LocalAuthority limited = LocalAuthority.ofDomainIn(Files.createDirectories(folder.resolve("limited")));
         verify(limited.certificate(), limited.issue("inside", "dns:one.a.test"));
         verify(limited.certificate(), limited.issue("address", "ip:10.0.0.1"));
         assertRefused("certificate authority \"CN=Test CA\" may not sign for the names of \"CN=outside\"", limited.certificate(),

@@ -13,10 +13,10 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.tenon.listener.http.HttpSettings;
 import io.tenon.listener.port.ClientTls;
-import io.tenon.listener.port.ListenAddress;
 import io.tenon.listener.port.ListenAddress.Encryption;
 import io.tenon.listener.port.ListenAddress.Services;
-import io.tenon.testkit.TestAuthority;
+import io.tenon.listener.port.ListenAddress;
+import io.tenon.servers.LocalAuthority;
 import io.tenon.testkit.TlsClient;
 import io.tenon.tls.Tls;
 import io.tenon.tls.TlsFlags;
@@ -26,10 +26,10 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
+import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,16 +53,16 @@ class ClientTlsTest {
 
     @TempDir
     private static Path folder;
-    private static TestAuthority authority;
-    private static TestAuthority.Issued server;
-    private static TestAuthority.Issued alice;
+    private static LocalAuthority authority;
+    private static LocalAuthority.Issued server;
+    private static LocalAuthority.Issued alice;
 
     private Duration negotiation = PortSettings.NEGOTIATION_TIMEOUT;
     private ClientPorts ports;
 
     @BeforeAll
     static void makeCertificates() throws IOException {
-        authority = TestAuthority.in(folder);
+        authority = LocalAuthority.in(folder);
         server = authority.issue("server", "dns:localhost", "ip:127.0.0.1");
         alice = authority.issue("alice");
     }
@@ -205,7 +205,7 @@ class ClientTlsTest {
     @Test
     void sessionIsNotResumedAfterItsAuthorityIsRemoved() throws Exception {
         Path trusted = folder.resolve("trusted.pem");
-        Path other = TestAuthority.in(Files.createDirectories(folder.resolve("other"))).certificate();
+        Path other = LocalAuthority.in(Files.createDirectories(folder.resolve("other"))).certificate();
         Files.copy(authority.certificate(), trusted);
         open(Encryption.TLS, Services.ALL, Map.of("trusted-ca-file", trusted.toString()));
         for (String protocol : List.of("TLSv1.2", "TLSv1.3")) {

@@ -1,12 +1,12 @@
 package io.tenon.bench;
 
 import com.google.protobuf.ByteString;
-import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
-import io.tenon.harness.FileTree;
-import io.tenon.harness.RawMethods;
-import io.tenon.harness.ServerAddresses;
-import io.tenon.testkit.TestAuthority;
+import io.grpc.MethodDescriptor;
+import io.tenon.servers.FileTree;
+import io.tenon.servers.LocalAuthority;
+import io.tenon.servers.RawMethods;
+import io.tenon.servers.ServerAddresses;
 import io.tenon.wire.etcdserverpb.MemberAddRequest;
 import io.tenon.wire.etcdserverpb.MemberRemoveRequest;
 import io.tenon.wire.etcdserverpb.RangeRequest;
@@ -59,8 +59,8 @@ final class ClusterUnderTest implements AutoCloseable {
     enum Security { CLEARTEXT, TLS }
 
     private static MemberUnderTest.Tls certificates(Path folder) throws IOException {
-        TestAuthority authority = TestAuthority.in(folder);
-        TestAuthority.Issued issued = authority.issue("bench", "ip:127.0.0.1");
+        LocalAuthority authority = LocalAuthority.in(folder);
+        LocalAuthority.Issued issued = authority.issue("bench", "ip:127.0.0.1");
         return new MemberUnderTest.Tls(authority.certificate(), issued.certificate(), issued.key());
     }
 

@@ -1,7 +1,7 @@
 package io.tenon.bench;
 
 import io.grpc.MethodDescriptor.MethodType;
-import io.tenon.harness.RawMethods;
+import io.tenon.servers.RawMethods;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 

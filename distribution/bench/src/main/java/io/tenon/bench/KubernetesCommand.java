@@ -1,9 +1,9 @@
 package io.tenon.bench;
 
 import io.tenon.bench.ClusterUnderTest.Security;
-import io.tenon.harness.Await;
-import io.tenon.harness.ServerProcess;
-import io.tenon.testkit.FreePorts;
+import io.tenon.servers.Await;
+import io.tenon.servers.FreePorts;
+import io.tenon.servers.ServerProcess;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;

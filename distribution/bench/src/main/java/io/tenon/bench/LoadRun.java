@@ -1,7 +1,7 @@
 package io.tenon.bench;
 
 import io.grpc.Status;
-import io.tenon.harness.ProcessUsage;
+import io.tenon.servers.ProcessUsage;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.DelayQueue;

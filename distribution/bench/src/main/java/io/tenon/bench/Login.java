@@ -10,7 +10,7 @@ import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.tenon.harness.RawMethods;
+import io.tenon.servers.RawMethods;
 import io.tenon.wire.etcdserverpb.AuthenticateRequest;
 import io.tenon.wire.etcdserverpb.AuthenticateResponse;
 import java.util.Optional;

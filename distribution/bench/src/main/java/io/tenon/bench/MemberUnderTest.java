@@ -1,12 +1,12 @@
 package io.tenon.bench;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
-import io.tenon.harness.RawMethods;
-import io.tenon.harness.ServerAddresses;
-import io.tenon.harness.ServerProcess;
-import io.tenon.testkit.FreePorts;
+import io.grpc.MethodDescriptor;
+import io.tenon.servers.FreePorts;
+import io.tenon.servers.RawMethods;
+import io.tenon.servers.ServerAddresses;
+import io.tenon.servers.ServerProcess;
 import io.tenon.wire.etcdserverpb.StatusRequest;
 import io.tenon.wire.etcdserverpb.StatusResponse;
 import java.io.IOException;

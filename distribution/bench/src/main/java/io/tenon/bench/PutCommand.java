@@ -1,9 +1,9 @@
 package io.tenon.bench;
 
 import com.google.protobuf.ByteString;
-import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
-import io.tenon.harness.RawMethods;
+import io.grpc.MethodDescriptor;
+import io.tenon.servers.RawMethods;
 import io.tenon.wire.etcdserverpb.PutRequest;
 import picocli.CommandLine.Command;
 

@@ -1,7 +1,7 @@
 package io.tenon.bench;
 
-import io.tenon.harness.CommandResult;
-import io.tenon.testkit.process.ChildProcess;
+import io.tenon.servers.ChildProcess;
+import io.tenon.servers.CommandResult;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -17,9 +17,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import picocli.CommandLine;
 
 /** {@code tenon-bench report}: runs the usual comparisons one after the other and writes their tables to one page. */
 @Command(name = "report", mixinStandardHelpOptions = true, sortOptions = false,

@@ -1,7 +1,7 @@
 package io.tenon.bench;
 
 import io.tenon.bench.RollingLoad.Figures;
-import io.tenon.harness.CommandResult;
+import io.tenon.servers.CommandResult;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

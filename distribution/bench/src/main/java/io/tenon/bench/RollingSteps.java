@@ -1,11 +1,11 @@
 package io.tenon.bench;
 
-import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
-import io.tenon.harness.Await;
-import io.tenon.harness.OperatorShell;
-import io.tenon.harness.RawMethods;
-import io.tenon.testkit.process.ChildProcess;
+import io.grpc.MethodDescriptor;
+import io.tenon.servers.Await;
+import io.tenon.servers.ChildProcess;
+import io.tenon.servers.OperatorShell;
+import io.tenon.servers.RawMethods;
 import io.tenon.wire.etcdserverpb.MoveLeaderRequest;
 import java.io.IOException;
 import java.io.Writer;

@@ -1,8 +1,8 @@
 package io.tenon.bench;
 
-import io.tenon.harness.FileTree;
-import io.tenon.harness.ServerAddresses;
-import io.tenon.harness.ServerProcess;
+import io.tenon.servers.FileTree;
+import io.tenon.servers.ServerAddresses;
+import io.tenon.servers.ServerProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,10 +1,10 @@
 package io.tenon.bench;
 
 import com.google.protobuf.ByteString;
-import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.tenon.harness.RawMethods;
+import io.tenon.servers.RawMethods;
 import io.tenon.wire.etcdserverpb.Compare;
 import io.tenon.wire.etcdserverpb.PutRequest;
 import io.tenon.wire.etcdserverpb.RangeRequest;

@@ -1,6 +1,6 @@
 package io.tenon.bench;
 
-import io.tenon.harness.OperatorShell;
+import io.tenon.servers.OperatorShell;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;

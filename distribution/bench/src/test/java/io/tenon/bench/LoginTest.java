@@ -9,7 +9,7 @@ import io.grpc.ClientInterceptors;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.tenon.harness.RawMethods;
+import io.tenon.servers.RawMethods;
 import io.tenon.wire.etcdserverpb.AuthenticateResponse;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.tenon.offline;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.tenon.servers.ChildProcess;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineView;
-import io.tenon.testkit.process.ChildProcess;
 import io.tenon.testkit.process.TestPrograms;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

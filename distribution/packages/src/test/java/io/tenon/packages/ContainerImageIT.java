@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.tenon.harness.CommandResult;
-import io.tenon.harness.ServerAddresses;
-import io.tenon.harness.ServerProcess;
-import io.tenon.testkit.TestAuthority;
+import io.tenon.servers.CommandResult;
+import io.tenon.servers.LocalAuthority;
+import io.tenon.servers.ServerAddresses;
+import io.tenon.servers.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,8 +36,8 @@ class ContainerImageIT {
     @TempDir
     private static Path folder;
     private static Optional<ServerProcess> network = Optional.empty();
-    private static TestAuthority authority;
-    private static TestAuthority.Issued issued;
+    private static LocalAuthority authority;
+    private static LocalAuthority.Issued issued;
 
     @BeforeAll
     static void load() throws IOException {
@@ -48,7 +48,7 @@ class ContainerImageIT {
                 + "/32 dev lo && echo up && exec sleep infinity"), Map.of(), folder.resolve("network.log")));
         network.get().launch();
         network.get().awaitPrinted("up");
-        authority = TestAuthority.in(Files.createDirectory(folder.resolve("authority")));
+        authority = LocalAuthority.in(Files.createDirectory(folder.resolve("authority")));
         issued = authority.issue("root", "ip:127.0.0.1", "ip:" + ADDRESS, "dns:" + HOST);
     }
 

@@ -1,8 +1,8 @@
 package io.tenon.packages;
 
-import io.tenon.harness.Await;
-import io.tenon.harness.CommandResult;
-import io.tenon.harness.ServerProcess;
+import io.tenon.servers.Await;
+import io.tenon.servers.CommandResult;
+import io.tenon.servers.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

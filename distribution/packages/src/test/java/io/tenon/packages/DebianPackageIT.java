@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.tenon.harness.CommandResult;
-import io.tenon.testkit.TestAuthority;
+import io.tenon.servers.CommandResult;
+import io.tenon.servers.LocalAuthority;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -92,8 +92,8 @@ class DebianPackageIT {
 
     @Test
     void memberOfEtcdWithCertificatesIsTakenOver() throws IOException {
-        TestAuthority authority = TestAuthority.in(Files.createDirectory(folder.resolve("authority")));
-        TestAuthority.Issued issued = authority.issue("etcd", "ip:127.0.0.1");
+        LocalAuthority authority = LocalAuthority.in(Files.createDirectory(folder.resolve("authority")));
+        LocalAuthority.Issued issued = authority.issue("etcd", "ip:127.0.0.1");
         Path certificates = Files.createDirectory(folder.resolve("root/etc/etcd"));
         Files.copy(authority.certificate(), certificates.resolve("ca.crt"));
         Files.copy(issued.certificate(), certificates.resolve("server.crt"));

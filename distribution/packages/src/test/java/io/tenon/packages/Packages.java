@@ -2,7 +2,7 @@ package io.tenon.packages;
 
 import static org.junit.jupiter.api.Assertions.fail;
 
-import io.tenon.harness.CommandResult;
+import io.tenon.servers.CommandResult;
 import io.tenon.testkit.process.TestPrograms;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Assumptions;

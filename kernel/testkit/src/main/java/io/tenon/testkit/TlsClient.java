@@ -1,5 +1,6 @@
 package io.tenon.testkit;
 
+import io.tenon.servers.LocalAuthority;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -32,7 +33,7 @@ public final class TlsClient {
     private final SSLContext context;
 
     /** @param own the certificate that it shows */
-    public TlsClient(TestAuthority.Issued own) throws IOException {
+    public TlsClient(LocalAuthority.Issued own) throws IOException {
         this(keys(own));
     }
 
@@ -49,7 +50,7 @@ public final class TlsClient {
         return new TlsClient(new KeyManager[0]);
     }
 
-    private static KeyManager[] keys(TestAuthority.Issued own) throws IOException {
+    private static KeyManager[] keys(LocalAuthority.Issued own) throws IOException {
         try {
             KeyStore store = KeyStore.getInstance("PKCS12");
             store.load(null, null);

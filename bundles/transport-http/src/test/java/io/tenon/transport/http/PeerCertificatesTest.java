@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.tenon.servers.LocalAuthority.Issued;
+import io.tenon.servers.LocalAuthority;
 import io.tenon.spi.transport.PeerAddress;
 import io.tenon.spi.transport.PeerRequest;
-import io.tenon.testkit.TestAuthority;
-import io.tenon.testkit.TestAuthority.Issued;
 import io.tenon.testkit.TlsClient;
 import io.tenon.testkit.transport.RecordingInbox;
 import io.tenon.tls.Tls;
@@ -37,7 +37,7 @@ class PeerCertificatesTest {
 
     @TempDir
     private static Path folder;
-    private static TestAuthority authority;
+    private static LocalAuthority authority;
     private static Issued member;
 
     private final RecordingInbox inbox = new RecordingInbox();
@@ -45,7 +45,7 @@ class PeerCertificatesTest {
 
     @BeforeAll
     static void makeCertificates() throws IOException {
-        authority = TestAuthority.in(folder);
+        authority = LocalAuthority.in(folder);
         member = authority.issue("member", "dns:etcd_1" + HandNames.HERE, "dns:etcd_2" + HandNames.HERE, "ip:127.0.0.1");
     }
 
@@ -60,7 +60,7 @@ class PeerCertificatesTest {
     @Test
     void sessionIsNotResumedAfterItsAuthorityIsRemoved() throws IOException {
         Path trusted = folder.resolve("trusted.pem");
-        Path other = TestAuthority.in(Files.createDirectories(folder.resolve("other"))).certificate();
+        Path other = LocalAuthority.in(Files.createDirectories(folder.resolve("other"))).certificate();
         for (String protocol : PROTOCOLS) {
             Files.copy(authority.certificate(), trusted, StandardCopyOption.REPLACE_EXISTING);
             TestNetwork network = new TestNetwork(List.of(1L), "https", tls(trusted, Map.of()));

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcd.jetcd.Cluster;
 import io.etcd.jetcd.options.GetOption;
-import io.tenon.harness.Await;
+import io.tenon.servers.Await;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -10,11 +10,11 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.etcd.jetcd.Client;
 import io.grpc.netty.GrpcSslContexts;
-import io.tenon.harness.Await;
-import io.tenon.harness.CommandResult;
-import io.tenon.harness.ServerProcess;
-import io.tenon.testkit.FreePorts;
-import io.tenon.testkit.TestAuthority;
+import io.tenon.servers.Await;
+import io.tenon.servers.CommandResult;
+import io.tenon.servers.FreePorts;
+import io.tenon.servers.LocalAuthority;
+import io.tenon.servers.ServerProcess;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -94,8 +94,8 @@ class LifecycleIT {
 
     @Test
     void certificateInFlagsOfTwoWordsIsServedWithTls() throws IOException {
-        TestAuthority authority = TestAuthority.in(folder);
-        TestAuthority.Issued issued = authority.issue("etcd", "ip:127.0.0.1");
+        LocalAuthority authority = LocalAuthority.in(folder);
+        LocalAuthority.Issued issued = authority.issue("etcd", "ip:127.0.0.1");
         try (Tenon etcd = Tenon.inThisJvm().flags("--cert-file", issued.certificate().toString(), "--strict-reconfig-check", "--quota-backend-bytes", "-1",
                 "--key-file", issued.key().toString()).start()) {
             assertTrue(etcd.endpoint().startsWith("https://"), etcd.endpoint());

@@ -2,8 +2,8 @@ package io.tenon.embedded;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.tenon.harness.ServerAddresses;
-import io.tenon.harness.ServerProcess;
+import io.tenon.servers.ServerAddresses;
+import io.tenon.servers.ServerProcess;
 import io.tenon.testkit.process.TestPrograms;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcd.jetcd.Client;
-import io.tenon.harness.Await;
+import io.tenon.servers.Await;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.tenon.testkit.FreePorts;
+import io.tenon.servers.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

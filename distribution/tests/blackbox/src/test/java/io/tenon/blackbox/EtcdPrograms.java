@@ -1,6 +1,6 @@
 package io.tenon.blackbox;
 
-import io.tenon.harness.CommandResult;
+import io.tenon.servers.CommandResult;
 import io.tenon.testkit.process.TestPrograms;
 import java.nio.file.Path;
 import java.util.stream.Stream;

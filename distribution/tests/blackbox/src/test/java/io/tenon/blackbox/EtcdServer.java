@@ -1,7 +1,7 @@
 package io.tenon.blackbox;
 
-import io.tenon.harness.ServerAddresses;
-import io.tenon.harness.ServerProcess;
+import io.tenon.servers.ServerAddresses;
+import io.tenon.servers.ServerProcess;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

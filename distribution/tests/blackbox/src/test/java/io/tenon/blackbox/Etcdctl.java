@@ -1,8 +1,8 @@
 package io.tenon.blackbox;
 
-import io.tenon.harness.CommandResult;
-import io.tenon.testkit.TestAuthority;
-import io.tenon.testkit.process.ChildProcess;
+import io.tenon.servers.ChildProcess;
+import io.tenon.servers.CommandResult;
+import io.tenon.servers.LocalAuthority;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -32,7 +32,7 @@ public final class Etcdctl {
     }
 
     /** A client with a certificate, which trusts those of the same authority. */
-    public static Etcdctl withCertificate(String url, TestAuthority authority, TestAuthority.Issued own) {
+    public static Etcdctl withCertificate(String url, LocalAuthority authority, LocalAuthority.Issued own) {
         return new Etcdctl(url, "--cacert=" + authority.certificate(), "--cert=" + own.certificate(), "--key=" + own.key());
     }
 

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import io.tenon.harness.CommandResult;
-import io.tenon.harness.FileTree;
+import io.tenon.servers.CommandResult;
+import io.tenon.servers.FileTree;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.net.InetAddress;

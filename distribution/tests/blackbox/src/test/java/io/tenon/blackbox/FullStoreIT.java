@@ -9,9 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
-import io.tenon.harness.Await;
-import io.tenon.harness.CommandResult;
 import io.tenon.harness.RawCalls;
+import io.tenon.servers.Await;
+import io.tenon.servers.CommandResult;
 import io.tenon.wire.etcdserverpb.AlarmRequest;
 import io.tenon.wire.etcdserverpb.AlarmResponse;
 import io.tenon.wire.etcdserverpb.AlarmType;

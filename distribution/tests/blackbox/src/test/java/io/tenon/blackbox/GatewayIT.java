@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.gson.JsonObject;
 import com.google.gson.stream.JsonReader;
 import com.google.protobuf.ByteString;
-import io.tenon.harness.Await;
+import io.tenon.servers.Await;
 import io.tenon.testkit.TestEffort;
 import java.io.IOException;
 import java.io.InputStream;

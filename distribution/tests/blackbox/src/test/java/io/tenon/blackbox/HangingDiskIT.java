@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
-import io.tenon.harness.Await;
-import io.tenon.harness.CommandResult;
 import io.tenon.harness.RawCalls;
-import io.tenon.testkit.FreePorts;
-import io.tenon.testkit.process.ChildProcess;
+import io.tenon.servers.Await;
+import io.tenon.servers.ChildProcess;
+import io.tenon.servers.CommandResult;
+import io.tenon.servers.FreePorts;
 import io.tenon.wire.etcdserverpb.AlarmRequest;
 import io.tenon.wire.etcdserverpb.AuthUserAddRequest;
 import io.tenon.wire.etcdserverpb.CompactionRequest;

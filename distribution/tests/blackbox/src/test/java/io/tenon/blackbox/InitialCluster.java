@@ -1,6 +1,6 @@
 package io.tenon.blackbox;
 
-import io.tenon.testkit.FreePorts;
+import io.tenon.servers.FreePorts;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.stream.Collectors;

@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
 import com.google.protobuf.ByteString;
-import io.tenon.harness.Await;
 import io.tenon.harness.RawCalls;
+import io.tenon.servers.Await;
 import io.tenon.wire.etcdserverpb.LeaseGrantRequest;
 import io.tenon.wire.etcdserverpb.LeaseGrantResponse;
 import io.tenon.wire.etcdserverpb.LeaseRevokeRequest;

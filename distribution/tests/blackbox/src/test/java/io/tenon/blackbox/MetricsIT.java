@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import io.tenon.harness.Await;
 import io.tenon.harness.RawCalls;
-import io.tenon.testkit.FreePorts;
+import io.tenon.servers.Await;
+import io.tenon.servers.FreePorts;
 import io.tenon.wire.etcdserverpb.AlarmRequest;
 import io.tenon.wire.etcdserverpb.AlarmType;
 import io.tenon.wire.etcdserverpb.LeaseGrantRequest;

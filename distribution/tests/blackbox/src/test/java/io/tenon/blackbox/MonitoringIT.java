@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import io.tenon.harness.Await;
-import io.tenon.testkit.FreePorts;
-import io.tenon.wire.etcdserverpb.AlarmRequest;
+import io.tenon.servers.Await;
+import io.tenon.servers.FreePorts;
 import io.tenon.wire.etcdserverpb.AlarmRequest.AlarmAction;
+import io.tenon.wire.etcdserverpb.AlarmRequest;
 import io.tenon.wire.etcdserverpb.AlarmType;
 import io.tenon.wire.etcdserverpb.DefragmentRequest;
 import io.tenon.wire.etcdserverpb.StatusRequest;

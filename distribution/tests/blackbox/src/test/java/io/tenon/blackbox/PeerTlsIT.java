@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.tenon.testkit.FreePorts;
-import io.tenon.testkit.TestAuthority;
-import io.tenon.testkit.TestAuthority.Issued;
+import io.tenon.servers.FreePorts;
+import io.tenon.servers.LocalAuthority.Issued;
+import io.tenon.servers.LocalAuthority;
 import io.tenon.testkit.TlsClient;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -46,9 +46,9 @@ class PeerTlsIT {
 
     @Test
     void failedHandshakeIsLoggedWithCause() throws IOException {
-        TestAuthority authority = TestAuthority.in(Files.createDirectories(folder.resolve("ca")));
+        LocalAuthority authority = LocalAuthority.in(Files.createDirectories(folder.resolve("ca")));
         Issued own = authority.issue("server", "ip:127.0.0.1");
-        Issued stranger = TestAuthority.in(Files.createDirectories(folder.resolve("other"))).issue("stranger");
+        Issued stranger = LocalAuthority.in(Files.createDirectories(folder.resolve("other"))).issue("stranger");
         Issued late = authority.issueExpired("late");
         int clients = FreePorts.next();
         int peers = FreePorts.next();

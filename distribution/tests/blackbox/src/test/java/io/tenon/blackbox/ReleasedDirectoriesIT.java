@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonParser;
-import io.tenon.harness.CommandResult;
+import io.tenon.servers.CommandResult;
 import io.tenon.wire.etcdserverpb.AuthUserListRequest;
 import io.tenon.wire.etcdserverpb.AuthUserListResponse;
 import io.tenon.wire.etcdserverpb.HashKVRequest;

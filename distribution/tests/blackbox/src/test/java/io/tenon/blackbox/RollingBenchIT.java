@@ -2,8 +2,8 @@ package io.tenon.blackbox;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.tenon.harness.CommandResult;
 import io.tenon.harness.ServerKind;
+import io.tenon.servers.CommandResult;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;

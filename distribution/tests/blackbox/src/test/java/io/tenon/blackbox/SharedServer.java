@@ -1,6 +1,6 @@
 package io.tenon.blackbox;
 
-import io.tenon.harness.FileTree;
+import io.tenon.servers.FileTree;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

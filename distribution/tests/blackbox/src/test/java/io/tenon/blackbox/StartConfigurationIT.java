@@ -3,10 +3,10 @@ package io.tenon.blackbox;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.tenon.harness.CommandResult;
 import io.tenon.harness.ServerKind;
-import io.tenon.harness.ServerProcess;
-import io.tenon.testkit.FreePorts;
+import io.tenon.servers.CommandResult;
+import io.tenon.servers.FreePorts;
+import io.tenon.servers.ServerProcess;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

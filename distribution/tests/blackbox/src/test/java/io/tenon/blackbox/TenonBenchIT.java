@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.tenon.harness.CommandResult;
 import io.tenon.harness.ServerKind;
-import io.tenon.testkit.FreePorts;
-import io.tenon.testkit.TestAuthority;
+import io.tenon.servers.CommandResult;
+import io.tenon.servers.FreePorts;
+import io.tenon.servers.LocalAuthority;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -48,8 +48,8 @@ class TenonBenchIT {
 
     @Test
     void userLogsInOverTlsWithAClientCertificate(@TempDir Path folder) throws IOException {
-        TestAuthority authority = TestAuthority.in(folder);
-        TestAuthority.Issued own = authority.issue("nobody", "ip:127.0.0.1");
+        LocalAuthority authority = LocalAuthority.in(folder);
+        LocalAuthority.Issued own = authority.issue("nobody", "ip:127.0.0.1");
         String url = "https://127.0.0.1:" + FreePorts.next();
         try (var server = TenonServer.start(folder.resolve("node.etcd"), "--listen-client-urls=" + url, "--advertise-client-urls=" + url, "--bcrypt-cost=4",
                 "--cert-file=" + own.certificate(), "--key-file=" + own.key(), "--trusted-ca-file=" + authority.certificate(), "--client-cert-auth")) {

@@ -2,10 +2,10 @@ package io.tenon.blackbox;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.tenon.harness.OperatorShell;
 import io.tenon.harness.ServerKind;
-import io.tenon.harness.ServerProcess;
-import io.tenon.testkit.FreePorts;
+import io.tenon.servers.FreePorts;
+import io.tenon.servers.OperatorShell;
+import io.tenon.servers.ServerProcess;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.tenon.blackbox;
 
-import io.tenon.harness.CommandResult;
 import io.tenon.harness.ServerKind;
+import io.tenon.servers.CommandResult;
 import java.util.ArrayList;
 import java.util.List;
 

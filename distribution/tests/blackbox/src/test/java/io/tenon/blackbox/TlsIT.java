@@ -14,9 +14,9 @@ import io.grpc.netty.GrpcSslContexts;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
-import io.tenon.testkit.FreePorts;
-import io.tenon.testkit.TestAuthority;
-import io.tenon.testkit.TestAuthority.Issued;
+import io.tenon.servers.FreePorts;
+import io.tenon.servers.LocalAuthority.Issued;
+import io.tenon.servers.LocalAuthority;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -39,7 +39,7 @@ class TlsIT {
 
     @TempDir
     private static Path folder;
-    private static TestAuthority authority;
+    private static LocalAuthority authority;
     private static Issued server;
     private static Issued root;
     private static Issued alice;
@@ -50,7 +50,7 @@ class TlsIT {
 
     @BeforeAll
     static void start() throws Exception {
-        authority = TestAuthority.in(folder);
+        authority = LocalAuthority.in(folder);
         server = authority.issue("server", "dns:localhost", "ip:127.0.0.1", "ip:127.0.0.2");
         root = authority.issue("root");
         alice = authority.issue("alice");
@@ -114,7 +114,7 @@ class TlsIT {
                 "--cert-file=" + certificate, "--key-file=" + key, "--trusted-ca-file=" + ca);
                 Client connected = jetcd(url, authority, root).build()) {
             put(connected, "before");
-            TestAuthority next = TestAuthority.in(Files.createDirectories(own.resolve("next")));
+            LocalAuthority next = LocalAuthority.in(Files.createDirectories(own.resolve("next")));
             Issued renewed = next.issue("server", "ip:127.0.0.1");
             replace(next.certificate(), ca);
             replace(renewed.key(), key);
@@ -132,7 +132,7 @@ class TlsIT {
         Files.move(beside, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }
 
-    private static ClientBuilder jetcd(String url, TestAuthority trusted, Issued own) throws IOException {
+    private static ClientBuilder jetcd(String url, LocalAuthority trusted, Issued own) throws IOException {
         return Client.builder().endpoints(url).sslContext(GrpcSslContexts.forClient().trustManager(trusted.certificate().toFile())
                 .keyManager(own.certificate().toFile(), own.key().toFile()).build());
     }

@@ -7,13 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonParser;
 import com.google.protobuf.ByteString;
-import io.tenon.harness.Await;
-import io.tenon.harness.CommandResult;
-import io.tenon.harness.ServerAddresses;
 import io.tenon.harness.ServerKind;
-import io.tenon.harness.ServerProcess;
-import io.tenon.testkit.FreePorts;
-import io.tenon.testkit.TestAuthority;
+import io.tenon.servers.Await;
+import io.tenon.servers.CommandResult;
+import io.tenon.servers.FreePorts;
+import io.tenon.servers.LocalAuthority;
+import io.tenon.servers.ServerAddresses;
+import io.tenon.servers.ServerProcess;
 import io.tenon.wire.authpb.Permission;
 import io.tenon.wire.etcdserverpb.AuthEnableRequest;
 import io.tenon.wire.etcdserverpb.AuthRoleAddRequest;
@@ -209,8 +209,8 @@ class AccessIT {
     @Test
     void usersPortObeysRoles() throws Exception {
         int port = FreePorts.next();
-        TestAuthority authority = TestAuthority.in(folder);
-        TestAuthority.Issued issued = authority.issue("console", "ip:127.0.0.1");
+        LocalAuthority authority = LocalAuthority.in(folder);
+        LocalAuthority.Issued issued = authority.issue("console", "ip:127.0.0.1");
         try (ConsoleNode node = ConsoleNode.start(folder, "--bcrypt-cost=4", "--tenon-console-url=https://127.0.0.1:" + port,
                 "--tenon-console-cert-file=" + issued.certificate(), "--tenon-console-key-file=" + issued.key())) {
             node.awaitPrinted("serving the console");

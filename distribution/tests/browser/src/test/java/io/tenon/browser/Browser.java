@@ -2,9 +2,9 @@ package io.tenon.browser;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.tenon.harness.Await;
-import io.tenon.harness.ServerProcess;
-import io.tenon.testkit.FreePorts;
+import io.tenon.servers.Await;
+import io.tenon.servers.FreePorts;
+import io.tenon.servers.ServerProcess;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;

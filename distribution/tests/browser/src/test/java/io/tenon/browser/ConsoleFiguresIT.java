@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import io.tenon.harness.Await;
-import io.tenon.harness.OperatorShell;
 import io.tenon.harness.ServerKind;
-import io.tenon.harness.ServerProcess;
+import io.tenon.servers.Await;
+import io.tenon.servers.OperatorShell;
+import io.tenon.servers.ServerProcess;
 import io.tenon.wire.etcdserverpb.DeleteRangeRequest;
 import io.tenon.wire.etcdserverpb.LeaseGrantRequest;
 import java.io.IOException;

@@ -9,7 +9,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.protobuf.ByteString;
-import io.tenon.harness.Await;
+import io.tenon.servers.Await;
 import io.tenon.wire.etcdserverpb.LeaseGrantRequest;
 import java.io.IOException;
 import java.nio.file.Path;

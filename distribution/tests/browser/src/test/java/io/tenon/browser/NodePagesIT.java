@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.tenon.harness.Await;
 import io.tenon.harness.ServerKind;
-import io.tenon.harness.ServerProcess;
+import io.tenon.servers.Await;
+import io.tenon.servers.ServerProcess;
 import io.tenon.wire.etcdserverpb.AlarmRequest;
 import io.tenon.wire.etcdserverpb.AlarmType;
 import java.io.IOException;

@@ -5,8 +5,8 @@ import io.tenon.chaos.load.LoadSettings;
 import io.tenon.chaos.machine.Sandbox;
 import io.tenon.chaos.machine.TestEnvironment;
 import io.tenon.chaos.swap.SwapCommand;
-import io.tenon.harness.FileTree;
 import io.tenon.harness.ServerKind;
+import io.tenon.servers.FileTree;
 import io.tenon.testkit.RunTable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,11 +19,11 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
+import picocli.CommandLine;
 
 /** {@code chaos}. */
 @Command(name = "chaos", subcommands = {SwapCommand.class, CompareCommand.class}, mixinStandardHelpOptions = true, sortOptions = false,

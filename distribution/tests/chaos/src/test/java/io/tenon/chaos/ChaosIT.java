@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.harness.ServerKind;
+import io.tenon.servers.ChildProcess;
 import io.tenon.testkit.TestEffort;
-import io.tenon.testkit.process.ChildProcess;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Path;

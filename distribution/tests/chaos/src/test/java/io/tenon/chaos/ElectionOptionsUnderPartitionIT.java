@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.chaos.member.MemberProcess;
 import io.tenon.chaos.member.ProcessCluster;
-import io.tenon.harness.OperatorShell;
 import io.tenon.harness.ServerKind;
+import io.tenon.servers.OperatorShell;
 import io.tenon.wire.etcdserverpb.StatusResponse;
 import java.nio.file.Path;
 import java.util.List;

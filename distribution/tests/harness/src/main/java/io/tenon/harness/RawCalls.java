@@ -8,6 +8,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
+import io.tenon.servers.RawMethods;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

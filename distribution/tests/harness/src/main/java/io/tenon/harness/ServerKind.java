@@ -1,5 +1,6 @@
 package io.tenon.harness;
 
+import io.tenon.servers.ServerProcess;
 import io.tenon.testkit.process.TestPrograms;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +27,7 @@ public enum ServerKind {
 
     /** The image of Tenon that this build has made; {@code -Dtenon.image} names another one. */
     public static Path image() {
-        return Path.of(System.getProperty("tenon.image", "../../target/tenon")).toAbsolutePath().normalize();
+        return ServerProcess.tenonHome();
     }
 
     /** @throws IllegalArgumentException this machine has no such program; the message names the remedy */

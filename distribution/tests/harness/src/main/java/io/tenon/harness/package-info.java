@@ -1,2 +1,2 @@
-/** What tests and tools share that run servers as processes: starting them with etcd's flags, signals, logs, and gRPC calls in bytes. */
+/** Finds the servers that the build has made or fetched, and makes gRPC calls in bytes, for the tests of whole servers. */
 package io.tenon.harness;

@@ -3,8 +3,8 @@ package io.tenon.simulator;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import io.tenon.servers.ChildProcess;
 import io.tenon.simulator.disk.EngineKind;
-import io.tenon.testkit.process.ChildProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

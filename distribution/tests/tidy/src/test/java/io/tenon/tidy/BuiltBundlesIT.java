@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.jar.JarFile;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,8 +23,11 @@ import org.junit.jupiter.api.Test;
 @Tag("smoke")
 class BuiltBundlesIT {
 
-    /** The kernel's modules that are no bundles: the one starts the framework, the other tests it. */
-    private static final Set<String> PLAIN_JARS = Set.of("kernel/launcher", "kernel/testkit");
+    /** The kernel's modules that are no bundles: they start the framework, start whole servers, or serve tests. */
+    private static final Set<String> PLAIN_JARS = Set.of("kernel/launcher", "kernel/servers", "kernel/testkit");
+    /** The load generator has classes such as {@code ServerUnderTest}, which are no tests. */
+    private static final Pattern TEST_CLASS = Pattern.compile(
+            "(io/tenon/(testkit|harness|simulator|chaos)|org/junit|org/opentest4j)/.*\\.class|io/tenon/(.*/)?(Test[A-Z]\\w*|\\w*((?<!Under)Test|IT))\\.class");
 
     @Test
     void everyBundleImportsOnlyAllowedPackages() throws IOException {
@@ -63,6 +67,24 @@ class BuiltBundlesIT {
             }
         }
         assertEquals(List.of(), missing, "distribution/pom.xml lacks dependencies on these");
+    }
+
+    @Test
+    void shippedJarsContainNoTestClasses() throws IOException {
+        Path server = SourceTree.here().root().resolve("distribution/target/tenon");
+        List<Path> jars;
+        try (Stream<Path> files = Files.walk(server)) {
+            jars = files.filter(file -> file.toString().endsWith(".jar")).toList();
+        }
+        assertTrue(jars.stream().anyMatch(jar -> jar.getFileName().toString().startsWith("tenon-bench-")), "tenon-bench is not among " + jars);
+        var found = new ArrayList<String>();
+        for (Path jar : jars) {
+            try (var content = new JarFile(jar.toFile())) {
+                content.stream().map(entry -> entry.getName()).filter(TEST_CLASS.asMatchPredicate())
+                        .forEach(name -> found.add(server.relativize(jar) + ": " + name));
+            }
+        }
+        assertEquals("", String.join("\n", found), "if these classes are left from an earlier build, run mvn clean");
     }
 
     /** A bundle asks for the versions that it was built against: nodes that have others refuse it. */

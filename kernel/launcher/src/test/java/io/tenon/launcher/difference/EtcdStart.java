@@ -5,7 +5,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.tenon.launcher.difference.ConfigurationCase.Given;
-import io.tenon.testkit.process.ChildProcess;
+import io.tenon.servers.ChildProcess;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
-import io.tenon.testkit.FreePorts;
-import io.tenon.testkit.process.ChildProcess;
+import io.tenon.servers.ChildProcess;
+import io.tenon.servers.FreePorts;
 import io.tenon.testkit.process.TestPrograms;
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.api.config.UrlAddress;
 import io.tenon.launcher.SrvDiscovery.SrvResolver;
+import io.tenon.servers.FreePorts;
+import io.tenon.servers.LocalAuthority;
 import io.tenon.testkit.FakeDnsServer;
-import io.tenon.testkit.FreePorts;
-import io.tenon.testkit.TestAuthority;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -193,8 +193,8 @@ class TcpGatewayTest {
     }
 
     /** A member that completes TLS handshakes with a certificate of this common name. */
-    private static ServerSocket secureMember(TestAuthority authority, String name, String... alternatives) throws Exception {
-        TestAuthority.Issued issued = authority.issue(name, alternatives);
+    private static ServerSocket secureMember(LocalAuthority authority, String name, String... alternatives) throws Exception {
+        LocalAuthority.Issued issued = authority.issue(name, alternatives);
         byte[] key = Base64.getMimeDecoder().decode(Files.readString(issued.key()).replaceAll("-----[A-Z ]+-----", ""));
         KeyStore store = KeyStore.getInstance("JKS");
         store.load(null, null);
@@ -219,7 +219,7 @@ class TcpGatewayTest {
 
     @Test
     void discoveredMemberNeedsACertificateOfTheDomain(@TempDir Path folder) throws Exception {
-        TestAuthority authority = TestAuthority.in(folder);
+        LocalAuthority authority = LocalAuthority.in(folder);
         String[] flags = {"--discovery-srv=example.com", "--trusted-ca-file=" + authority.certificate()};
         try (var genuine = secureMember(authority, "a", "dns:example.com"); var other = secureMember(authority, "b", "dns:localhost")) {
             assertEquals(List.of(new UrlAddress("localhost", genuine.getLocalPort())), discover("_etcd-client-ssl", genuine.getLocalPort(), flags));
@@ -230,7 +230,7 @@ class TcpGatewayTest {
 
     @Test
     void commonNameDoesNotProveTheDomain(@TempDir Path folder) throws Exception {
-        TestAuthority authority = TestAuthority.in(folder);
+        LocalAuthority authority = LocalAuthority.in(folder);
         try (var member = secureMember(authority, "example.com")) {
             assertTrue(assertThrows(IOException.class, () -> discover("_etcd-client-ssl", member.getLocalPort(), "--discovery-srv=example.com",
                     "--trusted-ca-file=" + authority.certificate())).getMessage().contains("not example.com"));

@@ -2,7 +2,7 @@ package io.tenon.launcher.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.tenon.testkit.process.ChildProcess;
+import io.tenon.servers.ChildProcess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,9 +1,10 @@
 package io.tenon.testkit.process;
 
+import io.tenon.servers.ChildProcess;
+import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.UniqueId;
 import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
-import org.junit.platform.engine.TestExecutionResult;
 
 /** Kills the processes that a test class has left behind, for instance because its set-up failed, before the next class begins. Found by JUnit itself. */
 public final class LeftoverProcessKiller implements TestExecutionListener {

@@ -2,7 +2,7 @@ package io.tenon.embedded.runtime;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.tenon.harness.CommandResult;
+import io.tenon.servers.CommandResult;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.tenon.blackbox.certificate;
 
-import io.tenon.testkit.process.ChildProcess;
+import io.tenon.servers.ChildProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package io.tenon.blackbox.certificate;
 
-import io.tenon.harness.ServerAddresses;
 import io.tenon.harness.ServerKind;
-import io.tenon.harness.ServerProcess;
+import io.tenon.servers.ServerAddresses;
+import io.tenon.servers.ServerProcess;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;

@@ -7,8 +7,8 @@ import static org.ops4j.pax.exam.CoreOptions.systemPackages;
 import static org.ops4j.pax.exam.CoreOptions.workingDirectory;
 
 import io.tenon.blackbox.update.EmbeddedNode;
-import io.tenon.harness.FileTree;
-import io.tenon.testkit.FreePorts;
+import io.tenon.servers.FileTree;
+import io.tenon.servers.FreePorts;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;

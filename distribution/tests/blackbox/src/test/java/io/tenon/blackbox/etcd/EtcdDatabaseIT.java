@@ -11,7 +11,7 @@ import io.tenon.blackbox.EtcdServer;
 import io.tenon.blackbox.Etcdctl;
 import io.tenon.blackbox.TenonServer;
 import io.tenon.blackbox.etcd.SampleData.Hash;
-import io.tenon.testkit.FreePorts;
+import io.tenon.servers.FreePorts;
 import io.tenon.testkit.process.NotifySocket;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.tenon.blackbox.Etcdctl;
 import io.tenon.blackbox.InitialCluster;
 import io.tenon.blackbox.TenonServer;
-import io.tenon.harness.Await;
+import io.tenon.servers.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

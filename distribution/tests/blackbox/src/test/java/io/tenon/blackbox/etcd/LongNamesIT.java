@@ -9,13 +9,13 @@ import io.tenon.blackbox.Etcdctl;
 import io.tenon.blackbox.GatewayClient;
 import io.tenon.blackbox.InitialCluster;
 import io.tenon.blackbox.TenonServer;
-import io.tenon.blackbox.V2Client;
 import io.tenon.blackbox.V2Client.Call;
-import io.tenon.harness.Await;
-import io.tenon.harness.CommandResult;
-import io.tenon.testkit.FreePorts;
-import io.tenon.testkit.TestAuthority;
-import io.tenon.testkit.TestAuthority.Issued;
+import io.tenon.blackbox.V2Client;
+import io.tenon.servers.Await;
+import io.tenon.servers.CommandResult;
+import io.tenon.servers.FreePorts;
+import io.tenon.servers.LocalAuthority.Issued;
+import io.tenon.servers.LocalAuthority;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -41,7 +41,7 @@ class LongNamesIT {
         private final EtcdServer server;
 
         SecuredEtcd(Path data, String... flags) throws IOException {
-            Issued certificate = TestAuthority.in(folder).issue("server", "ip:127.0.0.1");
+            Issued certificate = LocalAuthority.in(folder).issue("server", "ip:127.0.0.1");
             List<String> all = new ArrayList<>(List.of("--enable-v2", "--listen-client-urls=" + url, "--advertise-client-urls=" + url,
                     "--cert-file=" + certificate.certificate(), "--key-file=" + certificate.key()));
             all.addAll(List.of(flags));

@@ -9,7 +9,7 @@ import io.tenon.blackbox.Etcdctl;
 import io.tenon.blackbox.InitialCluster;
 import io.tenon.blackbox.TenonServer;
 import io.tenon.blackbox.TenonUtil;
-import io.tenon.harness.Await;
+import io.tenon.servers.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

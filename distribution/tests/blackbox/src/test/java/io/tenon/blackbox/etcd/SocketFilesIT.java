@@ -7,7 +7,7 @@ import io.tenon.blackbox.EtcdPrograms;
 import io.tenon.blackbox.Etcdctl;
 import io.tenon.blackbox.InitialCluster;
 import io.tenon.harness.ServerKind;
-import io.tenon.harness.ServerProcess;
+import io.tenon.servers.ServerProcess;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;

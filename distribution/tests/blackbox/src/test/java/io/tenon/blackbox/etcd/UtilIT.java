@@ -12,9 +12,9 @@ import io.tenon.blackbox.Etcdctl;
 import io.tenon.blackbox.TenonServer;
 import io.tenon.blackbox.TenonUtil;
 import io.tenon.blackbox.etcd.SampleData.Hash;
-import io.tenon.harness.CommandResult;
-import io.tenon.testkit.FreePorts;
-import io.tenon.testkit.TestAuthority;
+import io.tenon.servers.CommandResult;
+import io.tenon.servers.FreePorts;
+import io.tenon.servers.LocalAuthority;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -148,9 +148,9 @@ class UtilIT {
 
     @Test
     void snapshotSaveUsesCertificates() throws IOException {
-        TestAuthority authority = TestAuthority.in(folder);
-        TestAuthority.Issued server = authority.issue("server", "ip:127.0.0.1");
-        TestAuthority.Issued client = authority.issue("client");
+        LocalAuthority authority = LocalAuthority.in(folder);
+        LocalAuthority.Issued server = authority.issue("server", "ip:127.0.0.1");
+        LocalAuthority.Issued client = authority.issue("client");
         String url = "https://127.0.0.1:" + FreePorts.next();
         Path file = folder.resolve("file.db");
         try (EtcdServer go = EtcdServer.start(folder.resolve("data"), "--listen-client-urls", url, "--advertise-client-urls", url, "--client-cert-auth",

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.blackbox.manual.ManualPage.Block;
-import io.tenon.harness.Await;
 import io.tenon.harness.ServerKind;
-import io.tenon.harness.ServerProcess;
-import io.tenon.testkit.FreePorts;
+import io.tenon.servers.Await;
+import io.tenon.servers.FreePorts;
+import io.tenon.servers.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

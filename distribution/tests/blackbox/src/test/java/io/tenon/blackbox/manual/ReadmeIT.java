@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.tenon.harness.ServerAddresses;
 import io.tenon.harness.ServerKind;
-import io.tenon.harness.ServerProcess;
+import io.tenon.servers.ServerAddresses;
+import io.tenon.servers.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

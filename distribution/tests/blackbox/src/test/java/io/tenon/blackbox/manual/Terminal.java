@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.blackbox.EtcdPrograms;
 import io.tenon.blackbox.manual.ManualPage.Block;
-import io.tenon.harness.CommandResult;
 import io.tenon.harness.ServerKind;
+import io.tenon.servers.CommandResult;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

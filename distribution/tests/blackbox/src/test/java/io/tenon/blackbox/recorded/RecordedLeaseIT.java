@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.Status;
 import io.tenon.blackbox.TenonServer;
-import io.tenon.harness.Await;
 import io.tenon.harness.RawCalls;
+import io.tenon.servers.Await;
 import io.tenon.wire.etcdserverpb.LeaseGrantResponse;
 import io.tenon.wire.etcdserverpb.LeaseLeasesResponse;
 import io.tenon.wire.etcdserverpb.LeaseTimeToLiveRequest;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.blackbox.TenonServer;
-import io.tenon.harness.CommandResult;
-import io.tenon.harness.OperatorShell;
+import io.tenon.servers.CommandResult;
+import io.tenon.servers.OperatorShell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.tenon.blackbox.EtcdPrograms;
 import io.tenon.blackbox.Etcdctl;
-import io.tenon.harness.Await;
+import io.tenon.servers.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.blackbox.TenonServer;
-import io.tenon.harness.CommandResult;
-import io.tenon.harness.OperatorShell;
+import io.tenon.servers.CommandResult;
+import io.tenon.servers.OperatorShell;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;

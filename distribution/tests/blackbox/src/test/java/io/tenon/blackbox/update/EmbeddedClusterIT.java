@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.blackbox.EtcdClient;
 import io.tenon.blackbox.InitialCluster;
-import io.tenon.harness.Await;
-import io.tenon.testkit.FreePorts;
+import io.tenon.servers.Await;
+import io.tenon.servers.FreePorts;
 import io.tenon.testkit.TestEffort;
 import java.lang.ref.WeakReference;
 import java.nio.file.Path;

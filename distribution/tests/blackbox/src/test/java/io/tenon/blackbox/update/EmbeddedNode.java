@@ -1,9 +1,9 @@
 package io.tenon.blackbox.update;
 
-import io.tenon.harness.Await;
-import io.tenon.harness.ServerAddresses;
 import io.tenon.harness.ServerKind;
-import io.tenon.testkit.FreePorts;
+import io.tenon.servers.Await;
+import io.tenon.servers.FreePorts;
+import io.tenon.servers.ServerAddresses;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

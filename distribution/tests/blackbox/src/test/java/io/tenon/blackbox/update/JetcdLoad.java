@@ -14,7 +14,7 @@ import io.etcd.jetcd.options.WatchOption;
 import io.etcd.jetcd.watch.WatchEvent;
 import io.etcd.jetcd.watch.WatchResponse;
 import io.grpc.stub.StreamObserver;
-import io.tenon.harness.Await;
+import io.tenon.servers.Await;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.tenon.blackbox.update;
 
-import io.tenon.harness.Await;
+import io.tenon.servers.Await;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;

@@ -3,7 +3,7 @@ package io.tenon.blackbox.update;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.tenon.harness.Await;
+import io.tenon.servers.Await;
 import io.tenon.testkit.TestEffort;
 import java.io.IOException;
 import java.lang.ref.WeakReference;

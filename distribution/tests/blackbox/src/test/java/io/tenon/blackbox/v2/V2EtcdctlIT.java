@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.tenon.blackbox.EtcdPrograms;
 import io.tenon.blackbox.EtcdServer;
 import io.tenon.blackbox.TenonServer;
-import io.tenon.harness.CommandResult;
+import io.tenon.servers.CommandResult;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.tenon.blackbox.GatewayClient;
 import io.tenon.blackbox.TenonServer;
-import io.tenon.blackbox.V2Client;
 import io.tenon.blackbox.V2Client.Call;
+import io.tenon.blackbox.V2Client;
 import io.tenon.blackbox.update.HttpLoad;
 import io.tenon.blackbox.update.JetcdLoad;
 import io.tenon.blackbox.update.LoadFindings;
-import io.tenon.harness.OperatorShell;
+import io.tenon.servers.OperatorShell;
 import io.tenon.testkit.TestEffort;
 import java.io.InputStream;
 import java.net.http.HttpResponse;

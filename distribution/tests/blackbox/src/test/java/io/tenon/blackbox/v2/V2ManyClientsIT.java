@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.blackbox.SharedServer;
 import io.tenon.blackbox.TenonServer;
-import io.tenon.blackbox.V2Client;
 import io.tenon.blackbox.V2Client.Call;
-import io.tenon.harness.Await;
+import io.tenon.blackbox.V2Client;
+import io.tenon.servers.Await;
 import io.tenon.testkit.TestEffort;
 import java.io.IOException;
 import java.net.InetAddress;

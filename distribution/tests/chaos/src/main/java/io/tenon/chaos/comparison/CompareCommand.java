@@ -1,7 +1,7 @@
 package io.tenon.chaos.comparison;
 
-import io.tenon.harness.FileTree;
 import io.tenon.harness.ServerKind;
+import io.tenon.servers.FileTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

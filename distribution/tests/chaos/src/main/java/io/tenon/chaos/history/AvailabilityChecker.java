@@ -1,6 +1,6 @@
 package io.tenon.chaos.history;
 
-import io.tenon.harness.BalancedChannel.FailedCall;
+import io.tenon.servers.BalancedChannel.FailedCall;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -1,6 +1,6 @@
 package io.tenon.chaos.machine;
 
-import io.tenon.testkit.process.ChildProcess;
+import io.tenon.servers.ChildProcess;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;

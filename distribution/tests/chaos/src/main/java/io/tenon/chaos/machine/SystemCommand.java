@@ -1,6 +1,6 @@
 package io.tenon.chaos.machine;
 
-import io.tenon.harness.CommandResult;
+import io.tenon.servers.CommandResult;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.tenon.chaos.member;
 
-import io.tenon.harness.ServerAddresses;
 import io.tenon.harness.ServerKind;
-import io.tenon.harness.ServerProcess;
+import io.tenon.servers.ServerAddresses;
+import io.tenon.servers.ServerProcess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.tenon.chaos.network;
 
-import io.tenon.harness.ServerAddresses;
+import io.tenon.servers.ServerAddresses;
 import java.util.List;
 
 /**

@@ -1,8 +1,8 @@
 package io.tenon.chaos.network;
 
 import io.tenon.chaos.machine.SystemCommand;
-import io.tenon.harness.ServerAddresses;
-import io.tenon.testkit.process.ChildProcess;
+import io.tenon.servers.ChildProcess;
+import io.tenon.servers.ServerAddresses;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.tenon.chaos.network;
 
-import io.tenon.harness.ServerAddresses;
-import io.tenon.testkit.FreePorts;
+import io.tenon.servers.FreePorts;
+import io.tenon.servers.ServerAddresses;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;

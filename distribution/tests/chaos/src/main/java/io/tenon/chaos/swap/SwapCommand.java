@@ -1,8 +1,8 @@
 package io.tenon.chaos.swap;
 
 import io.tenon.chaos.load.LoadSettings;
-import io.tenon.harness.FileTree;
 import io.tenon.harness.ServerKind;
+import io.tenon.servers.FileTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

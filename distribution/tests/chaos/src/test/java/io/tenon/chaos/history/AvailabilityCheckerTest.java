@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.Status;
-import io.tenon.harness.BalancedChannel.FailedCall;
+import io.tenon.servers.BalancedChannel.FailedCall;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

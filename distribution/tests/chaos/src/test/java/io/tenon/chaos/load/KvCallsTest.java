@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import io.tenon.chaos.history.ClientAction;
 import io.tenon.chaos.history.Outcome;
 import io.tenon.chaos.member.MemberClient;
-import io.tenon.testkit.FreePorts;
+import io.tenon.servers.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.tenon.chaos.network.ClusterNetwork;
 import io.tenon.chaos.network.NamespaceNetwork;
-import io.tenon.harness.ServerAddresses;
-import io.tenon.testkit.process.ChildProcess;
+import io.tenon.servers.ChildProcess;
+import io.tenon.servers.ServerAddresses;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -1,6 +1,6 @@
 package io.tenon.simulator.bug;
 
-import io.tenon.testkit.process.ChildProcess;
+import io.tenon.servers.ChildProcess;
 import java.io.File;
 import java.io.IOException;
 import java.io.StringWriter;

@@ -1,6 +1,5 @@
-package io.tenon.testkit;
+package io.tenon.servers;
 
-import io.tenon.testkit.process.ChildProcess;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -16,8 +15,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A certificate authority with its files in a folder of the test. The JDK's keytool makes and signs everything. */
-public final class TestAuthority {
+/** A certificate authority with its files in a folder. The JDK's keytool makes and signs everything. */
+public final class LocalAuthority {
     private static final String PASSWORD = "changeit";
     private static final String CA = "ca";
     private static final List<String> VALID = List.of("-validity", "30");
@@ -25,7 +24,7 @@ public final class TestAuthority {
 
     private final Path folder;
 
-    private TestAuthority(Path folder) {
+    private LocalAuthority(Path folder) {
         this.folder = folder;
     }
 
@@ -34,22 +33,22 @@ public final class TestAuthority {
     }
 
     /** A new authority. */
-    public static TestAuthority in(Path folder) throws IOException {
+    public static LocalAuthority in(Path folder) throws IOException {
         return in(folder, VALID);
     }
 
     /** A new authority whose certificate expired yesterday. */
-    public static TestAuthority expiredIn(Path folder) throws IOException {
+    public static LocalAuthority expiredIn(Path folder) throws IOException {
         return in(folder, EXPIRED);
     }
 
     /** A new authority that may only sign for hosts below {@code a.test}. */
-    public static TestAuthority ofDomainIn(Path folder) throws IOException {
+    public static LocalAuthority ofDomainIn(Path folder) throws IOException {
         return in(folder, Stream.concat(VALID.stream(), Stream.of("-ext", "2.5.29.30:critical=30:0C:A0:0A:30:08:82:06:61:2E:74:65:73:74")).toList());
     }
 
-    private static TestAuthority in(Path folder, List<String> options) throws IOException {
-        var authority = new TestAuthority(folder);
+    private static LocalAuthority in(Path folder, List<String> options) throws IOException {
+        var authority = new LocalAuthority(folder);
         var command = new ArrayList<>(List.of("-genkeypair", "-alias", CA, "-dname", "CN=Test CA", "-keyalg", "EC", "-groupname", "secp256r1", "-ext", "bc:c"));
         command.addAll(options);
         authority.keytool(command);

@@ -1,4 +1,4 @@
-package io.tenon.harness;
+package io.tenon.servers;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;

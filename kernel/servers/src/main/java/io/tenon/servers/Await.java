@@ -1,4 +1,4 @@
-package io.tenon.harness;
+package io.tenon.servers;
 
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;

@@ -1,6 +1,5 @@
-package io.tenon.harness;
+package io.tenon.servers;
 
-import io.tenon.testkit.FreePorts;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

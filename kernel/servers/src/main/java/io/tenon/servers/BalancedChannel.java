@@ -1,4 +1,4 @@
-package io.tenon.harness;
+package io.tenon.servers;
 
 import io.grpc.Attributes;
 import io.grpc.CallOptions;

@@ -1,4 +1,4 @@
-package io.tenon.testkit.process;
+package io.tenon.servers;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -68,7 +68,7 @@ public final class ChildProcess {
     }
 
     /** The variable that marks a child, with the value 1, for children that no builder starts. */
-    static String mark() {
+    public static String mark() {
         used = true;
         if (!Guard.PROCESS.isAlive()) {
             throw new IllegalStateException("the guard of child processes ended with " + Guard.PROCESS.exitValue());

@@ -1,4 +1,4 @@
-package io.tenon.testkit;
+package io.tenon.servers;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -13,7 +13,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Loopback ports for servers that a test starts a moment later. They lie below the system's ephemeral ports, of which any may be taken again
+ * Loopback ports for servers that are started a moment later. They lie below the system's ephemeral ports, of which any may be taken again
  * before the server binds it.
  */
 public final class FreePorts {

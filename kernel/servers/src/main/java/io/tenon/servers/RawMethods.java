@@ -1,4 +1,4 @@
-package io.tenon.harness;
+package io.tenon.servers;
 
 import io.grpc.KnownLength;
 import io.grpc.MethodDescriptor;

@@ -1,6 +1,5 @@
-package io.tenon.harness;
+package io.tenon.servers;
 
-import io.tenon.testkit.process.ChildProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -77,6 +76,11 @@ public class ServerProcess implements AutoCloseable {
         builder.environment().keySet().removeIf(name -> name.startsWith("ETCD_"));
         builder.environment().putAll(environment);
         return builder;
+    }
+
+    /** The folder of Tenon's server: the property {@code tenon.image}, or by default the result of the build as seen from {@code distribution/tests/MODULE}. */
+    public static Path tenonHome() {
+        return Path.of(System.getProperty("tenon.image", "../../target/tenon")).toAbsolutePath().normalize();
     }
 
     /** Waits until the server serves clients. */

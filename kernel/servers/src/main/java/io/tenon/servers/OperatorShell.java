@@ -1,4 +1,4 @@
-package io.tenon.harness;
+package io.tenon.servers;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +24,7 @@ public final class OperatorShell {
 
     /** The command line of a shell. */
     public static List<String> command(Path data, String... more) {
-        List<String> words = new ArrayList<>(List.of(ServerKind.image().resolve("bin/tenon").toString(), "shell", "--data-dir", data.toString()));
+        List<String> words = new ArrayList<>(List.of(ServerProcess.tenonHome().resolve("bin/tenon").toString(), "shell", "--data-dir", data.toString()));
         words.addAll(List.of(more));
         return words;
     }
