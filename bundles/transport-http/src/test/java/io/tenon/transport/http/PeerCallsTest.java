@@ -12,7 +12,14 @@ import io.tenon.spi.transport.PeerEndpoint;
 import io.tenon.spi.transport.PeerRequest;
 import io.tenon.transport.http.client.HttpCalls;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,6 +73,55 @@ class PeerCallsTest {
     private String text(PeerRequest request) {
         PeerAnswer answer = call(network.url(1), request).join();
         return answer.status() + " " + answer.body().toStringUtf8();
+    }
+
+    /** etcd closes a connection only 5 s after its answer, whatever the request asks for. */
+    @Test
+    void answerWithoutContentEndsBeforeItsConnection() throws Exception {
+        try (ServerSocket peer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            CompletableFuture<Integer> status = new CompletableFuture<>();
+            member.calls().callDirectly(URI.create("http://127.0.0.1:" + peer.getLocalPort()), PeerRequest.post("/raft", "text/plain", ByteString.EMPTY), LIMIT,
+                    Reply.of(answer -> status.complete(answer.status()), _ -> status.complete(0)));
+            try (Socket connection = peer.accept()) {
+                connection.getOutputStream().write("HTTP/1.1 204 No Content\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+                assertEquals(204, status.get());
+            }
+        }
+    }
+
+    /** A member of etcd waits without a limit for the answer to a stream request, so a connection that stays open would cost it the stream for good. */
+    @Test
+    void closedPortLeavesNoConnectionOpen() throws Exception {
+        for (int round = 0; round < 10; round++) {
+            List<Socket> connections = new ArrayList<>();
+            CompletableFuture<Void> closed = CompletableFuture.runAsync(member::close, CompletableFuture.delayedExecutor(5, TimeUnit.MILLISECONDS));
+            try {
+                while (!closed.isDone() && connections.size() < 500) {
+                    Socket connection = new Socket();
+                    connection.connect(new InetSocketAddress(network.url(1).getHost(), network.url(1).getPort()), 100);
+                    connections.add(connection);
+                }
+            } catch (SocketException | SocketTimeoutException refused) {
+                // The port is closed, or its backlog is full.
+            }
+            closed.get();
+            for (Socket connection : connections) {
+                assertTrue(isClosedByPeer(connection), "a connection is still open in round " + round);
+            }
+            member = network.serve(1);
+        }
+    }
+
+    private static boolean isClosedByPeer(Socket connection) throws IOException {
+        try (connection) {
+            connection.setSoTimeout(10_000);
+            connection.getOutputStream().write('G');
+            return connection.getInputStream().read() < 0;
+        } catch (SocketTimeoutException open) {
+            return false;
+        } catch (SocketException reset) {
+            return true;
+        }
     }
 
     @Test

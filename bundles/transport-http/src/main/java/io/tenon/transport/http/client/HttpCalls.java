@@ -52,6 +52,7 @@ import org.slf4j.LoggerFactory;
 public final class HttpCalls implements PeerCalls, AutoCloseable {
     /** The longest answer that is read. */
     static final int MOST_ANSWER_BYTES = 64 << 20;
+    private static final int NO_CONTENT = 204;
     private static final int THREADS = 2;
     private static final Duration IDLE = Duration.ofSeconds(30);
     private static final Duration STOP = Duration.ofSeconds(2);
@@ -291,7 +292,8 @@ public final class HttpCalls implements PeerCalls, AutoCloseable {
                 body.finish();
             }
             ResponseHead head = connection.readHead();
-            String length = head.header("Content-Length");
+            // Such an answer has neither a body nor a length, and etcd closes the connection only seconds later.
+            String length = head.status() == NO_CONTENT ? "0" : head.header("Content-Length");
             int most = length.matches("[0-9]{1,8}") ? Integer.parseInt(length) : MOST_ANSWER_BYTES;
             byte[] body = connection.body(head).readNBytes(Math.min(most, MOST_ANSWER_BYTES));
             if (!length.isEmpty() && body.length < most) {

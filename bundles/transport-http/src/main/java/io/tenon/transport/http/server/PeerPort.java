@@ -25,6 +25,7 @@ import java.net.URI;
 import java.net.UnixDomainSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
+import java.nio.channels.SelectableChannel;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
@@ -38,6 +39,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -48,6 +50,7 @@ import javax.net.ssl.SSLSession;
 import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.io.ManagedSelector;
+import org.eclipse.jetty.io.SelectorManager;
 import org.eclipse.jetty.io.SocketChannelEndPoint;
 import org.eclipse.jetty.io.ssl.SslHandshakeListener;
 import org.eclipse.jetty.server.AbstractConnector;
@@ -64,6 +67,7 @@ import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.server.SslConnectionFactory;
 import org.eclipse.jetty.unixdomain.server.UnixDomainServerConnector;
 import org.eclipse.jetty.util.Callback;
+import org.eclipse.jetty.util.IO;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.eclipse.jetty.util.thread.Scheduler;
 import org.slf4j.Logger;
@@ -85,7 +89,7 @@ public final class PeerPort implements AutoCloseable {
     private final Server server;
     private final Tls tls;
     private final RequestMemory memory;
-    private final List<ServerConnector> connectors = new ArrayList<>();
+    private final List<PeerPortConnector> connectors = new ArrayList<>();
     private final List<Path> files = new ArrayList<>();
 
     /** Where to listen, and how. */
@@ -131,7 +135,7 @@ public final class PeerPort implements AutoCloseable {
             files.add(file.get().path());
             return;
         }
-        ServerConnector connector = new PeerPortConnector(server, memory, factories(url));
+        PeerPortConnector connector = new PeerPortConnector(server, memory, factories(url));
         connector.setHost(UrlAddress.host(url));
         connector.setPort(url.getPort());
         connector.setReusePort(sockets.reusePort());
@@ -226,6 +230,7 @@ public final class PeerPort implements AutoCloseable {
         } catch (Exception e) {
             LOG.warn("the peer port did not stop cleanly", e);
         }
+        connectors.forEach(PeerPortConnector::closeAccepted);
         server.destroy();
     }
 
@@ -359,10 +364,27 @@ public final class PeerPort implements AutoCloseable {
     /** A socket of the peer port, whose connections need memory for heads that have not arrived completely. */
     private static final class PeerPortConnector extends ServerConnector {
         private final RequestMemory memory;
+        private final Set<SelectableChannel> accepted = ConcurrentHashMap.newKeySet();
 
         PeerPortConnector(Server server, RequestMemory memory, ConnectionFactory... factories) {
             super(server, 0, 1, factories);
             this.memory = memory;
+            getSelectorManager().addEventListener(new SelectorManager.AcceptListener() {
+                @Override
+                public void onAccepting(SelectableChannel channel) {
+                    accepted.add(channel);
+                }
+
+                @Override
+                public void onAcceptFailed(SelectableChannel channel, Throwable cause) {
+                    accepted.remove(channel);
+                }
+            });
+        }
+
+        /** Jetty leaves a connection open that it accepts while it stops. A member of etcd would wait for its stream on that connection for ever. */
+        void closeAccepted() {
+            accepted.forEach(IO::close);
         }
 
         @Override
@@ -400,6 +422,7 @@ public final class PeerPort implements AutoCloseable {
             @Override
             public void onClose(Throwable failure) {
                 super.onClose(failure);
+                accepted.remove(getChannel());
                 head.release();
             }
         }
