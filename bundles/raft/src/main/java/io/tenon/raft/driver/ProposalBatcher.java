@@ -23,8 +23,8 @@ import java.util.function.Consumer;
 /** Gives this member's own proposals to the core or forwards them to the leader, and tells each its outcome. Owned by the raft loop. */
 final class ProposalBatcher {
     /** Proposals in one core step, and their payload bytes (exceeded by one chunk at most). */
-    static final int MOST_PROPOSALS_A_STEP = 2_048;
-    static final long MOST_PROPOSAL_BYTES_A_STEP = 1 << 20;
+    static final int MAX_PROPOSALS_PER_STEP = 2_048;
+    static final long MAX_PROPOSAL_BYTES_PER_STEP = 1 << 20;
     private static final int PROPOSAL_CHUNK = 16;
 
     private final RaftCore core;
@@ -51,7 +51,7 @@ final class ProposalBatcher {
         do {
             chunk = inbox.drain(gatherProposal, PROPOSAL_CHUNK);
             taken += chunk;
-        } while (chunk == PROPOSAL_CHUNK && taken < MOST_PROPOSALS_A_STEP && proposalBytes < MOST_PROPOSAL_BYTES_A_STEP);
+        } while (chunk == PROPOSAL_CHUNK && taken < MAX_PROPOSALS_PER_STEP && proposalBytes < MAX_PROPOSAL_BYTES_PER_STEP);
         proposeGathered();
         return taken;
     }
