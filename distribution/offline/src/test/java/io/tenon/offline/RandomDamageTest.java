@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A seed decides requests and damage. The members run on real threads, so their files may differ between two runs of a seed.
  */
 class RandomDamageTest {
-    private static final int SEEDS = Integer.getInteger("tenon.damage.seeds", TestEffort.of(15, 500));
+    private static final int SEEDS = Integer.getInteger("tenon.damage.seeds", TestEffort.of(30, 500));
     private static final long FIRST_SEED = Long.getLong("tenon.damage.first", 0);
     /** Consecutive seeds damage copies of one member. */
     private static final int SEEDS_PER_HISTORY = 10;
