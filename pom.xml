@@ -76,9 +76,11 @@
     <!-- etcd and its tools, which the build fetches: tests that need them are skipped where they cannot be had, or the build fails if they are "required". -->
     <test.programs>optional</test.programs>
     <!-- Felix reads Unsafe, Netty loads native code: both are known, neither should fill the log. -->
-    <test.jvm>--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED -Xmx1g -Dtest.log=${test.log} ${test.compiler}</test.jvm>
+    <test.jvm>--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED -Xmx1g -XX:+UseSerialGC -Dtest.log=${test.log} ${test.compiler}</test.jvm>
     <!-- Most tests and their servers end before the optimizing compiler pays, which would take a third of the processor time. The long profile has it. -->
     <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
+    <!-- A tenth less processor time for each start of a server: it compiles no methods ahead of their use, and maps its AOT cache at a fixed address. -->
+    <test.server>${test.compiler} -XX:-AOTReplayTraining -XX:ArchiveRelocationMode=0</test.server>
 
     <!-- The reason for each version is in docs/adr/0001-dependencies.md. -->
     <felix.framework.version>7.0.5</felix.framework.version>
@@ -248,7 +250,7 @@
           <configuration>
             <!-- Unit tests share nothing, and most keep one core busy. -->
             <forkCount>${test.forks}</forkCount>
-            <argLine>${test.jvm} -XX:+UseSerialGC</argLine>
+            <argLine>${test.jvm}</argLine>
             <excludedGroups>${test.left.out}</excludedGroups>
             <!-- A script that a test calls must not start a second Maven in this tree. -->
             <environmentVariables><TENON_NO_BUILD>true</TENON_NO_BUILD></environmentVariables>
@@ -441,8 +443,9 @@
       </modules>
     </profile>
     <profile>
-      <id>house</id>
-      <activation><property><name>!server</name></property></activation>
+      <!-- In a compiler that has its own process, Error Prone is a plugin. -->
+      <id>linter-apart</id>
+      <activation><jdk>(,25)</jdk><property><name>!server</name></property></activation>
       <build>
         <pluginManagement>
           <plugins>
@@ -463,6 +466,60 @@
           </plugins>
         </pluginManagement>
       </build>
+    </profile>
+    <profile>
+      <!-- As a plugin, Error Prone would be loaded and compiled again for each of a hundred compilations. As Maven's compiler it is loaded once. -->
+      <id>linter-in-maven</id>
+      <activation><jdk>[25,)</jdk><property><name>!server</name></property></activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-resources-plugin</artifactId>
+            <executions>
+              <execution>
+                <!-- Maven would pass a property with several options as one argument, so they go through a file. -->
+                <id>linter-options</id>
+                <phase>initialize</phase>
+                <goals><goal>copy-resources</goal></goals>
+                <configuration>
+                  <outputDirectory>${project.build.directory}</outputDirectory>
+                  <resources>
+                    <resource>
+                      <directory>${maven.multiModuleProjectDirectory}/.mvn</directory>
+                      <includes><include>error-prone.args</include></includes>
+                      <filtering>true</filtering>
+                    </resource>
+                  </resources>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <compilerId>javac-with-errorprone</compilerId>
+                <compilerArgs combine.children="append">
+                  <arg>--should-stop=ifError=FLOW</arg>
+                  <arg>@${project.build.directory}/error-prone.args</arg>
+                </compilerArgs>
+              </configuration>
+              <dependencies>
+                <dependency><groupId>org.codehaus.plexus</groupId><artifactId>plexus-compiler-javac-errorprone</artifactId><version>2.15.0</version></dependency>
+                <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></dependency>
+              </dependencies>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+    <profile>
+      <id>house</id>
+      <activation><property><name>!server</name></property></activation>
       <modules>
         <module>distribution/tests/simulator</module>
         <module>distribution/tests/members</module>
@@ -517,6 +574,7 @@
         <test.long>true</test.long>
         <test.left.out>none</test.left.out>
         <test.compiler>-XX:TieredStopAtLevel=4</test.compiler>
+        <test.server>${test.compiler}</test.server>
       </properties>
     </profile>
   </profiles>
