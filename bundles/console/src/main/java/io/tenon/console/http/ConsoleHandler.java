@@ -1,5 +1,6 @@
 package io.tenon.console.http;
 
+import io.tenon.api.LogPace;
 import io.tenon.api.NodeTimeoutException;
 import io.tenon.api.RefusedException;
 import io.tenon.api.config.ConsoleChoice;
@@ -29,6 +30,7 @@ final class ConsoleHandler extends Handler.Abstract {
     private final ConsolePort.Site site;
     private final ConsolePort.Rules rules;
     private final PortLimits limits;
+    private final LogPace bugs = new LogPace();
 
     ConsoleHandler(ConsolePort.Site site, ConsolePort.Rules rules, PortLimits limits) {
         this.limits = limits;
@@ -106,7 +108,8 @@ final class ConsoleHandler extends Handler.Abstract {
             Optional<ApiException> refusal = refusal(failure);
             // A failed write is the normal end of every watch.
             if (refusal.isEmpty() && !exchange.isDisconnected()) {
-                LOG.error("a request to the console has failed path=\"{}\"", path, failure);
+                bugs.pass(System.nanoTime())
+                        .ifPresent(leftOut -> LOG.error("a request to the console has failed path=\"{}\" left-out={}", path, leftOut, failure));
             }
             String text = showsCause ? failure.toString() : INTERNAL_ERROR;
             exchange.sendError(refusal.orElseGet(() -> new ApiException(HttpStatus.INTERNAL_SERVER_ERROR_500, text)));

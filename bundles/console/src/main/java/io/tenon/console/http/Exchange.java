@@ -148,7 +148,36 @@ public final class Exchange implements AutoCloseable {
             throw new ApiException(HttpStatus.PAYLOAD_TOO_LARGE_413,
                     String.format(Locale.ROOT, "%,d bytes are too many: %s is %,d", request.getLength(), limit, mostBytes));
         }
-        return smallBody.isPresent() ? new ByteArrayInputStream(smallBody.get().array()) : Content.Source.asInputStream(request);
+        return smallBody.isPresent() ? new ByteArrayInputStream(smallBody.get().array()) : new BodyStream(Content.Source.asInputStream(request));
+    }
+
+    /** A body that stalls or ends early is an error of the client. Other I/O errors of a route are errors of the node, and are logged. */
+    private static final class BodyStream extends InputStream {
+        private final InputStream source;
+
+        BodyStream(InputStream source) {
+            this.source = source;
+        }
+
+        @Override
+        public int read() {
+            byte[] one = new byte[1];
+            return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
+        }
+
+        @Override
+        public int read(byte[] into, int offset, int length) {
+            try {
+                return source.read(into, offset, length);
+            } catch (IOException incomplete) {
+                throw ApiException.badRequest("the body of the request did not arrive completely: " + incomplete.getMessage());
+            }
+        }
+
+        @Override
+        public void close() throws IOException {
+            source.close();
+        }
     }
 
     /** The announced length of the body. */

@@ -91,12 +91,21 @@ class ConsoleHandlerTest {
 
     /** The status and the text of the error that a port with this one route answers. */
     private String error(Right right, String query, Route.Action action) throws IOException {
+        return error(right, query, 0, action);
+    }
+
+    /** @param missingBytes the announced length of a body that never comes */
+    private String error(Right right, String query, int missingBytes, Route.Action action) throws IOException {
         InetAddress loopback = InetAddress.getLoopbackAddress();
         var site = new ConsolePort.Site(new WebFiles(List::of), List.of(new Route("GET", "test", right, action)));
         var rules = new ConsolePort.Rules(token -> new Caller.User(new OpenGate(), Caller.User.Reach.THIS_MACHINE, token), ConsolePort.Mode.READ_WRITE,
                 new RequestMemory(1 << 20, Duration.ofMinutes(1), System::nanoTime));
         try (var port = new ConsolePort(new InetSocketAddress(loopback, 0), Optional.empty(), site, rules); var socket = new Socket(loopback, port.number())) {
-            socket.getOutputStream().write(("GET /api/test?" + query + " HTTP/1.0\r\nHost: localhost\r\n\r\n").getBytes(StandardCharsets.UTF_8));
+            socket.getOutputStream().write(("GET /api/test?" + query + " HTTP/1.0\r\nHost: localhost\r\nContent-Length: " + missingBytes + "\r\n\r\n")
+                    .getBytes(StandardCharsets.UTF_8));
+            if (missingBytes > 0) {
+                socket.shutdownOutput();
+            }
             String answer = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             return answer.split(" ", 3)[1] + " " + JsonParser.parseString(answer.split("\r\n\r\n", 2)[1]).getAsJsonObject().get("error").getAsString();
         }
@@ -143,6 +152,14 @@ class ConsoleHandlerTest {
         assertEquals("503 the node did not answer within 0 s", error(Right.USER, "", _ -> ReplyFuture.begin(_ -> { }).await(0)));
         assertEquals("503 the console stops", error(Right.USER, new InterruptedException()));
         assertEquals("503 the console stops", error(Right.USER, new IllegalStateException(new InterruptedException())));
+        assertEquals(List.of(), logged);
+    }
+
+    @Test
+    void incompleteBodyIsNoBug() throws IOException {
+        int bytes = Exchange.MAX_SMALL_BODY_BYTES + 1;
+        String error = error(Right.USER, "", bytes, exchange -> exchange.body(bytes, "the limit").readAllBytes());
+        assertTrue(error.startsWith("400 the body of the request did not arrive completely"), error);
         assertEquals(List.of(), logged);
     }
 

@@ -8,6 +8,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Stream;
+import org.osgi.framework.BundleException;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -39,6 +40,8 @@ public final class SharedCommands implements OperatorCommands {
             return commands.command(name).orElseThrow().run(new CommandArguments(name, all, noProgress));
         } catch (CommandArguments.UsageException usage) {
             throw Refusal.of(StatusCode.INVALID_ARGUMENT, usage.getMessage()).asException();
+        } catch (BundleException unresolved) {
+            throw Refusal.of(StatusCode.FAILED_PRECONDITION, unresolved.getMessage()).asException();
         } catch (InterruptedException | RuntimeException unchanged) {
             throw unchanged;
         } catch (Exception failure) {
