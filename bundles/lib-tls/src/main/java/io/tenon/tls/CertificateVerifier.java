@@ -62,7 +62,7 @@ final class CertificateVerifier extends X509ExtendedTrustManager {
 
     private void checkAllowed(CertificateNames names) throws CertificateException {
         if (!access.names().isEmpty() && !access.names().contains(names.commonName())) {
-            throw new CertificateException("common name \"" + names.commonName() + "\" of the certificate is not allowed, but " + access.names());
+            throw new CertificateException("common name \"" + names.commonName() + "\" of the certificate is not allowed; allowed are " + access.names());
         }
         if (!access.hostnames().isEmpty() && access.hostnames().stream().noneMatch(names::areFor)) {
             throw new CertificateException("certificate is valid for " + names.alternatives() + ", but allowed are " + access.hostnames());

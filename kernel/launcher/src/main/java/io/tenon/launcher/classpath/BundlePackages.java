@@ -91,7 +91,7 @@ public final class BundlePackages {
             if (!missing.isEmpty() && mustStart.test(bundle)) {
                 String more = missing.size() > 1 ? " and " + (missing.size() - 1) + " more" : "";
                 lines.add(name(bundle) + " needs the package " + missing.getFirst() + more
-                        + ", and no bundle of this image exports it: a jar is missing below bundles/");
+                        + ", and no bundle of this installation exports it: a jar is missing below bundles/");
             }
         }
         return lines;

@@ -65,7 +65,7 @@ public final class ClassPathConnector implements ModuleConnector {
         }
         for (Bundle bundle : installed) {
             if (isShared(bundle) && BundlePackages.importsAny(bundle, elsewhere)) {
-                LOG.info("this start takes longer: a bundle of the image uses packages from outside the image bundle={}", bundle.getSymbolicName());
+                LOG.info("this start takes longer: a shipped bundle uses packages from outside the installation bundle={}", bundle.getSymbolicName());
                 contents.values().forEach(ClassPathContent::isolate);
                 return;
             }

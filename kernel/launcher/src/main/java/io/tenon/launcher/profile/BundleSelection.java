@@ -229,7 +229,7 @@ public final class BundleSelection {
             String begin = file + ", line " + word.line + ": profile " + section + " names " + word.text + ", and ";
             if (found.isEmpty()) {
                 String nearest = String.join(", ", bundles.nearest(word.text));
-                throw new ProfileException(begin + "the image has no such part in bundles/" + (nearest.isEmpty() ? "" : "; the nearest: " + nearest));
+                throw new ProfileException(begin + "there is no such part in bundles/" + (nearest.isEmpty() ? "" : "; the nearest: " + nearest));
             }
             List<String> ambiguous = bundles.ambiguous(word.text);
             if (!ambiguous.isEmpty()) {

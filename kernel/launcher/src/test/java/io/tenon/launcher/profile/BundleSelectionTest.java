@@ -159,7 +159,7 @@ class BundleSelectionTest {
     @Test
     void unknownNameSuggestsTheNearest() throws IOException {
         part("tenon-api-own-0.1.0.jar", Map.of("Bundle-Name", "api-own", "Bundle-SymbolicName", "io.tenon.edge.own"));
-        assertEquals(temp.resolve("profiles.conf") + ", line 2: profile mine names api-onw, and the image has no such part in bundles/; the nearest: api-own",
+        assertEquals(temp.resolve("profiles.conf") + ", line 2: profile mine names api-onw, and there is no such part in bundles/; the nearest: api-own",
                 refusal("[mine]\napi-onw", "mine"));
     }
 
@@ -173,7 +173,7 @@ class BundleSelectionTest {
     @Test
     void syntaxErrorsNameTheirLine() {
         Path conf = temp.resolve("profiles.conf");
-        assertEquals(conf + ", line 2: profile mine names nothing-*, and the image has no such part in bundles/", refusal("[mine]\nnothing-*", "mine"));
+        assertEquals(conf + ", line 2: profile mine names nothing-*, and there is no such part in bundles/", refusal("[mine]\nnothing-*", "mine"));
         assertEquals(conf + ", line 2: there is no section [other]", refusal("[mine]\n@other", "mine"));
         assertEquals(conf + ", line 1: \"raft\" comes before the first [section]", refusal("raft", "mine"));
         assertEquals(conf + ", line 3: section [mine] is already defined above", refusal("[mine]\n*\n[mine]", "mine"));

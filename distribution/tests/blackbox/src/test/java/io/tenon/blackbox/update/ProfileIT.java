@@ -74,7 +74,7 @@ class ProfileIT {
         ImageCopy image = ImageCopy.in(folder);
         image.leaveOut("lib-rocksdb");
         String log = TenonServer.logOfFailedStartFrom(image.home(), folder.resolve("node.etcd"));
-        assertTrue(log.contains("storage-rocksdb needs the package org.rocksdb, and no bundle of this image exports it"), log);
+        assertTrue(log.contains("storage-rocksdb needs the package org.rocksdb, and no bundle of this installation exports it"), log);
         assertFalse(log.contains("made a new log"), log);
     }
 

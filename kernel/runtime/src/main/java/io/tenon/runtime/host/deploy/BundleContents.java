@@ -85,7 +85,7 @@ final class BundleContents {
     }
 
     private static void warn(Bundle bundle, Exception unreadable) {
-        LOG.warn("a bundle of the image cannot be copied, so an update of it cannot be rolled back bundle={} name={} reason=\"{}\"",
+        LOG.warn("a shipped bundle cannot be copied, so an update of it cannot be rolled back bundle={} name={} reason=\"{}\"",
                 bundle.getSymbolicName(), FrameworkBundles.name(bundle).text(), unreadable.getMessage());
     }
 

@@ -264,7 +264,7 @@ final class BundleUpdater {
         Optional<BundleContent> image = contents.ofImage(symbolicName);
         if (image.isPresent()) {
             return contents.current(symbolicName).equals(image)
-                    ? new DeployOutcome.Done(image.get().jar().text() + " of the image runs", Duration.ZERO) : deploy(image.get());
+                    ? new DeployOutcome.Done(image.get().jar().text() + " runs as shipped", Duration.ZERO) : deploy(image.get());
         }
         String name = FrameworkBundles.name(bundle.get()).text();
         Optional<String> pin = FrameworkBundles.pin(bundle.get());

@@ -100,7 +100,7 @@ final class FrameworkBundles {
         Optional<String> user = user(bundle);
         if (isOfImage(bundle) && (level(bundle) <= KERNEL_LEVEL || user.isPresent())) {
             return Optional.of("needs a restart: a running node keeps its kernel and libraries; replace "
-                    + imageJar(bundle).map(Path::toString).orElse("it in the image") + " and start the node again");
+                    + imageJar(bundle).map(Path::toString).orElse("it in bundles/") + " and start the node again");
         }
         return user.map(name -> "needs a restart: " + name + " uses packages of the version that runs");
     }

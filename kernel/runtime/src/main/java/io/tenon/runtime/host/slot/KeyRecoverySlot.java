@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 /** The slot of the recovery of keys. Its callers do not wait for a provider, because a node may run without. */
 final class KeyRecoverySlot implements KeyRecovery {
     private static final Refusal ABSENT = Refusal.of(StatusCode.UNAVAILABLE, "the bundle history, which restores keys, does not run: "
-            + "'start history' starts it if it is stopped; otherwise copy bundles/5-tools/tenon-history-*.jar of the image into its folder deploy/");
+            + "'start history' starts it if it is stopped; otherwise copy bundles/5-tools/tenon-history-*.jar of the installation into its folder deploy/");
     final SlotQueue<KeyRecovery> slotQueue = new SlotQueue<>("the recovery of keys");
 
     private KeyRecovery present() {

@@ -59,7 +59,8 @@ final class JoiningMember {
         List<RemoteCluster> answers = responses.stream().map(RemoteCluster::of).flatMap(Optional::stream).toList();
         if (answers.isEmpty()) {
             throw new StartRefusedException("cannot fetch cluster info from peer urls: could not retrieve cluster "
-                    + "information from the given URLs " + others + "; check that --initial-cluster names running members");
+                    + "information from the given URLs " + others + "; check that --initial-cluster names running members, and that their logs "
+                    + "show no rejected connection or certificate");
         }
         List<JoinResult> fitting = new ArrayList<>();
         List<StartRefusedException> mismatches = new ArrayList<>();
@@ -136,7 +137,8 @@ final class JoiningMember {
 
     private static StartRefusedException mismatch(RemoteCluster cluster, String why) {
         return new StartRefusedException("error validating peerURLs {ClusterID:" + Long.toHexString(cluster.clusterId()) + " Members:["
-                + cluster.members().stream().map(JoiningMember::text).collect(Collectors.joining(" ")) + "] RemovedMemberIDs:[]}: " + why);
+                + cluster.members().stream().map(JoiningMember::text).collect(Collectors.joining(" ")) + "] RemovedMemberIDs:[]}: " + why
+                + "; add this member with \"etcdctl member add\" if it is not in this list, and start it with the --initial-cluster that etcdctl prints");
     }
 
     private static String text(ClusterMember member) {

@@ -76,14 +76,22 @@ public final class MembershipAdvice {
         if (addresses.areSame(self.peerUrls(), config.urls().initialAdvertisePeer()) || isAdvertisedByDefault() && listensOnPortOf(self)) {
             return Optional.empty();
         }
+        // A restore ignores the configuration file. Without flags it makes a cluster of one member with the default URL.
+        String restored = config.bootstrap().initialCluster().size() > 1 && self.peerUrls().contains(defaultUrl())
+                ? "If these data were restored from a snapshot without --name, --initial-cluster and --initial-advertise-peer-urls, this member is a "
+                        + "cluster of its own: stop it, and restore again with these flags. " : "";
         return Optional.of("the cluster has the peer URLs " + String.join(",", self.peerUrls()) + " for this member, and other members connect only to "
-                + "these. Flags do not change them. If the member has moved: etcdctl member update " + MemberIds.hex(self.id()) + " --peer-urls "
-                + advertised());
+                + "these. Flags do not change them. " + restored + "If the member has moved: etcdctl member update " + MemberIds.hex(self.id())
+                + " --peer-urls " + advertised());
     }
 
     /** A restart does not need the flag, so its default says nothing about the member's address. */
     private boolean isAdvertisedByDefault() {
-        return urls().equals(FlagTable.find("initial-advertise-peer-urls").orElseThrow().defaultValue());
+        return urls().equals(defaultUrl());
+    }
+
+    private static String defaultUrl() {
+        return FlagTable.find("initial-advertise-peer-urls").orElseThrow().defaultValue();
     }
 
     private boolean listensOnPortOf(ClusterMember self) {

@@ -242,7 +242,7 @@ final class FirstStartTest {
         calls.answering(M1 + "/members", MEMBERS);
         String text = assertThrows(StartRefusedException.class, () -> join(Map.of("initial-cluster", "m0=" + M0 + ",m1=" + M1))).getMessage();
         assertTrue(text.startsWith("error validating peerURLs {ClusterID:a223a46688bd050b Members:[&{ID:48db18de8b4e0930 "), text);
-        assertTrue(text.endsWith("member count is unequal"), text);
+        assertTrue(text.contains("member count is unequal; add this member with \"etcdctl member add\""), text);
     }
 
     @Test

@@ -25,6 +25,14 @@ final class MembershipAdviceTest {
     }
 
     @Test
+    void restoreWithoutFlagsIsNamedAsACause() {
+        var advice = new MembershipAdvice(Flags.parse(Map.of("name", "m1", "initial-advertise-peer-urls", "http://127.0.0.1:7001", "initial-cluster",
+                "m1=http://127.0.0.1:7001,m2=http://127.0.0.1:7002")));
+        String text = advice.changedPeerUrls(ClusterMember.ofBootstrap(0xab, "default", List.of("http://localhost:2380"))).orElseThrow();
+        assertTrue(text.contains("this member is a cluster of its own"), text);
+    }
+
+    @Test
     void otherNameOfSameAddressIsNoChange() {
         assertEquals(Optional.empty(), warning("initial-advertise-peer-urls", "http://localhost:7001"));
     }
