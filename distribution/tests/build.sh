@@ -36,8 +36,9 @@ build_module() (
     JAVA_HOME=$(find_jdk) || exit 1
     export JAVA_HOME
     cd "$root" || exit 1
-    mvn -B -Dorg.slf4j.simpleLogger.defaultLogLevel=warn -pl "$module" -am "-Dtest.only=$own_path" -Djava.checks.off=-XepDisableAllChecks \
-        -Djapicmp.skip "$@"
+    # The second option removes the warnings about plugins that are not marked as thread-safe, which would hide the result.
+    mvn -B -Dorg.slf4j.simpleLogger.defaultLogLevel=warn -Dorg.slf4j.simpleLogger.log.org.apache.maven.lifecycle.internal.builder.BuilderCommon=error \
+        -pl "$module" -am "-Dtest.only=$own_path" -Djava.checks.off=-XepDisableAllChecks -Djapicmp.skip "$@"
 )
 
 # Succeeds if a source is newer than the last build of a module, by Maven or by build_if_needed. Arguments as for build_if_needed.

@@ -113,6 +113,14 @@ class DeveloperScriptsTest {
     }
 
     @Test
+    void runFailsIfOneOfTheNamedMethodsDidNotRun() throws IOException {
+        mavenReports("  <testcase name=\"keepsOrder(int)[1]\"/>");
+        assertEnds(0, "QueueTest#keeps*: 1 passed", call(RUN, "QueueTest#keeps*"));
+        assertEnds(1, "QueueTest#drops*: no test ran", call(RUN, "QueueTest#keepsOrder+drops*"));
+        assertEnds(1, "QueueTest#drops*: no test ran", call(RUN, "QueueTest#keepsOrder", "QueueTest#drops*"));
+    }
+
+    @Test
     void runFailsIfAllTestsAreSkipped() throws IOException {
         mavenReports("  <testcase name=\"keepsOrder\">\n    <skipped message=\"there is no browser\"/>\n  </testcase>");
         assertEnds(1, "were skipped.\n  there is no browser", call(RUN, "QueueTest"));
