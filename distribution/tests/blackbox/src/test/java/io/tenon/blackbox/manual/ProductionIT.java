@@ -75,6 +75,7 @@ class ProductionIT {
         checkBackups(production);
         checkAlerts(production.take("Alerts"));
         terminal.run(host(2), production.take("Maintenance"));
+        restoreCluster(production.take("Restoring the cluster"));
         assertEquals(List.of(), production.remaining(), "blocks that no test runs");
 
         var troubleshooting = new ManualPage("docs/troubleshooting.md");
@@ -124,6 +125,18 @@ class ProductionIT {
         Await.until("a scheduled snapshot", () -> terminal.attempt(host(1), "ls /var/backups/tenon/*.db").exitCode() == 0);
         terminal.run(host(1), page.take("Backups"));
         terminal.run(workstation, page.take("Backups"));
+    }
+
+    private void restoreCluster(Block restore) {
+        etcdctl("put greeting after-the-snapshot");
+        members.forEach(ServerProcess::kill);
+        for (int number = 1; number <= 3; number++) {
+            terminal.run(host(number), "cp ../workstation/before-upgrade.db /var/backups/tenon/restore.db\n" + restore.text().replace("n=1", "n=" + number));
+        }
+        members.forEach(ServerProcess::launch);
+        members.forEach(ServerProcess::awaitReady);
+        assertEquals(3, etcdctl("member list").lines().count());
+        assertEquals("hello", greetingAt(3));
     }
 
     /** The test has no Prometheus, so it checks that a member exports every metric of the rules. */
