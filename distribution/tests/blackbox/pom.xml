@@ -126,8 +126,9 @@
           <!-- By chance of their names, long classes begin first then. In the order of the file system, one of them may run alone at the end. -->
           <runOrder>reversealphabetical</runOrder>
           <environmentVariables>
-            <TENON_JAVA_OPTS>${test.compiler}</TENON_JAVA_OPTS>
+            <TENON_JAVA_OPTS>${test.server}</TENON_JAVA_OPTS>
             <TENON_UTIL_OPTS>${test.compiler}</TENON_UTIL_OPTS>
+            <TENON_BENCH_OPTS>${test.compiler}</TENON_BENCH_OPTS>
           </environmentVariables>
           <systemPropertyVariables>
             <tenon.image>${project.basedir}/../../target/tenon</tenon.image>

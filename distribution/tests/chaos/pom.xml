@@ -91,7 +91,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <environmentVariables>
-            <TENON_JAVA_OPTS>${test.compiler}</TENON_JAVA_OPTS>
+            <TENON_JAVA_OPTS>${test.server}</TENON_JAVA_OPTS>
             <TENON_UTIL_OPTS>${test.compiler}</TENON_UTIL_OPTS>
           </environmentVariables>
           <systemPropertyVariables>

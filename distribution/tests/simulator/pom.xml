@@ -16,7 +16,7 @@
 
   <properties>
     <!-- Some hundred seeds take half of the processor time without the optimizing compiler. -->
-    <test.compiler>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.compiler>
+    <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
   </properties>
 
   <dependencies>

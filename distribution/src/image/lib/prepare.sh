@@ -1,6 +1,7 @@
 # shellcheck shell=sh
 # Sourced by bin/tenon: runs a cluster for a moment. The JVM of the member that joins last, follows and then leads keeps the classes it has loaded.
 PREPARE_SECONDS=120
+PREPARE_SHORT_RUN=-XX:TieredStopAtLevel=1
 PREPARE_SERVES='ready to serve client requests'
 
 # $1: which member, $2: port. Addresses of the loopback network that nobody else uses. With TLS, as most clusters have it.
@@ -67,15 +68,19 @@ prepare() {
     trap 'kill -9 $members 2>/dev/null; rm -rf "$work"' EXIT
     trap 'exit 1' HUP INT TERM
 
+    # The other members and the load end before the optimizing compiler pays. Only the member that is recorded needs it, for its profiles.
+    options=$TENON_JAVA_OPTS
+    export TENON_JAVA_OPTS="$options $PREPARE_SHORT_RUN" TENON_BENCH_OPTS="$PREPARE_SHORT_RUN"
     prepare_member "$work" 1 new
     first=$member
     prepare_member "$work" 2 new
     second=$member
     prepare_await "$work" 1 "$first" "$PREPARE_SERVES"
 
-    export TENON_AOT_OUTPUT="$work/aot"
+    export TENON_AOT_OUTPUT="$work/aot" TENON_JAVA_OPTS="$options"
     prepare_member "$work" 3 existing
     unset TENON_AOT_OUTPUT
+    TENON_JAVA_OPTS="$options $PREPARE_SHORT_RUN"
     third=$member
     prepare_await "$work" 3 "$third" "$PREPARE_SERVES"
     prepare_load "$work" 3 txn-mixed

@@ -145,6 +145,8 @@ class ContainerImageIT {
         // A container is no child of this JVM, so it has a time limit of its own.
         List<String> words = new ArrayList<>(List.of("run", "--rm", "--name", name, "--pull", "never", "--timeout", "300", FILES, PROCESSES,
                 "--network", "ns:/proc/" + network.orElseThrow().pid() + "/ns/net", "--add-host", HOST + ":" + ADDRESS));
+        // The nodes end before the optimizing compiler pays.
+        words.add("--env=TENON_JAVA_OPTS=-XX:TieredStopAtLevel=1");
         pod.variables().forEach((variable, value) -> words.add("--env=" + variable + "=" + value));
         pod.mountPaths().forEach(mount -> words.add("--volume=" + volumes + mount + ":" + mount));
         pod.setting("securityContext.runAsUser").ifPresent(user -> words.addAll(List.of("--user=" + user, "--passwd=false")));

@@ -32,6 +32,8 @@ class DebianPackageIT {
         Packages.requireContainers("mmdebstrap", "systemd-nspawn");
         booted = Optional.of(new DebianMachine(folder));
         booted.get().ok("test -z \"$(command -v java)\"; mkdir -p /opt; cp /usr/lib/systemd/system/etcd.service /opt");
+        // The nodes end before the optimizing compiler pays.
+        booted.get().ok("systemctl set-environment TENON_JAVA_OPTS=-XX:TieredStopAtLevel=1");
     }
 
     @AfterAll

@@ -118,6 +118,8 @@ public final class LocalAuthority {
         // It ends before thorough optimizing pays, which would take half of its processor time.
         var command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "keytool").toString(), "-J-XX:TieredStopAtLevel=1",
                 "-J-XX:+UseSerialGC"));
+        // The keys are also written in plain text beside the store, so stretching its password would only cost time.
+        Stream.of("mac", "certPbe", "keyPbe").forEach(kind -> command.add("-J-Dkeystore.pkcs12." + kind + "IterationCount=1"));
         command.addAll(arguments);
         command.addAll(List.of("-keystore", store().toString(), "-storetype", "PKCS12", "-storepass", PASSWORD));
         Process process = ChildProcess.builder(command).redirectErrorStream(true).start();

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Members whose disk hangs, with all loops that need it on one thread: the default on machines with few cores. */
 class HangingDiskIT {
-    private static final Map<String, String> ONE_THREAD = Map.of("TENON_JAVA_OPTS", "-Dtenon.threads=shared");
+    private static final Map<String, String> ONE_THREAD = Map.of("TENON_JAVA_OPTS", "-XX:TieredStopAtLevel=1 -Dtenon.threads=shared");
     private static final String TIMED_OUT = "UNAVAILABLE: etcdserver: request timed out";
     private static final ByteString KEY = EtcdClient.bytes("key");
 

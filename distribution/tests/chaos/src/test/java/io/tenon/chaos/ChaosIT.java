@@ -63,7 +63,7 @@ class ChaosIT {
     private int run(List<String> arguments, List<String> lines) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx1g",
                 "-XX:+UseSerialGC", "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow", "-Dslf4j.internal.verbosity=ERROR",
-                "-Djava.io.tmpdir=" + folder));
+                "-XX:TieredStopAtLevel=" + (TestEffort.LONG ? 4 : 1), "-Djava.io.tmpdir=" + folder));
         System.getProperties().forEach((name, value) -> {
             if (name.toString().startsWith("tenon.")) {
                 command.add("-D" + name + "=" + value);
