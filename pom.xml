@@ -64,6 +64,8 @@
       -->-Xep:SystemConsoleNull:OFF        <!-- Java 25 answers null again where there is no terminal
       -->-Xep:UnnecessaryLambda:OFF        <!-- a constant gives a function its name
     --></java.checks.off>
+    <!-- The phase in which the server's AOT cache is trained. -->
+    <aot.phase>prepare-package</aot.phase>
     <!-- How much tests log; -Dtest.log=DEBUG to look closer. -->
     <test.log>WARN</test.log>
     <!-- Tests that go on for minutes are tagged; the profile of that name runs them too, and gives others more cases to try. -->
@@ -552,6 +554,8 @@
         <!-- Both cores are busy with two modules, and each further JVM has to warm up. -->
         <test.forks>1</test.forks>
         <maven.javadoc.skip>true</maven.javadoc.skip>
+        <!-- The training takes longer than it saves in one start. -->
+        <aot.phase>none</aot.phase>
         <!-- Error Prone takes twice as long as the compiler. -->
         <java.checks.off>-XepDisableAllChecks</java.checks.off>
       </properties>

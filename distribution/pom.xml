@@ -199,7 +199,7 @@
         <executions>
           <execution>
             <id>prepare</id>
-            <phase>prepare-package</phase>
+            <phase>${aot.phase}</phase>
             <goals><goal>exec</goal></goals>
             <configuration>
               <executable>${project.build.directory}/tenon/bin/tenon</executable>
