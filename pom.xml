@@ -528,12 +528,13 @@
         <!-- For others to copy; deployed into a running node by the tests that follow. -->
         <module>distribution/template</module>
         <module>distribution/tests/blackbox</module>
-        <module>distribution/tests/chaos</module>
-        <module>distribution/tests/browser</module>
-        <module>distribution/packages</module>
+        <!-- Modules begin in this order. Those that others wait for come first, so that no core is idle at the end. -->
         <module>distribution/embedded/host</module>
         <module>distribution/embedded/api</module>
         <module>distribution/embedded/runtime</module>
+        <module>distribution/packages</module>
+        <module>distribution/tests/chaos</module>
+        <module>distribution/tests/browser</module>
         <!-- It reads what the others have built. -->
         <module>distribution/tests/tidy</module>
         <!-- Last: it reads the reports of all tests. -->

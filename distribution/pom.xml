@@ -117,6 +117,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
+          <environmentVariables><TENON_JAVA_OPTS>${test.server}</TENON_JAVA_OPTS></environmentVariables>
           <systemPropertyVariables><tenon.image>${project.build.directory}/tenon</tenon.image></systemPropertyVariables>
         </configuration>
       </plugin>

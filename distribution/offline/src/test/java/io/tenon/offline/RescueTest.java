@@ -35,6 +35,8 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedInputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -109,10 +111,17 @@ class RescueTest {
         }
         try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.toList()) {
-                hashes.put(file.toString(), Files.isDirectory(file) ? 0 : Arrays.hashCode(Files.readAllBytes(file)));
+                hashes.put(file.toString(), Files.isDirectory(file) ? 0 : checksum(file));
             }
         }
         return hashes;
+    }
+
+    private static int checksum(Path file) throws IOException {
+        try (var in = new CheckedInputStream(Files.newInputStream(file), new CRC32C())) {
+            in.transferTo(OutputStream.nullOutputStream());
+            return (int) in.getChecksum().getValue();
+        }
     }
 
     /** Also restores the index of keys as a start does, which refuses versions that do not follow one another. */

@@ -8,6 +8,7 @@ import io.tenon.servers.CommandResult;
 import io.tenon.servers.LocalAuthority;
 import io.tenon.servers.ServerAddresses;
 import io.tenon.servers.ServerProcess;
+import io.tenon.testkit.TestEffort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,6 +28,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** The image in Podman, run as the pods in {@code src/test/resources/pods} say. Podman has a storage of its own here, and the pods a network of their own. */
 class ContainerImageIT {
     private static final Path PODS = Path.of("src/test/resources/pods");
+    /** Together they have each version of etcd, root and other users, a restore, and limits. The long profile runs all pods. */
+    private static final List<String> USUAL_PODS = List.of("kubeadm.yml", "cozystack.yml", "etcd-operator.yml", "helm-variables.yml", "cluster-api.yml");
     private static final String ADDRESS = "192.0.2.10";
     private static final String HOST = "etcd-0.etcd.svc";
     /** By default Podman asks for higher limits than some machines give. */
@@ -74,7 +77,8 @@ class ContainerImageIT {
 
     static List<String> pods() throws IOException {
         try (Stream<Path> files = Files.list(PODS)) {
-            return files.map(file -> file.getFileName().toString()).filter(name -> name.endsWith(".yml")).sorted().toList();
+            return files.map(file -> file.getFileName().toString()).filter(name -> name.endsWith(".yml"))
+                    .filter(name -> TestEffort.LONG || USUAL_PODS.contains(name)).sorted().toList();
         }
     }
 

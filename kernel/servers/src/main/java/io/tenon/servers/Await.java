@@ -8,6 +8,8 @@ import java.util.function.Predicate;
 public final class Await {
     private static final long LIMIT_SECONDS = 60;
     private static final long PAUSE_MILLIS = 10;
+    /** A check may start a process, which takes processor time from the one that is awaited. So the pauses grow. */
+    private static final long MAX_PAUSE_MILLIS = 100;
 
     private Await() {
     }
@@ -22,11 +24,11 @@ public final class Await {
         long untilNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(LIMIT_SECONDS);
         try {
             T last = call.call();
-            while (!wanted.test(last)) {
+            for (long pauseMillis = PAUSE_MILLIS; !wanted.test(last); pauseMillis = Math.min(MAX_PAUSE_MILLIS, pauseMillis + PAUSE_MILLIS)) {
                 if (System.nanoTime() - untilNanos > 0) {
                     throw new AssertionError("not within " + LIMIT_SECONDS + " s: " + what + "; the last result is " + last);
                 }
-                TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+                TimeUnit.MILLISECONDS.sleep(pauseMillis);
                 last = call.call();
             }
             return last;

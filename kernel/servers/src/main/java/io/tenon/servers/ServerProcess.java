@@ -100,12 +100,15 @@ public class ServerProcess implements AutoCloseable {
 
     private void awaitPrinted(String text, Duration limit) {
         long startNanos = System.nanoTime();
+        long searchedBytes = -1;
         while (true) {
             // In this order: the text may be the last that the process prints.
             boolean alive = isAlive();
-            if (log().contains(text)) {
+            long logBytes = logFile.toFile().length();
+            if (logBytes != searchedBytes && log().contains(text)) {
                 return;
             }
+            searchedBytes = logBytes;
             if (!alive) {
                 throw new IllegalStateException("the server ended with " + process.exitValue() + ":\n" + log());
             }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.tenon.raft.core.LeaderlessVoters.Report;
 import io.tenon.raft.core.LeaderlessVoters.Settings;
 import io.tenon.spi.election.ElectionRule;
+import io.tenon.testkit.TestEffort;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.Test;
  * cluster.
  */
 class FailoverTimeTest {
-    private static final int SCHEDULES = Integer.getInteger("tenon.raft.failovers", 300);
+    private static final int SCHEDULES = Integer.getInteger("tenon.raft.failovers", TestEffort.of(100, 1_000));
     private static final int AT_ONCE = 0;
     /** A message and its answer take at most a heartbeat interval, as etcd's tuning guide asks for. */
     private static final int HALF_A_TICK = LeaderlessVoters.STEPS / 2;

@@ -45,7 +45,7 @@ class GatewayIT {
     private static final String EVERYTHING = "\"key\":\"AA==\",\"range_end\":\"AA==\"";
     private static final int CHANGES = 2000;
     private static final int WRITERS = 4;
-    private static final int LARGE_VALUES = 300;
+    private static final int LARGE_VALUES = TestEffort.of(150, 300);
     private static final int LARGE_BYTES = 1 << 20;
     private static final int DEAF = TestEffort.of(3, 10);
 
@@ -100,7 +100,7 @@ class GatewayIT {
 
     @Test
     void responsesLargerThanHeapAreStreamed() throws Exception {
-        try (TenonServer server = TenonServer.startWith(Map.of("TENON_HEAP", "256m"), directory.resolve("node.etcd"));
+        try (TenonServer server = TenonServer.startWith(Map.of("TENON_HEAP", TestEffort.of(128, 256) + "m"), directory.resolve("node.etcd"));
                 GatewayClient client = new GatewayClient(server); EtcdClient direct = new EtcdClient(server)) {
             byte[] value = new byte[LARGE_BYTES];
             new Random(1).nextBytes(value);

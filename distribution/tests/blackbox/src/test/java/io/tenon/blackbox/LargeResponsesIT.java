@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class LargeResponsesIT {
     private static final String HEAP = "256m";
-    private static final Duration TIME = Duration.ofSeconds(TestEffort.of(12, 300));
+    private static final Duration TIME = Duration.ofSeconds(TestEffort.of(8, 300));
     private static final int GREEDY = 6;
     private static final int LARGE_VALUES = 250;
     private static final int LARGE_BYTES = 1 << 20;

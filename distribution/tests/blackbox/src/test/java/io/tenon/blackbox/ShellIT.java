@@ -75,8 +75,9 @@ class ShellIT {
             assertFalse(text.lines().anyMatch(line -> line.endsWith(" ")), command + " has blanks at an end:\n" + text);
             assertTrue(json(command).size() > 0, command);
         }
+        String help = ok("help");
         for (String command : COMMANDS) {
-            assertTrue(ok("help").contains("\n" + command + " "), command + " is not in help");
+            assertTrue(help.contains("\n" + command + " "), command + " is not in help");
             assertTrue(ok("help " + command).contains("\nexample"), command + " has no example");
         }
         assertTrue(ok("lb").contains("|shell (0.1.0)"), "Gogo's commands are there, too");

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -73,6 +74,7 @@ class TenonBenchIT {
     }
 
     @Test
+    @Tag("long")
     void costsAreMeasuredWithAndWithoutTls() {
         Path image = ServerKind.image().resolve("bin");
         String said = CommandResult.of(image.resolve("tenon-bench").toString(), "costs", "--server", "tenon=" + image.resolve("tenon"), "--idle", "1",

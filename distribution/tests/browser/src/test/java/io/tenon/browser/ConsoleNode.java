@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 /** A member of Tenon or etcd, with a client, and the commands {@code bin/tenon console} that run for it. */
 final class ConsoleNode extends ServerProcess {
     /** For servers that live for seconds: the compiler that optimizes would cost a third of their processor time. */
-    static final Map<String, String> SHORT_LIVED = Map.of("TENON_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
+    static final Map<String, String> SHORT_LIVED = Map.of("TENON_JAVA_OPTS", "-XX:TieredStopAtLevel=1 -XX:-AOTReplayTraining -XX:ArchiveRelocationMode=0");
     private static final int PUTS_A_TRANSACTION = 128;
 
     private final Path data;

@@ -129,7 +129,7 @@ class ConsensusReplacementTest {
         cluster.cut("c");
         cluster.until("another leader", () -> cluster.hasLeader() && !cluster.leader().name.equals("c"));
         // Until then the log is kept for the member that has just got a snapshot.
-        cluster.advanceSlowly(Duration.ofSeconds(31));
+        cluster.rest(Duration.ofSeconds(31));
         cluster.fallBehindNow("c");
         int before = cluster.snapshotIndexes.size();
         cluster.heal("c");

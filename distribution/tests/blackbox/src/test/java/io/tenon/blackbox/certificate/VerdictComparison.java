@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
 /** Presents cases to both products and collects the differences. */
 final class VerdictComparison {
     private static final long SEED = Long.getLong("tenon.certificates.seed", 1);
-    private static final int COUNT = Integer.getInteger("tenon.certificates.count", TestEffort.of(120, 3_000));
+    private static final int COUNT = Integer.getInteger("tenon.certificates.count", TestEffort.of(75, 3_000));
     /** The only case to try; negative for all. */
     private static final int ONLY = Integer.getInteger("tenon.certificates.case", -1);
     private static final int MOST_DIFFERENCES = Integer.getInteger("tenon.certificates.differences", 5);

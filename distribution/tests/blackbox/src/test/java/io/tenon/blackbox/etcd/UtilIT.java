@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -86,9 +87,20 @@ class UtilIT {
     }
 
     /** A stopped member is saved, restored, defragmented and converted; etcd starts on the result. */
+    @Test
+    void memberWithNativeEngineMigratesToEtcd() {
+        migrateToEtcd("rocksdb");
+    }
+
+    /** The tests of {@code distribution/offline} run the same commands with these engines, in one process. */
     @ParameterizedTest
-    @ValueSource(strings = {"mvstore", "rocksdb", "bolt"})
-    void memberOfEachEngineMigratesToEtcd(String engine) {
+    @ValueSource(strings = {"mvstore", "bolt"})
+    @Tag("long")
+    void memberWithOtherEngineMigratesToEtcd(String engine) {
+        migrateToEtcd(engine);
+    }
+
+    private void migrateToEtcd(String engine) {
         Path data = folder.resolve("data");
         Path running = folder.resolve("running.db");
         Path stopped = folder.resolve("stopped.db");

@@ -19,8 +19,6 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Three nodes in this process, each in a framework of its own, form one cluster, over {@code transport-local} or over HTTP. */
 class EmbeddedClusterIT {
@@ -178,9 +176,8 @@ class EmbeddedClusterIT {
     }
 
     /** Each member has clients of its own, which never pause. A leader hands leadership over before it loses one of these bundles. */
-    @ParameterizedTest
-    @ValueSource(strings = {"io.tenon.transport.http", "io.tenon.raft", "io.tenon.wal"})
-    void updatesOfEachMemberDoNotAffectClients(String bundle) throws Exception {
+    @Test
+    void updatesOfEachMemberDoNotAffectClients() throws Exception {
         launchAll(InitialCluster.of("a", "b", "c"));
         LoadFindings findings = new LoadFindings();
         List<UpdateLoad> loads = new ArrayList<>();
@@ -189,26 +186,32 @@ class EmbeddedClusterIT {
                 loads.add(new UpdateLoad(nodes.get(name).endpoint(), new UpdateLoad.Clients(name + "/", 1, 1), findings));
             }
             awaitProgress(findings, "the start");
-            findings.longestMillis();
-            long followers = 0;
-            long leaders = 0;
-            for (int round = 1; round <= ROUNDS; round++) {
-                nodes.get(follower()).update(bundle);
-                awaitProgress(findings, "the update of a follower in round " + round);
-                followers = Math.max(followers, findings.longestMillis());
-                nodes.get(leader()).update(bundle);
-                awaitProgress(findings, "the update of the leader in round " + round);
-                leaders = Math.max(leaders, findings.longestMillis());
+            for (String bundle : List.of("io.tenon.transport.http", "io.tenon.raft", "io.tenon.wal")) {
+                updateFollowerAndLeader(bundle, findings);
             }
             for (UpdateLoad load : loads) {
                 load.finish();
             }
             assertEquals(List.of(), findings.wrong());
-            System.err.printf("%s: %d updates of a follower, longest stall %d ms; %d of the leader, longest stall %d ms; 0 failed of %,d requests%n", bundle,
-                    ROUNDS, followers, ROUNDS, leaders, findings.answered());
         } finally {
             loads.forEach(UpdateLoad::close);
         }
+    }
+
+    private void updateFollowerAndLeader(String bundle, LoadFindings findings) throws Exception {
+        findings.longestMillis();
+        long followers = 0;
+        long leaders = 0;
+        for (int round = 1; round <= ROUNDS; round++) {
+            nodes.get(follower()).update(bundle);
+            awaitProgress(findings, "the update of " + bundle + " on a follower in round " + round);
+            followers = Math.max(followers, findings.longestMillis());
+            nodes.get(leader()).update(bundle);
+            awaitProgress(findings, "the update of " + bundle + " on the leader in round " + round);
+            leaders = Math.max(leaders, findings.longestMillis());
+        }
+        System.err.printf("%s: %d updates of a follower, longest stall %d ms; %d of the leader, longest stall %d ms; %,d requests so far%n", bundle, ROUNDS,
+                followers, ROUNDS, leaders, findings.answered());
     }
 
     private static void awaitProgress(LoadFindings findings, String after) {
