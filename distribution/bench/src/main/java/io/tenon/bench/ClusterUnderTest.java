@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Members of the etcd family that form a cluster on loopback. They get nothing but etcd's flags. One thread. */
 final class ClusterUnderTest implements AutoCloseable {
@@ -84,7 +85,12 @@ final class ClusterUnderTest implements AutoCloseable {
 
     /** Starts all members without waiting. */
     void launch() {
-        members.forEach(member -> member.launch(bootstrapFlags("new")));
+        launch(List.of());
+    }
+
+    /** As {@link #launch()}, with further flags, which take precedence. */
+    void launch(List<String> flags) {
+        members.forEach(member -> member.launch(Stream.concat(bootstrapFlags("new").stream(), flags.stream()).toList()));
     }
 
     private MemberUnderTest place() {

@@ -3,6 +3,7 @@ package io.tenon.servers;
 import io.grpc.KnownLength;
 import io.grpc.MethodDescriptor;
 import java.io.ByteArrayInputStream;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -31,7 +32,13 @@ public final class RawMethods {
         @Override
         public byte[] parse(InputStream stream) {
             try (stream) {
-                return stream.readAllBytes();
+                if (!(stream instanceof KnownLength)) {
+                    return stream.readAllBytes();
+                }
+                // One copy: readAllBytes would collect small buffers and join them.
+                byte[] message = new byte[stream.available()];
+                new DataInputStream(stream).readFully(message);
+                return message;
             } catch (IOException failure) {
                 throw new UncheckedIOException(failure);
             }

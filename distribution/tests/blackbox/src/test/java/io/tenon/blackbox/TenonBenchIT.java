@@ -74,6 +74,14 @@ class TenonBenchIT {
     }
 
     @Test
+    void controlPlaneLoadHasNoFailures() {
+        Path image = ServerKind.image().resolve("bin");
+        String said = CommandResult.of(image.resolve("tenon-bench").toString(), "control-plane", "--server", "tenon=" + image.resolve("tenon"), "--members",
+                "1", "--pods", "300", "--nodes", "300", "--load", "0.05", "--compact-every", "1", "--seconds", "3", "--warmup", "0").ok();
+        assertTrue(said.contains("| failures | 0 |") && said.contains("| restart after a kill, s |"), said);
+    }
+
+    @Test
     @Tag("long")
     void costsAreMeasuredWithAndWithoutTls() {
         Path image = ServerKind.image().resolve("bin");

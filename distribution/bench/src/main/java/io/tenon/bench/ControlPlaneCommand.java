@@ -1,0 +1,152 @@
+package io.tenon.bench;
+
+import io.tenon.bench.ControlPlaneTimes.Kind;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code tenon-bench control-plane}: the requests, object sizes and watchers of a large Kubernetes cluster. */
+@Command(name = "control-plane", mixinStandardHelpOptions = true, sortOptions = false, description = {
+    "Starts a new cluster of each server in turn, and uses it as three API servers of a large Kubernetes cluster do. Prints a table in Markdown.",
+    "",
+    "A round creates node leases and pods. Then it sends guarded updates, gets and events at fixed rates, with three watchers of each resource and periodic "
+        + "compactions. Under that load it lists all pods. At the end it kills a member and starts it again.",
+    "",
+    "Latency counts from the planned time of a request. The generator warms up on a small cluster of the last --server."})
+final class ControlPlaneCommand implements Callable<Integer> {
+    private static final long QUOTA_BYTES = 64L << 30;
+    private static final int WARMUP_PODS = 2_000;
+    private static final double MIB = 1 << 20;
+
+    @Option(names = "--server", required = true, paramLabel = "NAME=COMMAND", description = "first the server to measure, then the baseline")
+    private List<String> servers;
+
+    @Option(names = "--members", defaultValue = "3", description = "members of a cluster (default: ${DEFAULT-VALUE})")
+    private int members;
+
+    @Mixin
+    private ControlPlaneOptions options;
+
+    @Option(names = "--seconds", defaultValue = "60", description = "measured time of the load (default: ${DEFAULT-VALUE})")
+    private int seconds;
+
+    @Option(names = "--warmup", defaultValue = "5", description = "seconds of load that warm up the generator (default: ${DEFAULT-VALUE})")
+    private int warmupSeconds;
+
+    @Option(names = "--rounds", defaultValue = "1", description = "clusters of each server, in alternating order (default: ${DEFAULT-VALUE})")
+    private int rounds;
+
+    @Override
+    public Integer call() throws Exception {
+        options.validate();
+        if (members < 1 || seconds < 1 || rounds < 1) {
+            throw new IllegalArgumentException("--members, --seconds and --rounds must be positive");
+        }
+        List<String> names = servers.stream().map(server -> ClusterUnderTest.NamedCommand.parse(server).name()).toList();
+        if (names.stream().distinct().count() < names.size()) {
+            throw new IllegalArgumentException("each --server needs a name of its own");
+        }
+        if (warmupSeconds > 0) {
+            System.err.println("warming this generator up");
+            try (ClusterUnderTest cluster = new ClusterUnderTest(servers.getLast(), 1)) {
+                new Round(cluster, options.withPods(WARMUP_PODS)).load(warmupSeconds);
+            }
+        }
+        FigureTable table = new FigureTable(names);
+        for (int round = 0; round < rounds; round++) {
+            for (String server : Rounds.order(servers, round)) {
+                try (ClusterUnderTest cluster = new ClusterUnderTest(server, members)) {
+                    System.err.printf("%s, round %d of %d%n", cluster.name(), round + 1, rounds);
+                    Round measured = new Round(cluster, options);
+                    measured.load(seconds);
+                    measured.restart();
+                    table.add(cluster.name(), measured.figures);
+                }
+            }
+        }
+        table.print(System.out);
+        return 0;
+    }
+
+    /** The steps on one new cluster, and their figures. */
+    private static final class Round {
+        private final ClusterUnderTest cluster;
+        private final ControlPlaneOptions options;
+        private final Map<String, Double> figures = new LinkedHashMap<>();
+        private long failures;
+
+        Round(ClusterUnderTest cluster, ControlPlaneOptions options) {
+            this.cluster = cluster;
+            this.options = options;
+        }
+
+        void load(int seconds) throws Exception {
+            cluster.launch(List.of("--quota-backend-bytes", Long.toString(QUOTA_BYTES)));
+            cluster.awaitFirstAnswers();
+            try (var load = new ControlPlaneLoad(options, cluster.members().stream().map(member -> member.addresses().endpoint()).toList())) {
+                long startNanos = System.nanoTime();
+                double cpuBefore = cluster.cpuSeconds();
+                load.create();
+                figures.put("creating the objects, s", secondsSince(startNanos));
+                double cpuCreated = cluster.cpuSeconds();
+                figures.put("CPU of all members meanwhile, s", cpuCreated - cpuBefore);
+                load.watch();
+                long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
+                ControlPlaneTimes times = counted(load.runUntil(() -> System.nanoTime() - endNanos >= 0));
+                for (Kind kind : Kind.values()) {
+                    figures.put(kind.title() + " p50, ms", times.millis(kind, 50));
+                    figures.put(kind.title() + " p99, ms", times.millis(kind, 99));
+                }
+                figures.put("CPU of all members under the load, s", cluster.cpuSeconds() - cpuCreated);
+                list(load);
+            }
+            figures.put("failures", (double) failures);
+            figures.put("resident memory of the largest member, MiB",
+                    cluster.members().stream().mapToLong(member -> member.usage().residentBytes()).max().orElseThrow() / MIB);
+            figures.put("store on disk, MiB", cluster.leader().status().orElseThrow().getDbSize() / MIB);
+        }
+
+        private void list(ControlPlaneLoad load) throws Exception {
+            load.stopCompacting();
+            try (ExecutorService thread = Executors.newSingleThreadExecutor()) {
+                Future<Double> listSeconds = thread.submit(() -> {
+                    long startNanos = System.nanoTime();
+                    load.listPods();
+                    return secondsSince(startNanos);
+                });
+                ControlPlaneTimes times = counted(load.runUntil(listSeconds::isDone));
+                figures.put("listing all pods under the load, s", listSeconds.get());
+                figures.put("node lease p99 meanwhile, ms", times.millis(Kind.NODE_LEASE, 99));
+            }
+        }
+
+        private ControlPlaneTimes counted(ControlPlaneTimes times) {
+            times.failures().forEach((reason, count) -> {
+                System.err.printf("%s: %,d times: %s%n", cluster.name(), count, reason);
+                failures += count;
+            });
+            return times;
+        }
+
+        void restart() throws Exception {
+            MemberUnderTest member = cluster.followers().stream().findFirst().orElse(cluster.members().getFirst());
+            member.kill();
+            long startNanos = System.nanoTime();
+            member.launch();
+            cluster.awaitFirstAnswer(member);
+            figures.put("restart after a kill, s", secondsSince(startNanos));
+        }
+
+        private static double secondsSince(long startNanos) {
+            return (System.nanoTime() - startNanos) / 1e9;
+        }
+    }
+}

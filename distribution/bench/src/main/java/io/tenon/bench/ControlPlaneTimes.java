@@ -1,0 +1,59 @@
+package io.tenon.bench;
+
+import io.grpc.Status;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.HdrHistogram.ConcurrentHistogram;
+import org.HdrHistogram.Histogram;
+
+/** The latencies and failures of one phase of {@code control-plane}. Thread-safe. */
+final class ControlPlaneTimes {
+    private static final long MAX_NANOS = TimeUnit.MINUTES.toNanos(2);
+    private static final int DIGITS = 2;
+
+    private final Map<Kind, Histogram> latencies = new EnumMap<>(Kind.class);
+    private final Map<String, Long> failures = new ConcurrentHashMap<>();
+
+    enum Kind {
+        NODE_LEASE("node lease"), POD("pod update"), GET("get"), EVENT("event"), WATCH("watch delay");
+
+        private final String title;
+
+        Kind(String title) {
+            this.title = title;
+        }
+
+        String title() {
+            return title;
+        }
+    }
+
+    ControlPlaneTimes() {
+        for (Kind kind : Kind.values()) {
+            latencies.put(kind, new ConcurrentHistogram(MAX_NANOS, DIGITS));
+        }
+    }
+
+    /** A failed request counts with its time, too: otherwise timeouts would improve the percentiles. */
+    void record(Kind kind, Status status, long plannedNanos) {
+        latencies.get(kind).recordValue(Math.clamp(System.nanoTime() - plannedNanos, 0, MAX_NANOS));
+        if (!status.isOk()) {
+            fail(kind.title + ": " + status.getCode() + ": " + status.getDescription());
+        }
+    }
+
+    void fail(String reason) {
+        failures.merge(reason, 1L, Long::sum);
+    }
+
+    double millis(Kind kind, double percentile) {
+        return latencies.get(kind).getValueAtPercentile(percentile) / 1e6;
+    }
+
+    /** How often each reason occurred. */
+    Map<String, Long> failures() {
+        return Map.copyOf(failures);
+    }
+}
