@@ -6,8 +6,11 @@ import java.nio.ByteBuffer;
 
 /** An open file, addressed by position. Reads may come from any thread; changes from its owner alone. */
 public interface DiskFile extends Closeable {
-    /** Zeros that are written at once. */
-    int ZEROS_BYTES = 1 << 20;
+    /**
+     * Zeros that are written at once. Linux caches a file in folios as large as the writes that filled them, and accounts and syncs a whole folio for each
+     * later write to it.
+     */
+    int ZEROS_BYTES = 16 << 10;
 
     /** Writes some of the bytes at the position and returns how many; the file grows as needed. May be fewer than offered. */
     int write(ByteBuffer bytes, long position) throws IOException;
