@@ -3,6 +3,7 @@ package io.tenon.mvcc;
 import io.tenon.api.Refusals;
 import io.tenon.api.Reply;
 import io.tenon.api.loop.WorkerPool;
+import io.tenon.mvcc.index.RevisionRow;
 import io.tenon.mvcc.read.MvccView;
 import io.tenon.mvcc.read.RowKeys;
 import io.tenon.spi.state.ApplyContext;
@@ -137,7 +138,7 @@ final class Compaction {
 
     private void computeHash(MvccView view, HashStep.Wanted wanted, HashStep.Running running) {
         try {
-            results.hashes.add(HashKv.of(view, wanted.revision, wanted.compactRevision));
+            results.hashes.add(HashKv.ofSummaries(view, wanted.revision, wanted.compactRevision));
         } catch (EngineClosedException e) {
             LOG.warn("no hash of compaction revision={}: the storage engine went away", wanted.revision);
         } finally {
@@ -169,12 +170,13 @@ final class Compaction {
     private void performSlice(ApplyContext context) {
         long sliceNanos = System.nanoTime();
         if (removing) {
-            int[] rows = {0};
+            List<RevisionRow> rows = new ArrayList<>();
             forgotten.remove(pace.sliceRevisions, row -> {
-                rows[0]++;
+                rows.add(RowKeys.revision(row));
                 context.delete(Bucket.KEY, row);
             });
-            results.counts.rowsRemoved(rows[0], System.nanoTime() - sliceNanos);
+            keyspace.summaries().remove(rows);
+            results.counts.rowsRemoved(rows.size(), System.nanoTime() - sliceNanos);
         } else {
             List<byte[]> rows = new ArrayList<>();
             cursor = keyspace.index().compact(cursor.orElseThrow(), keyspace.compactRevision(), pace.sliceRevisions, (main, sub, tombstone) ->

@@ -2,11 +2,14 @@ package io.tenon.mvcc;
 
 import io.tenon.mvcc.index.KeyVersion;
 import io.tenon.mvcc.index.RevisionRow;
+import io.tenon.mvcc.index.RowSummaries;
+import io.tenon.mvcc.index.SummaryView;
 import io.tenon.mvcc.read.MvccView;
 import io.tenon.mvcc.read.RowKeys;
 import io.tenon.mvcc.read.StoredKeyValue;
 import io.tenon.spi.storage.Bucket;
 import java.nio.charset.StandardCharsets;
+import java.util.BitSet;
 import java.util.zip.CRC32C;
 
 /**
@@ -50,6 +53,43 @@ final class HashKv {
         hash.crc.update(Bucket.KEY.bucketName().getBytes(StandardCharsets.US_ASCII));
         view.rows().scan(Bucket.KEY, new byte[0], RowKeys.first(revision + 1), hash::row);
         return new Hash(revision, (int) hash.crc.getValue(), compactRevision);
+    }
+
+    /**
+     * The same hash as {@link #of}, from the summaries of the rows if the view has them. It reads no value, so it does not notice a damaged store.
+     *
+     * @param view from before the first row behind {@code compactRevision} was removed
+     */
+    static Hash ofSummaries(MvccView view, long revision, long compactRevision) {
+        SummaryView summaries = view.summaries();
+        if (!summaries.isKnown() || new HashKv(view, revision, compactRevision).keepsNothing) {
+            return of(view, revision, compactRevision);
+        }
+        BitSet newest = new BitSet();
+        view.index().scan(new byte[0], new byte[0], revision, key -> {
+            if (key.main() <= compactRevision) {
+                newest.set(placeOf(key, summaries));
+            }
+            return true;
+        });
+        byte[] name = Bucket.KEY.bucketName().getBytes(StandardCharsets.US_ASCII);
+        ChecksumChain chain = new ChecksumChain();
+        chain.append((int) RowSummaries.summarize(name, new byte[0]), name.length);
+        summaries.scan(revision, (place, main) -> {
+            if (main > compactRevision || newest.get(place)) {
+                int keyBytes = summaries.isTombstone(place) ? RowKeys.TOMBSTONE_BYTES : RowKeys.PUT_BYTES;
+                chain.append(summaries.checksum(place), keyBytes + summaries.valueBytes(place));
+            }
+        });
+        return new Hash(revision, chain.value(), compactRevision);
+    }
+
+    private static int placeOf(KeyVersion key, SummaryView summaries) {
+        int place = summaries.placeOf(new RevisionRow(key.main(), key.sub(), false));
+        if (place < 0) {
+            throw new IllegalStateException("the index has revision " + key.main() + "/" + key.sub() + ", and its row has no summary");
+        }
+        return place;
     }
 
     private boolean row(byte[] rowKey, byte[] value) {

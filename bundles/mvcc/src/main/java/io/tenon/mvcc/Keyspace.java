@@ -1,6 +1,7 @@
 package io.tenon.mvcc;
 
 import io.tenon.mvcc.index.KeyIndex;
+import io.tenon.mvcc.index.RowSummaries;
 import io.tenon.mvcc.read.MvccView;
 import io.tenon.spi.state.Rows;
 import java.util.concurrent.atomic.AtomicLong;
@@ -18,13 +19,24 @@ public final class Keyspace {
     /** Only a restore that raises revisions can reach it. Watchers and readers use the revisions beyond it. */
     static final long LAST_REVISION = Long.MAX_VALUE - (1L << 32);
     private final KeyIndex index;
+    private final RowSummaries summaries;
     /** Written by the apply loop alone; read by any thread, for a header. */
     private final AtomicLong revision = new AtomicLong(MvccView.FIRST_REVISION);
     private long compactRevision = MvccView.NEVER_COMPACTED;
     private long finishedCompactRevision = MvccView.NEVER_COMPACTED;
 
+    /** @param index has no rows yet */
     Keyspace(KeyIndex index) {
+        this(index, new RowSummaries());
+    }
+
+    Keyspace(KeyIndex index, RowSummaries summaries) {
         this.index = index;
+        this.summaries = summaries;
+    }
+
+    RowSummaries summaries() {
+        return summaries;
     }
 
     KeyIndex index() {
@@ -73,6 +85,6 @@ public final class Keyspace {
 
     /** The state as it is, for readers. */
     MvccView freeze(Rows rows) {
-        return new MvccView(index.freeze(), rows, revision(), compactRevision);
+        return new MvccView(index.freeze(), rows, revision(), compactRevision, summaries.freeze());
     }
 }

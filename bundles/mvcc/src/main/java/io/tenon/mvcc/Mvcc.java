@@ -15,6 +15,7 @@ import io.tenon.api.proposal.Proposals;
 import io.tenon.mvcc.index.IndexView;
 import io.tenon.mvcc.index.KeyIndex;
 import io.tenon.mvcc.index.RevisionRow;
+import io.tenon.mvcc.index.RowSummaries;
 import io.tenon.mvcc.read.LongRead;
 import io.tenon.mvcc.read.MvccView;
 import io.tenon.mvcc.read.Reads;
@@ -365,12 +366,13 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
 
     /**
      * The state between two versions of the bundle. Format {@value #FORMAT}: the index as nested arrays; revision, compact revision, finished
-     * compact revision; the compaction hashes, three numbers each; callers that wait for a compaction: revision, answer, reply; and the
-     * rows that a compaction has yet to remove, which earlier versions did not have.
+     * compact revision; the compaction hashes, three numbers each; callers that wait for a compaction: revision, answer, reply; the
+     * rows that a compaction has yet to remove; the summaries of the rows. Earlier versions lack the last two.
      */
     private record MvccHandover(Keyspace keyspace, List<HashKv.Hash> hashes, List<Compaction.Waiter> waiters, byte[][] forgotten) {
         static final int FORMAT = 1;
         private static final int FORGOTTEN_AT = 4;
+        private static final int SUMMARIES_AT = 5;
 
         static MvccHandover of(Keyspace keyspace, CompactionHashes hashes, Compaction compaction) {
             return new MvccHandover(keyspace, hashes.all(), compaction.waiters(), compaction.forgotten());
@@ -383,6 +385,7 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
                 hashes.stream().map(hash -> new long[] {hash.revision(), hash.hash(), hash.compactRevision()}).toArray(long[][]::new),
                 waiters.stream().map(waiter -> new Object[] {waiter.revision(), waiter.answer(), waiter.reply()}).toArray(Object[][]::new),
                 forgotten,
+                keyspace.summaries().park(),
             };
             return new Handover(machine, FORMAT, content);
         }
@@ -392,7 +395,8 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
                 return Optional.empty();
             }
             long[] revisions = (long[]) content[1];
-            Keyspace keyspace = new Keyspace(KeyIndex.unpark((Object[]) content[0]));
+            Keyspace keyspace = new Keyspace(KeyIndex.unpark((Object[]) content[0]),
+                    content.length > SUMMARIES_AT ? RowSummaries.unpark((Object[]) content[SUMMARIES_AT]) : RowSummaries.unknown());
             keyspace.advance(revisions[0]);
             keyspace.compacted(revisions[1]);
             keyspace.compactionFinished(revisions[2]);

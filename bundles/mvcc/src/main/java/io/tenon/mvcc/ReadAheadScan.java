@@ -1,5 +1,6 @@
 package io.tenon.mvcc;
 
+import io.tenon.mvcc.index.RowSummaries;
 import io.tenon.mvcc.read.Projection;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineView;
@@ -7,7 +8,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
-import java.util.function.BiConsumer;
 
 /**
  * Reads the keyspace on a thread of its own, a bounded number of bytes ahead of its reader: reading and checking rows takes as long as
@@ -22,7 +22,14 @@ final class ReadAheadScan {
     private final BlockingQueue<Portion> portions = new ArrayBlockingQueue<>(MOST_PORTIONS);
 
     /** Rows in order; the last portion says how the scan ended. */
-    private record Portion(List<byte[]> keys, List<byte[]> values, End end) {
+    private record Portion(List<byte[]> keys, List<byte[]> values, long[] summaries, End end) {
+    }
+
+    /** Receives the rows in order. */
+    @FunctionalInterface
+    interface User {
+        /** @param summary of the complete row, whose value may be left out here */
+        void accept(byte[] key, byte[] value, long summary);
     }
 
     private sealed interface End {
@@ -46,11 +53,11 @@ final class ReadAheadScan {
      *
      * @throws io.tenon.spi.storage.EngineCorruptException as {@link EngineView#scanVerified}
      */
-    static void scanVerified(EngineView view, BiConsumer<byte[], byte[]> user) {
+    static void scanVerified(EngineView view, User user) {
         if (view.count(Bucket.KEY) <= ROWS_A_PORTION) {
             // A few rows are read before a thread has started. In the simulator no member has more, and none may start a thread.
             view.scanVerified(Bucket.KEY, (key, value) -> {
-                user.accept(key, value);
+                user.accept(key, value, RowSummaries.summarize(key, value));
                 return true;
             });
             return;
@@ -67,11 +74,11 @@ final class ReadAheadScan {
         }
     }
 
-    private void use(BiConsumer<byte[], byte[]> user) throws InterruptedException {
+    private void use(User user) throws InterruptedException {
         while (true) {
             Portion portion = portions.take();
             for (int row = 0; row < portion.keys.size(); row++) {
-                user.accept(portion.keys.get(row), portion.values.get(row));
+                user.accept(portion.keys.get(row), portion.values.get(row), portion.summaries[row]);
             }
             switch (portion.end) {
                 case End.Open open -> {
@@ -98,11 +105,13 @@ final class ReadAheadScan {
     private final class Filling {
         private List<byte[]> keys = new ArrayList<>(ROWS_A_PORTION);
         private List<byte[]> values = new ArrayList<>(ROWS_A_PORTION);
+        private long[] summaries = new long[ROWS_A_PORTION];
         private int bytes;
 
         /** False if the reader has stopped. */
         boolean row(byte[] key, byte[] value) {
             byte[] indexed = value.length < LARGE_ROW_BYTES ? value : Projection.WITHOUT_VALUE.of(value);
+            summaries[keys.size()] = RowSummaries.summarize(key, value);
             keys.add(key);
             values.add(indexed);
             bytes += indexed.length;
@@ -111,13 +120,14 @@ final class ReadAheadScan {
 
         boolean hand(End end) {
             try {
-                portions.put(new Portion(keys, values, end));
+                portions.put(new Portion(keys, values, summaries, end));
             } catch (InterruptedException unwanted) {
                 Thread.currentThread().interrupt();
                 return false;
             }
             keys = new ArrayList<>(ROWS_A_PORTION);
             values = new ArrayList<>(ROWS_A_PORTION);
+            summaries = new long[ROWS_A_PORTION];
             bytes = 0;
             return true;
         }

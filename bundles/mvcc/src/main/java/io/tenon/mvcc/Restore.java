@@ -5,6 +5,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.tenon.mvcc.index.KeyIndex;
 import io.tenon.mvcc.index.RevisionRow;
 import io.tenon.mvcc.index.RowLoader;
+import io.tenon.mvcc.index.RowSummaries;
 import io.tenon.mvcc.read.MvccView;
 import io.tenon.mvcc.read.RowKeys;
 import io.tenon.mvcc.read.StoredKeyValue;
@@ -21,6 +22,7 @@ final class Restore {
     static final byte[] SCHEDULED = "scheduledCompactRev".getBytes(StandardCharsets.US_ASCII);
     static final byte[] FINISHED = "finishedCompactRev".getBytes(StandardCharsets.US_ASCII);
     private final KeyIndex index = new KeyIndex();
+    private final RowSummaries summaries = new RowSummaries();
     private final RowLoader loader = new RowLoader(index);
     private final Map<ByteString, Long> leaseOfKey = new LinkedHashMap<>();
     private long newest = MvccView.FIRST_REVISION;
@@ -41,7 +43,7 @@ final class Restore {
         attach(leases);
         long scheduled = revisionOf(view, SCHEDULED);
         long finished = revisionOf(view, FINISHED);
-        Keyspace keyspace = new Keyspace(index);
+        Keyspace keyspace = new Keyspace(index, summaries);
         // After a compaction no row may be left of the newest revision.
         keyspace.advance(Math.max(newest, scheduled));
         keyspace.compacted(Math.max(scheduled, finished));
@@ -53,12 +55,19 @@ final class Restore {
         return view.get(Bucket.META, name).map(RowKeys::main).orElse(MvccView.NEVER_COMPACTED);
     }
 
+    /** @throws EngineCorruptException it does not follow from the rows before */
+    void row(byte[] rowKey, byte[] value) {
+        row(rowKey, value, RowSummaries.summarize(rowKey, value));
+    }
+
     /**
-     * @param value the key's own value in it is ignored
+     * @param value   the key's own value in it is ignored
+     * @param summary of the complete row
      * @throws EngineCorruptException it does not follow from the rows before
      */
-    void row(byte[] rowKey, byte[] value) {
-        RevisionRow row = new RevisionRow(RowKeys.main(rowKey), RowKeys.sub(rowKey), RowKeys.isTombstone(rowKey));
+    private void row(byte[] rowKey, byte[] value, long summary) {
+        RevisionRow row = RowKeys.revision(rowKey);
+        summaries.add(row, summary);
         StoredKeyValue stored = StoredKeyValue.parse(value);
         byte[] key = stored.keyBytes();
         newest = row.main();

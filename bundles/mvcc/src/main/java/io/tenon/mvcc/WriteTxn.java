@@ -7,6 +7,8 @@ import io.tenon.api.Refusals;
 import io.tenon.api.StatusCode;
 import io.tenon.api.config.Compat;
 import io.tenon.mvcc.index.KeyVersion;
+import io.tenon.mvcc.index.RevisionRow;
+import io.tenon.mvcc.index.RowSummaries;
 import io.tenon.mvcc.read.MvccView;
 import io.tenon.mvcc.read.PartialResponse;
 import io.tenon.mvcc.read.Projection;
@@ -193,7 +195,7 @@ final class WriteTxn {
         putBytes += key.length + value.size();
         keyspace.index().put(key, main, sub, made);
         byte[] row = StoredKeyValue.encode(key, new StoredKeyValue.Numbers(made.created(), main, made.version(), lease), value);
-        context.put(Bucket.KEY, RowKeys.put(main, sub), row);
+        write(new RevisionRow(main, sub, false), row);
         if (lease != oldLease) {
             leases.attach(lease, sharedKey);
         }
@@ -227,10 +229,16 @@ final class WriteTxn {
             return;
         }
         deletedKeys++;
-        context.put(Bucket.KEY, RowKeys.tombstone(main, sub), StoredKeyValue.tombstone(key));
+        write(new RevisionRow(main, sub, true), StoredKeyValue.tombstone(key));
         ByteString sharedKey = UnsafeByteOperations.unsafeWrap(key);
         leases.detach(sharedKey);
         changes.add(new Change(Change.Type.DELETE, sharedKey, UnsafeByteOperations.unsafeWrap(StoredKeyValue.deletion(key, main)), false));
+    }
+
+    private void write(RevisionRow revision, byte[] row) {
+        byte[] rowKey = revision.tombstone() ? RowKeys.tombstone(main, revision.sub()) : RowKeys.put(main, revision.sub());
+        context.put(Bucket.KEY, rowKey, row);
+        keyspace.summaries().add(revision, RowSummaries.summarize(rowKey, row));
     }
 
     boolean hasDeleted() {

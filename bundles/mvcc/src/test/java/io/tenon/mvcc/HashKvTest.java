@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import io.tenon.api.Refusals;
 import io.tenon.api.kv.KeyValues.CompactionHash;
 import io.tenon.mvcc.read.MvccView;
+import io.tenon.mvcc.read.Reads;
 import io.tenon.spi.state.Rows;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.wire.etcdserverpb.HashKVResponse;
@@ -16,7 +17,10 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Hashes recorded from etcd 3.5.30 for one history, before and after two compactions. */
 class HashKvTest {
@@ -118,6 +122,39 @@ class HashKvTest {
         MvccView stale = new MvccView(after.index(), before, after.revision(), after.compactRevision());
         assertEquals(hash, HashKv.of(stale, 5, 4));
         assertNotEquals(hash, HashKv.of(stale, 5, -1));
+    }
+
+    /** The history has keys that are deleted and made again, restarts, and revisions that a restore has raised. */
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4})
+    void hashOfSummariesEqualsHashOfRows(long seed) {
+        Random random = new Random(seed);
+        Rows unreadable = new Reads(_ -> false, _ -> { }).newest().rows();
+        MvccNode member = node;
+        for (int round = 0; round < 12; round++) {
+            member.put("stays", "v");
+            long earliest = member.mvcc.revision();
+            for (int change = random.nextInt(300); change > 0; change--) {
+                String key = "k" + random.nextInt(150);
+                if (random.nextInt(4) == 0) {
+                    member.delete(key);
+                } else {
+                    member.put(key, "v".repeat(random.nextInt(6_000)));
+                }
+            }
+            MvccView view = member.mvcc.reads().newest();
+            long revision = random.nextLong(earliest, view.revision() + 1);
+            HashKv.Hash expected = HashKv.of(view, revision, view.compactRevision());
+            assertEquals(expected, HashKv.ofSummaries(new MvccView(view.index(), unreadable, view.revision(), view.compactRevision(), view.summaries()),
+                    revision, view.compactRevision()));
+            member.compactNow(revision);
+            assertEquals(expected, member.mvcc.hashes.at(revision).orElseThrow());
+            member = switch (round % 4) {
+                case 1 -> member.restarted();
+                case 3 -> MvccNode.start(MvccNode.bumped(member.state.saved(), member.mvcc.revision() + (1L << 32)), Map.of());
+                default -> member;
+            };
+        }
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.tenon.mvcc.read;
 import io.tenon.api.Refusals;
 import io.tenon.mvcc.index.IndexView;
 import io.tenon.mvcc.index.KeyVersion;
+import io.tenon.mvcc.index.SummaryView;
 import io.tenon.spi.state.Rows;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineCorruptException;
@@ -16,10 +17,15 @@ import java.util.Optional;
  * @param revision        the newest
  * @param compactRevision {@link #NEVER_COMPACTED} if there was no compaction
  */
-public record MvccView(IndexView index, Rows rows, long revision, long compactRevision) {
+public record MvccView(IndexView index, Rows rows, long revision, long compactRevision, SummaryView summaries) {
     /** Revision of a new keyspace; the first change makes 2. */
     public static final long FIRST_REVISION = 1;
     public static final long NEVER_COMPACTED = -1;
+
+    /** Without summaries of the rows. */
+    public MvccView(IndexView index, Rows rows, long revision, long compactRevision) {
+        this(index, rows, revision, compactRevision, SummaryView.UNKNOWN);
+    }
 
     /** The revision that a request with this number reads at. */
     public long readRevision(long requested) {

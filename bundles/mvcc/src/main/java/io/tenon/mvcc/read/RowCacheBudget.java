@@ -37,6 +37,11 @@ final class RowCacheBudget {
         return !stopped;
     }
 
+    /** No answer holds more bytes of rows than this. */
+    long maxBytes() {
+        return Math.max(AnswerMemory.FREE_BYTES, memory.limitBytes() / MOST_PART);
+    }
+
     private void extend() {
         boolean mayGrow = 2 * roomBytes <= memory.limitBytes() / MOST_PART;
         Optional<Share> more = mayGrow ? memory.tryTake(roomBytes, this::stop) : Optional.empty();

@@ -1,5 +1,6 @@
 package io.tenon.mvcc.read;
 
+import io.tenon.mvcc.index.RevisionRow;
 import io.tenon.spi.storage.EngineCorruptException;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -8,8 +9,8 @@ import java.util.HexFormat;
 
 /** Keys of the bucket {@code key}: main, {@code _}, sub, both eight bytes big-endian; {@code t} behind it marks a tombstone. */
 public final class RowKeys {
-    static final int PUT_BYTES = 17;
-    static final int TOMBSTONE_BYTES = 18;
+    public static final int PUT_BYTES = 17;
+    public static final int TOMBSTONE_BYTES = 18;
     private static final int SUB_AT = 9;
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
@@ -45,6 +46,10 @@ public final class RowKeys {
 
     public static long sub(byte[] key) {
         return (long) LONGS.get(key, SUB_AT);
+    }
+
+    public static RevisionRow revision(byte[] key) {
+        return new RevisionRow(main(key), sub(key), isTombstone(key));
     }
 
     public static boolean isTombstone(byte[] key) {

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.WireFormat;
+import io.tenon.mvcc.index.RevisionRow;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -11,8 +12,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The rows that an answer lists, as the values of a repeated field. Their length is measured first, by reading them once; then they are read again in
- * pieces, unless the {@link RowCacheBudget} was large enough to hold them. Used by one thread at a time, but for {@link #forget}.
+ * The rows that an answer lists, as the values of a repeated field. Their length is measured first. Rows that the {@link RowCacheBudget} can hold are read
+ * for that, and kept. Others are measured by their summaries if possible, and read when their piece is sent. Used by one thread at a time, but for
+ * {@link #forget}.
  *
  * <p>{@code 0 <= measured <= size}; the pieces cover exactly the rows that are measured.
  */
@@ -21,6 +23,8 @@ public final class RowPieces {
     static final int PIECE_BYTES = 64 << 10;
     /** Rows that are read in one go. */
     private static final int WINDOW = 4096;
+    /** Rows whose summaries are added up to decide whether to hold any. */
+    private static final int MAX_FORECAST_ROWS = 16 * WINDOW;
     /** A row of this size or larger is passed on as it is, and not copied into its piece. */
     private static final int OWN_PART_BYTES = 8 << 10;
 
@@ -72,6 +76,42 @@ public final class RowPieces {
     long measure(MvccView view, RowCacheBudget cacheBudget) {
         int from = measured;
         int to = Math.min(revisionList.size(), from + WINDOW);
+        if (from == 0 && exceeds(view, cacheBudget.maxBytes())) {
+            cacheBudget.stop();
+        }
+        Optional<int[]> known = cacheBudget.holdsAll() ? Optional.empty() : knownLengths(view, from, to);
+        long before = sizeBytes;
+        for (int length : known.orElseGet(() -> readLengths(view, cacheBudget, from, to))) {
+            add(length);
+        }
+        return sizeBytes - before;
+    }
+
+    /** True only if the rows are certain to be longer. The first row decides whether all are looked up, which short answers must not pay for. */
+    private boolean exceeds(MvccView view, long maxBytes) {
+        int rows = Math.min(size(), MAX_FORECAST_ROWS);
+        return rows > 0 && knownLengths(view, 0, 1).filter(first -> 2L * first[0] * rows > maxBytes).flatMap(_ -> knownLengths(view, 0, rows))
+                .filter(all -> Arrays.stream(all).asLongStream().sum() > maxBytes).isPresent();
+    }
+
+    /** The encoded lengths of rows by their summaries; empty if the rows have to be read for that. */
+    private Optional<int[]> knownLengths(MvccView view, int from, int to) {
+        if (projection != Projection.WHOLE) {
+            return Optional.empty();
+        }
+        int[] rowLengths = new int[to - from];
+        for (int at = from; at < to; at++) {
+            int place = view.summaries().placeOf(new RevisionRow(revisionList.main(at), revisionList.sub(at), false));
+            if (place < 0) {
+                return Optional.empty();
+            }
+            int rowBytes = view.summaries().valueBytes(place);
+            rowLengths[at - from] = CodedOutputStream.computeTagSize(field) + CodedOutputStream.computeUInt32SizeNoTag(rowBytes) + rowBytes;
+        }
+        return Optional.of(rowLengths);
+    }
+
+    private int[] readLengths(MvccView view, RowCacheBudget cacheBudget, int from, int to) {
         int[] rowLengths = new int[to - from];
         byte[][] rows = new byte[to - from][];
         RowFetch.fetch(view, revisionList, from, to, (position, row) -> {
@@ -85,11 +125,7 @@ public final class RowPieces {
         if (cacheBudget.holdsAll()) {
             keep(rows);
         }
-        long before = sizeBytes;
-        for (int length : rowLengths) {
-            add(length);
-        }
-        return sizeBytes - before;
+        return rowLengths;
     }
 
     private synchronized void keep(byte[][] rows) {
