@@ -1,15 +1,16 @@
 package io.tenon.bench;
 
 import com.google.protobuf.ByteString;
+import io.grpc.CallOptions;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.Status;
+import io.grpc.stub.ClientCalls;
 import io.tenon.bench.ControlPlaneTimes.Kind;
 import io.tenon.servers.RawMethods;
 import io.tenon.wire.etcdserverpb.CompactionRequest;
 import io.tenon.wire.etcdserverpb.LeaseGrantRequest;
 import io.tenon.wire.etcdserverpb.LeaseGrantResponse;
-import io.tenon.wire.etcdserverpb.RangeResponse;
 import io.tenon.wire.etcdserverpb.TxnResponse;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -249,20 +250,19 @@ final class ControlPlaneLoad implements AutoCloseable {
     }
 
     /** Reads all pods in pages at one revision, as an API server that starts. Blocks; called on another thread than the load. */
-    void listPods() throws Exception {
+    void listPods() {
         try (Connections connection = new Connections(LoadOptions.of(endpoints))) {
             ByteString from = ByteString.copyFromUtf8(pods.client.prefix());
             long revision = 0;
             int listed = 0;
             for (boolean more = true; more;) {
-                byte[] message = connection.await(RangeCommand.RANGE, StorageRequests.page(pods.client.prefix(), from, revision));
-                RangeResponse page = StorageRequests.parse(RangeResponse.parser(), message);
-                revision = revision == 0 ? page.getHeader().getRevision() : revision;
-                listed += page.getKvsCount();
-                more = page.getMore();
-                if (more) {
-                    from = ByteString.copyFromUtf8(page.getKvsList().getLast().getKey().toStringUtf8() + '\0');
-                }
+                ListPage page = ClientCalls.blockingUnaryCall(connection.channel(0), ListPage.RANGE,
+                        CallOptions.DEFAULT.withDeadlineAfter(ANSWER_TIMEOUT_SECONDS, TimeUnit.SECONDS),
+                        StorageRequests.page(pods.client.prefix(), from, revision));
+                revision = revision == 0 ? page.revision() : revision;
+                listed += page.keys();
+                more = page.more();
+                from = page.lastKey().concat(ByteString.copyFrom(new byte[1]));
             }
             if (listed != options.pods) {
                 throw new IllegalStateException("the list has " + listed + " of " + options.pods + " pods");

@@ -9,8 +9,8 @@ final class ControlPlaneOptions {
     @Option(names = "--pods", defaultValue = "30000", description = "pods (default: ${DEFAULT-VALUE})")
     int pods;
 
-    @Option(names = "--pod-size", defaultValue = "10240", description = "bytes of a pod; a page of the list needs 10,000 times as much memory, which "
-            + "TENON_BENCH_HEAP sets (default: ${DEFAULT-VALUE})")
+    @Option(names = "--pod-size", defaultValue = "10240", description = "bytes of a pod. A page of the list has 10,000, and TENON_BENCH_HEAP has to be "
+            + "larger than a page (default: ${DEFAULT-VALUE})")
     int podBytes;
 
     @Option(names = "--nodes", defaultValue = "5000", description = "node leases (default: ${DEFAULT-VALUE})")

@@ -17,6 +17,7 @@ import java.security.KeyStore;
 import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -25,6 +26,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Collectors;
+import java.util.stream.DoubleStream;
+import java.util.stream.IntStream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.HdrHistogram.ConcurrentHistogram;
@@ -43,6 +46,7 @@ final class KubernetesCommand implements Callable<Integer> {
     private static final String CONFIG_MAPS = "/api/v1/namespaces/default/configmaps";
     private static final Duration LONGEST = Duration.ofSeconds(60);
     private static final int DIGITS = 2;
+    private static final int COLUMNS = 10;
 
     @Option(names = "--server", required = true, paramLabel = "NAME=COMMAND", description = "command that accepts etcd's flags; may be given several times")
     private List<String> servers;
@@ -59,24 +63,33 @@ final class KubernetesCommand implements Callable<Integer> {
     @Option(names = "--warmup", defaultValue = "10", description = "seconds of load before the first measurement (default: ${DEFAULT-VALUE})")
     private int warmupSeconds;
 
+    @Option(names = "--rounds", defaultValue = "1", description = "clusters of each server, in alternating order (default: ${DEFAULT-VALUE})")
+    private int rounds;
+
     @Override
     public Integer call() throws Exception {
-        if (rate < 1 || seconds < 1 || !Files.isExecutable(program)) {
-            throw new IllegalArgumentException("--rate and --seconds must be positive, and --kube-apiserver must name a program");
+        if (rate < 1 || seconds < 1 || rounds < 1 || !Files.isExecutable(program)) {
+            throw new IllegalArgumentException("--rate, --seconds and --rounds must be positive, and --kube-apiserver must name a program");
         }
         if (warmupSeconds > 0) {
             measure(servers.getLast(), warmupSeconds);
         }
-        System.out.println("| server | create p50 ms | p99 | get p50 ms | p99 | update p50 ms | p99 | delete p50 ms | p99 | CPU s | failed |");
-        System.out.println("|---|" + "---:|".repeat(10));
-        for (String server : servers) {
-            System.out.println(measure(server, seconds));
+        Map<String, List<double[]>> measured = new LinkedHashMap<>();
+        for (int round = 0; round < rounds; round++) {
+            for (String server : Rounds.order(servers, round)) {
+                measured.computeIfAbsent(server, _ -> new ArrayList<>()).add(measure(server, seconds));
+            }
         }
+        System.out.println("| server | create p50 ms | p99 | get p50 ms | p99 | update p50 ms | p99 | delete p50 ms | p99 | CPU s | failed |");
+        System.out.println("|---|" + "---:|".repeat(COLUMNS));
+        measured.forEach((server, all) -> System.out.println(IntStream.range(0, COLUMNS)
+                .mapToObj(column -> Rounds.withSpread(column < COLUMNS - 1 ? "%.1f" : "%.0f", all.stream().mapToDouble(row -> row[column]).toArray()))
+                .collect(Collectors.joining(" | ", "| " + ClusterUnderTest.NamedCommand.parse(server).name() + " | ", " |"))));
         return 0;
     }
 
-    /** Returns a row of the table. */
-    private String measure(String server, int loadSeconds) throws Exception {
+    /** Returns the figures of a row of the table. */
+    private double[] measure(String server, int loadSeconds) throws Exception {
         try (ClusterUnderTest cluster = new ClusterUnderTest(server, 3, Security.TLS)) {
             System.err.println(cluster.name() + ": starting kube-apiserver, then " + loadSeconds + " s of load");
             cluster.launch();
@@ -92,9 +105,9 @@ final class KubernetesCommand implements Callable<Integer> {
                     all.add(api.useConfigMap("bench-" + number, 0, plannedNanos));
                 }
                 all.forEach(CompletableFuture::join);
-                String latencies = api.latencies.stream().map(nanos -> String.format("%.1f | %.1f", nanos.getValueAtPercentile(50) / 1e6,
-                        nanos.getValueAtPercentile(99) / 1e6)).collect(Collectors.joining(" | "));
-                return String.format("| %s | %s | %.1f | %d |", cluster.name(), latencies, cluster.cpuSeconds() - cpuBefore, api.failed.sum());
+                DoubleStream millis = api.latencies.stream()
+                        .flatMapToDouble(nanos -> DoubleStream.of(nanos.getValueAtPercentile(50) / 1e6, nanos.getValueAtPercentile(99) / 1e6));
+                return DoubleStream.concat(millis, DoubleStream.of(cluster.cpuSeconds() - cpuBefore, api.failed.doubleValue())).toArray();
             }
         }
     }

@@ -33,6 +33,8 @@ final class ReportCommand implements Callable<Integer> {
                     "cluster --seconds 5 --warmup 4 --rounds %1$d"),
             new Section("Clusters of three after their start", "New clusters get 100 puts and 200 linearizable reads a second. CPU is that of all members.",
                     "ordinary --windows 20 --restarts 0 --rounds %1$d"),
+            new Section("A Kubernetes control plane", "New clusters of three, with 150 MB of pods and a fifth of the requests of 5,000 nodes. Lower is better.",
+                    "control-plane --pods 15000 --load 0.2 --seconds 20 --compact-every 7 --rounds %1$d"),
             new Section("Failover", "From SIGKILL of the leader to the next acknowledged write.", "failover --kills %2$d"),
             new Section("Starts", "From the start of the processes of a new cluster until every member has answered a linearizable read.", "start --rounds %1$d"),
             new Section("First seconds after a start", "Puts of 64 clients.", "cold --seconds 10 --rounds %1$d"),
@@ -75,7 +77,7 @@ final class ReportCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         FiguresPage page = only.isEmpty() || Files.notExists(output) ? new FiguresPage(head()) : FiguresPage.parse(Files.readString(output));
         Stream<Section> kubernetes = apiServer.stream().map(program -> new Section("kube-apiserver", "Clusters of three that have just started, with TLS. CPU is "
-                + "that of all members.", "kubernetes"));
+                + "that of all members.", "kubernetes --seconds 20 --rounds %1$d"));
         List<Section> chosen = Stream.concat(SECTIONS.stream(), kubernetes).filter(section -> section.title.contains(only)).toList();
         // The head of a page that is kept may name another day or machine.
         String measured = only.isEmpty() ? "" : "\n\nMeasured on " + LocalDate.now(ZoneOffset.UTC) + ": " + machine() + ".";
