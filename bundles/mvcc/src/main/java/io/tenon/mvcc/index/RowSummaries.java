@@ -21,10 +21,13 @@ import java.util.zip.CRC32C;
 public final class RowSummaries {
     /** A chunk is rewritten when this part of its rows is removed, so a removal costs a constant on average. */
     private static final int GARBAGE_PARTS = 4;
+    /** A gap between revisions that ends a chunk early costs a copy of the table of chunks. A restore that raises revisions leaves one. */
+    private static final int MAX_GAPS = 1_024;
 
     private long[][] chunks = new long[0][];
     private int chunkCount;
     private int lastChunkRows;
+    private int gaps;
     /** False once a row could not be added. There are no summaries then, and readers read the rows. */
     private boolean complete = true;
 
@@ -45,8 +48,8 @@ public final class RowSummaries {
 
     /** Adds a row behind all others. */
     public void add(RevisionRow row, long summary) {
-        // No member writes such a revision, but a file may have it.
-        if (row.main() < 0 || row.sub() < 0 || row.sub() > Integer.MAX_VALUE) {
+        // No member writes such revisions, but a file may have them.
+        if (row.main() < 0 || row.sub() < 0 || row.sub() > Integer.MAX_VALUE || gaps > MAX_GAPS) {
             complete = false;
             chunks = new long[0][];
             chunkCount = 0;
@@ -65,6 +68,7 @@ public final class RowSummaries {
 
     private void beginChunk(long main) {
         if (chunkCount > 0 && lastChunkRows < CHUNK_ROWS) {
+            gaps++;
             chunks = chunks.clone();
             chunks[chunkCount - 1] = Arrays.copyOf(chunks[chunkCount - 1], cellOf(lastChunkRows));
         }

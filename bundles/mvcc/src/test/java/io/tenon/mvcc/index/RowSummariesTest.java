@@ -70,6 +70,14 @@ class RowSummariesTest {
     }
 
     @Test
+    void tooManyGapsMakeSummariesUnknown() {
+        for (long row = 1; row < 2_000; row++) {
+            summaries.add(new RevisionRow(row << 32, 0, false), 7);
+        }
+        assertFalse(summaries.freeze().isKnown());
+    }
+
+    @Test
     void subRevisionBeyondTheLimitMakesSummariesUnknown() {
         summaries.add(new RevisionRow(2, 0, false), 7);
         summaries.add(new RevisionRow(2, 1L << 31, false), 7);
