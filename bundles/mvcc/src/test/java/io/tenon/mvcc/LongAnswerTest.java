@@ -128,22 +128,6 @@ class LongAnswerTest {
         return this.<io.tenon.api.kv.RangeResult>ask(reply -> node.mvcc.range(request, MvccNode.CALLER, reply)).takeAll(RangeResponse.parser());
     }
 
-    /** More rows than the engine should cache, of which every third is written again. */
-    @Test
-    void longListOfLargeRowsHasEachRow() throws Exception {
-        List<String> values = new ArrayList<>();
-        for (int i = 0; i < 4_200; i++) {
-            values.add(i + "x".repeat(8_200));
-            node.put(key(i), values.getLast());
-        }
-        for (int i = 0; i < values.size(); i += 3) {
-            values.set(i, "new" + values.get(i));
-            node.put(key(i), values.get(i));
-        }
-        assertTrue(values.equals(takeRange(ALL).getKvsList().stream().map(row -> row.getValue().toStringUtf8()).toList()));
-        assertEquals(0, node.memory.takenBytes());
-    }
-
     @Test
     void longRangeIsTheSameWhetherItsRowsAreHeldOrReadAgain() throws Exception {
         fill();

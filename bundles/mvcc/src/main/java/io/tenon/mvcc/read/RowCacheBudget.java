@@ -15,9 +15,6 @@ final class RowCacheBudget {
     private static final int MOST_PART = 8;
     /** Of the array and the reference to it. */
     private static final int ROW_OVERHEAD_BYTES = 24;
-    private static final int PIECES_IN_MEMORY = 512;
-    /** An event loop serves no other call while it writes a piece. */
-    private static final int MAX_PIECE_BYTES = 512 << 10;
     private final AnswerMemory memory;
     private final List<RowPieces> listings;
     private long bytes;
@@ -43,14 +40,6 @@ final class RowCacheBudget {
     /** No answer holds more bytes of rows than this. */
     long maxBytes() {
         return Math.max(AnswerMemory.FREE_BYTES, memory.limitBytes() / MOST_PART);
-    }
-
-    /**
-     * The length at which a piece ends. Each piece of rows that are not held goes from a worker to the event loop and back, and those hand-offs limit the
-     * rate. So a node with much memory sends long answers in larger pieces.
-     */
-    int pieceBytes() {
-        return stopped ? Math.clamp(memory.limitBytes() / PIECES_IN_MEMORY, RowPieces.PIECE_BYTES, MAX_PIECE_BYTES) : RowPieces.PIECE_BYTES;
     }
 
     private void extend() {

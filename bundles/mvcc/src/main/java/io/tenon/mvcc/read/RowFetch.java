@@ -1,9 +1,6 @@
 package io.tenon.mvcc.read;
 
 import io.tenon.spi.storage.Bucket;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.List;
 
 /**
  * Fetches the rows of many revisions. Keys that were written one after the other are adjacent in the store whatever their names, so
@@ -59,27 +56,6 @@ final class RowFetch {
         boolean going = true;
         for (int i = from; i < to && going; i++) {
             going = taker.row(i, view.row(revisionList.main(i), revisionList.sub(i)));
-        }
-    }
-
-    /**
-     * The same for rows that fill a page of the engine each. Passing over one costs as much as finding one, so each is read alone. In a long answer this is a
-     * scan without an end, which the engine need not cache.
-     */
-    static void fetchLarge(MvccView view, RevisionList revisionList, int from, int to, Taker taker) {
-        boolean going = true;
-        for (int i = from; i < to && going; i++) {
-            byte[] key = RowKeys.put(revisionList.main(i), revisionList.sub(i));
-            List<byte[]> found = new ArrayList<>(1);
-            if (revisionList.size() > MOST_CACHED_ROWS) {
-                view.rows().scan(Bucket.KEY, key, NO_BOUND, (rowKey, row) -> {
-                    if (Arrays.equals(rowKey, key)) {
-                        found.add(row);
-                    }
-                    return false;
-                });
-            }
-            going = taker.row(i, found.isEmpty() ? view.row(revisionList.main(i), revisionList.sub(i)) : found.getFirst());
         }
     }
 

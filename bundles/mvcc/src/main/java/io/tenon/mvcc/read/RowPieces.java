@@ -19,7 +19,7 @@ import java.util.Optional;
  * <p>{@code 0 <= measured <= size}; the pieces cover exactly the rows that are measured.
  */
 public final class RowPieces {
-    /** A piece ends with the row that makes it this long or longer, unless {@link RowCacheBudget#pieceBytes} allows more. */
+    /** A piece ends with the row that makes it this long or longer. */
     static final int PIECE_BYTES = 64 << 10;
     /** Rows that are read in one go. */
     private static final int WINDOW = 4096;
@@ -51,7 +51,7 @@ public final class RowPieces {
     static RowPieces ofRead(RevisionList revisionList, int field, Projection projection, byte[] shown) {
         RowPieces rowPieces = new RowPieces(revisionList, field, projection);
         rowPieces.keep(new byte[][] {shown});
-        rowPieces.add(CodedOutputStream.computeByteArraySize(field, shown), PIECE_BYTES);
+        rowPieces.add(CodedOutputStream.computeByteArraySize(field, shown));
         return rowPieces;
     }
 
@@ -82,7 +82,7 @@ public final class RowPieces {
         Optional<int[]> known = cacheBudget.holdsAll() ? Optional.empty() : knownLengths(view, from, to);
         long before = sizeBytes;
         for (int length : known.orElseGet(() -> readLengths(view, cacheBudget, from, to))) {
-            add(length, cacheBudget.pieceBytes());
+            add(length);
         }
         return sizeBytes - before;
     }
@@ -137,10 +137,10 @@ public final class RowPieces {
         kept = Optional.empty();
     }
 
-    private void add(int length, int pieceBytes) {
+    private void add(int length) {
         measured++;
         sizeBytes += length;
-        boolean begins = pieces == 0 || lengths[pieces - 1] >= pieceBytes;
+        boolean begins = pieces == 0 || lengths[pieces - 1] >= PIECE_BYTES;
         if (begins && pieces++ == ends.length) {
             ends = Arrays.copyOf(ends, 2 * pieces);
             lengths = Arrays.copyOf(lengths, 2 * pieces);
@@ -189,15 +189,10 @@ public final class RowPieces {
     ByteString readPiece(int piece, MvccView view) {
         int from = start(piece);
         byte[][] rows = new byte[ends[piece] - from][];
-        RowFetch.Taker taker = (position, row) -> {
+        RowFetch.fetch(view, revisionList, from, ends[piece], (position, row) -> {
             rows[position - from] = projection.of(row);
             return true;
-        };
-        if (lengths[piece] / rows.length >= OWN_PART_BYTES) {
-            RowFetch.fetchLarge(view, revisionList, from, ends[piece], taker);
-        } else {
-            RowFetch.fetch(view, revisionList, from, ends[piece], taker);
-        }
+        });
         return encode(piece, rows);
     }
 
