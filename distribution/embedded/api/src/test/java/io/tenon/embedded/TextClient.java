@@ -78,8 +78,13 @@ final class TextClient implements AutoCloseable {
     BlockingQueue<String> watchAfter(long revision) {
         BlockingQueue<String> events = new LinkedBlockingQueue<>();
         ByteSequence zero = ByteSequence.from(new byte[1]);
-        jetcd.getWatchClient().watch(zero, WatchOption.builder().withRange(zero).withRevision(revision + 1).build(),
-                answer -> answer.getEvents().forEach(event -> events.add(event.getEventType() + " " + event.getKeyValue().getKey())));
+        // A watcher that is created after the clock was advanced may find its revision compacted.
+        CompletableFuture<Object> created = new CompletableFuture<>();
+        jetcd.getWatchClient().watch(zero, WatchOption.builder().withRange(zero).withRevision(revision + 1).withCreateNotify(true).build(), answer -> {
+            created.complete(answer);
+            answer.getEvents().forEach(event -> events.add(event.getEventType() + " " + event.getKeyValue().getKey()));
+        }, created::completeExceptionally);
+        await(created);
         return events;
     }
 
