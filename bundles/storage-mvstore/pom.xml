@@ -18,6 +18,8 @@
     <bundle.name>io.tenon.storage.mvstore</bundle.name>
     <!-- These tests compute for long enough that the optimizing compiler pays. -->
     <test.compiler/>
+    <!-- A second JVM would compile the same code again. -->
+    <test.forks>1</test.forks>
   </properties>
 
   <dependencies>

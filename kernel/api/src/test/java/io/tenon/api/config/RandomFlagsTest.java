@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** Any value of a flag gives a configuration, or a refusal that names the flag or quotes the value. */
 class RandomFlagsTest {
-    private static final int ROUNDS = 40_000;
+    private static final int ROUNDS = Boolean.getBoolean("tenon.test.long") ? 100_000 : 15_000;
     private static final List<String> PIECES = List.of("", "0", "1", "-1", "9", "99999999999999999999", "18446744073709551615", "0x", "true", "f", "s", "h",
             "ms", ".", ",", "=",
             " ", "\0", "\n", "http://", "https://", "unix://", "127.0.0.1", "[::1]", ":", "65536", "a", "ü", "%", "/", "{", "}", "\"maxsize\"", "jwt",

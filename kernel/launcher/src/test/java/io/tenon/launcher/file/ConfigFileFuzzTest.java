@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.api.config.FileKey;
 import io.tenon.api.config.Flags;
+import io.tenon.testkit.TestEffort;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** Any content of the file gives flags, or a message of one line that begins with the file's name. */
 class ConfigFileFuzzTest {
-    private static final int ROUNDS = 20_000;
+    private static final int ROUNDS = TestEffort.of(8_000, 50_000);
     private static final List<String> PIECES = List.of(": ", ":", "\n", "\n  ", "\n\t", "- ", "[", "]", "{", "}", ", ", "\"", "'", "&a ", "*a", "<<: ",
             "!!binary ", "%",
             "|\n", ">-\n", "#", "---\n", "...\n", "? ", "~", "true", "5s", "-1", "99999999999999999999", "http://127.0.0.1:1", "\\x", "\u00a0", "\u2028", "ü",

@@ -40,7 +40,7 @@ public abstract class StorageEngineStressContract {
     private static final byte[] NONE = {};
     private static final long RECLAIM_NANOS = 5_000_000;
     private static final int MOST_COPIES = 5;
-    private static final int COMMITS = TestEffort.of(200, 200);
+    private static final int COMMITS = TestEffort.of(120, 200);
 
     @TempDir
     Path temp;

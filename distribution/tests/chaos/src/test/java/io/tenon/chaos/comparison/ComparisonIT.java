@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,6 +44,7 @@ class ComparisonIT {
 
     /** The member of etcd that gets this request applies nothing of it, and the other one does: see {@link KnownDifference}. */
     @Test
+    @Tag("long")
     void differenceIsReducedToItsCause() throws Exception {
         TxnRequest harmful = TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestPut(put("harmful")))
                 .addSuccess(RequestOp.newBuilder().setRequestRange(RangeRequest.newBuilder().setKey(bytes("a")).setRevision(1_000))).build();

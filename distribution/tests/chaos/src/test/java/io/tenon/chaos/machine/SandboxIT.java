@@ -29,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -63,6 +64,7 @@ class SandboxIT {
     }
 
     @Test
+    @Tag("long")
     void killedSandboxLeavesNothingBehind() throws Exception {
         passes(loop(), "ended");
         assertEquals(List.of(), mounts());
