@@ -18,6 +18,7 @@ import io.tenon.spi.transport.PeerCalls;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -57,7 +58,8 @@ final class StartGate {
         Optional<StorageEngine> engine = providerTracker.all(StorageEngine.class).stream().filter(one -> one.id().equals(engineId)).findFirst();
         List<StateMachine> machines = providerTracker.all(StateMachine.class);
         Set<String> ids = machines.stream().map(StateMachine::id).collect(Collectors.toSet());
-        lacks = missing(engineId, ids);
+        // Providers arrive on other threads at any time, so this has to judge the ones found above, and must not look again.
+        lacks = missing(List.of(Map.entry("a log", log), Map.entry("consensus", consensus), Map.entry("storage engine " + engineId, engine)), ids);
         if (!lacks.isEmpty()) {
             return Optional.empty();
         }
@@ -79,17 +81,10 @@ final class StartGate {
         return awaitsDatabaseForm() ? Optional.of("a reader of etcd's database file") : Optional.empty();
     }
 
-    private List<Lack> missing(String engineId, Set<String> machines) {
+    /** @param providers the name of each, and what was found */
+    private static List<Lack> missing(List<Map.Entry<String, Optional<?>>> providers, Set<String> machines) {
         List<Lack> missing = new ArrayList<>();
-        if (providerTracker.first(LogStore.class).isEmpty()) {
-            missing.add(lack("a log"));
-        }
-        if (providerTracker.first(ConsensusProvider.class).isEmpty()) {
-            missing.add(lack("consensus"));
-        }
-        if (providerTracker.all(StorageEngine.class).stream().noneMatch(one -> one.id().equals(engineId))) {
-            missing.add(lack("storage engine " + engineId));
-        }
+        providers.stream().filter(provider -> provider.getValue().isEmpty()).forEach(provider -> missing.add(lack(provider.getKey())));
         StateMachines.REQUIRED.stream().filter(id -> !machines.contains(id)).forEach(id -> missing.add(lack("state machine " + id)));
         return List.copyOf(missing);
     }
