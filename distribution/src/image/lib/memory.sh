@@ -99,11 +99,12 @@ measure_memory() {
     [ -r "$1/proc/self/mountinfo" ] && [ -r "$1/proc/self/cgroup" ] && apply_limits "$1"
 }
 
-# Sets heap to TENON_HEAP, or else to a quarter of memory, between 256 MiB and 2 GiB, but never more than half.
+# Sets heap to TENON_HEAP, or else to a quarter of memory, between 256 MiB and 30 GiB, but never more than half. That is a limit: the heap takes
+# memory as the index grows. From 32 GiB on, references would be twice as large.
 choose_heap() {
     heap=$((memory / 4096))
     [ "$heap" -lt 256 ] && heap=256
-    [ "$heap" -gt 2048 ] && heap=2048
+    [ "$heap" -gt 30720 ] && heap=30720
     [ "$heap" -gt $((memory / 2048)) ] && heap=$((memory / 2048))
     heap=${TENON_HEAP:-${heap}m}
 }

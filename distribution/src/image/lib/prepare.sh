@@ -41,10 +41,11 @@ prepare_await() {
     done
 }
 
-# $1: folder, $2: which member, $3: which load
+# $1: folder, $2: which member, $3: which load, $4: bytes of a value
 prepare_load() {
     "$home/bin/tenon-bench" "$3" --endpoints "$(prepare_url "$2" 2379)" --cacert "$1/$2/fixtures/client/cert.pem" --clients 10 --key-space 100 \
-        --total 200 --warmup 0 --seconds "$PREPARE_SECONDS" >"$1/load.log" 2>&1 || prepare_fail "the cluster that was to be learned from does not answer" "$1/load.log"
+        --value-size "$4" --total 200 --warmup 0 --seconds "$PREPARE_SECONDS" >"$1/load.log" 2>&1 ||
+        prepare_fail "the cluster that was to be learned from does not answer" "$1/load.log"
 }
 
 # $1: what happened, $2: file that tells more
@@ -63,6 +64,8 @@ prepare() {
     for name in $(env | sed -n 's/^\(ETCD_[A-Za-z0-9_]*\)=.*/\1/p'); do
         unset "$name"
     done
+    # The profiles must be recorded with both compilers, whatever the tuning of later starts.
+    unset TENON_TUNING
     members=
     # shellcheck disable=SC2086 # processes are words
     trap 'kill -9 $members 2>/dev/null; rm -rf "$work"' EXIT
@@ -83,7 +86,7 @@ prepare() {
     TENON_JAVA_OPTS="$options $PREPARE_SHORT_RUN"
     third=$member
     prepare_await "$work" 3 "$third" "$PREPARE_SERVES"
-    prepare_load "$work" 3 txn-mixed
+    prepare_load "$work" 3 txn-mixed 256
     # A leader that ends hands over to one that is left.
     for other in "$first" "$second"; do
         kill "$other"
@@ -95,7 +98,8 @@ prepare() {
     rm "$work/1.log"
     prepare_member "$work" 1 new
     prepare_await "$work" 1 "$member" "$PREPARE_SERVES"
-    prepare_load "$work" 3 put
+    # Large values are compressed.
+    prepare_load "$work" 3 put 4096
     pages=$(prepare_metrics_url 3)
     "$home/bin/tenon-bench" scrape "$pages/readyz" "$pages/health" "$pages/metrics" >"$work/load.log" 2>&1 ||
         prepare_fail "the cluster that was to be learned from shows no metrics" "$work/load.log"

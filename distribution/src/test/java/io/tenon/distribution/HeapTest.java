@@ -27,7 +27,8 @@ class HeapTest {
 
     @Test
     void heapIsQuarterOfMachineWithinBounds() throws IOException {
-        assertHeap("2048m", Map.of("proc/meminfo", GIB_16));
+        assertHeap("30720m", Map.of("proc/meminfo", "MemTotal:      268435456 kB\n"));
+        assertHeap("4096m", Map.of("proc/meminfo", GIB_16));
         assertHeap("1024m", Map.of("proc/meminfo", "MemTotal:        4194304 kB\n"));
         assertHeap("256m", Map.of("proc/meminfo", "MemTotal:         786432 kB\n"));
         assertHeap("128m", Map.of("proc/meminfo", "MemTotal:         262144 kB\n"));
@@ -91,7 +92,7 @@ class HeapTest {
         assertEquals("36m", run("fit_tool util 80", container(256, 136, 120)).ok());
         assertEquals("36m", run("heap=1g; fit_tool util 80", container(256, 136, 120)).ok());
         assertEquals("32768k", run("heap=32768k; fit_tool util 80", container(256, 136, 120)).ok());
-        assertEquals("1000\n2048m", run("fit_tool util 80; cat /proc/self/oom_score_adj", Map.of("proc/meminfo", GIB_16)).ok());
+        assertEquals("1000\n4096m", run("fit_tool util 80; cat /proc/self/oom_score_adj", Map.of("proc/meminfo", GIB_16)).ok());
     }
 
     @Test

@@ -1,0 +1,52 @@
+package io.tenon.distribution;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.tenon.servers.CommandResult;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** How {@code bin/tenon} chooses among the files of JVM options. */
+class JvmOptionsTest {
+    private static final Path FOLDER = Path.of("src/image/lib/jvm");
+
+    /** Prints the file for the version, and then that of the tuning. */
+    private static CommandResult choose(String version, String tuning) {
+        return CommandResult.of(List.of("/bin/sh", "-c", ". src/image/lib/jvm-options.sh; choose_version_options \"$1\" \"$2\"; choose_tuning_options \"$1\"; "
+                + "echo $version_options $tuning_options", "sh", FOLDER.toString(), version), Map.of("TENON_TUNING", tuning), "");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', 25", "25, 25", "26, 25", "27, 27", "28, 27", "100, 27"})
+    void javaGetsTheNewestFileThatIsNotNewer(String version, int file) {
+        assertEquals(FOLDER.resolve("java-" + file + ".options").toString(), choose(version, "").ok());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"small", "eager"})
+    void javaAcceptsTheOptionsOfATuning(String tuning) {
+        List<String> command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin/java").toString()));
+        for (String file : choose(String.valueOf(Runtime.version().feature()), tuning).ok().split(" ", -1)) {
+            assertTrue(Files.isRegularFile(Path.of(file)), file);
+            command.add("@" + file);
+        }
+        assertEquals(3, command.size(), command.toString());
+        command.add("--version");
+        CommandResult.of(command, Map.of(), "").ok();
+    }
+
+    @Test
+    void unknownTuningIsRefusedWithTheKnownOnes() {
+        CommandResult refused = choose("25", "../../conf/jvm");
+        assertEquals(1, refused.exitCode());
+        assertTrue(refused.output().contains("TENON_TUNING=../../conf/jvm is unknown; the values are default, small and eager"), refused.output());
+    }
+}
