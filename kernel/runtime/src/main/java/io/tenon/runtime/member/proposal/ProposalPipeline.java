@@ -230,10 +230,15 @@ public final class ProposalPipeline {
         if (waiting.isEmpty()) {
             return Optional.empty();
         }
-        Optional<PendingRequest> taken = Optional.ofNullable(waiting.get(RequestCodec.idOf(data))).filter(pending -> pending.data().equals(data))
+        Optional<PendingRequest> taken = Optional.ofNullable(waiting.get(RequestCodec.idOf(data))).filter(pending -> isSame(pending.data(), data))
                 .filter(this::remove);
         taken.ifPresent(PendingRequest::taken);
         return taken;
+    }
+
+    /** On a follower the entry is a part of a frame, and protobuf would compare such a part byte by byte. */
+    private static boolean isSame(ByteString proposed, ByteString logged) {
+        return proposed.size() == logged.size() && proposed.asReadOnlyByteBuffer().equals(logged.asReadOnlyByteBuffer());
     }
 
     /** Undoes {@link #take}, because the entry cannot be applied yet. Called on the apply loop. */
