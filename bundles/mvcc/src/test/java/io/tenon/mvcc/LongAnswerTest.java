@@ -146,6 +146,20 @@ class LongAnswerTest {
     }
 
     @Test
+    void piecesAreReadAheadWithinTheMemoryAndReleased() {
+        fill();
+        node.memory.limit(4 << 20);
+        Client<io.tenon.api.kv.RangeResult> client = ask(reply -> node.mvcc.range(ALL, MvccNode.CALLER, reply));
+        client.takeOne();
+        long heldBytes = node.memory.takenBytes();
+        assertTrue(heldBytes > 0 && heldBytes <= node.memory.limitBytes() / 8, heldBytes + " bytes are held");
+        client.answer.orElseThrow().next(client);
+        assertEquals(2, client.pieces.size(), "the second piece needs no worker");
+        client.answer.orElseThrow().close();
+        assertEquals(0, node.memory.takenBytes());
+    }
+
+    @Test
     void answerThatHasBegunOutlivesACompactionOfItsRows() throws Exception {
         fill();
         node.memory.limit(1 << 20);

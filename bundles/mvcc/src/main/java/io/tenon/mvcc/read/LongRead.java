@@ -30,6 +30,10 @@ public final class LongRead {
     static final int WHOLE_BYTES = 256 << 10;
     /** Bytes that one turn reads. */
     private static final long TURN_BYTES = 2 << 20;
+    /** Pieces that one turn reads. A turn for each piece would spend more time in waking threads than in reading. */
+    private static final int MAX_PIECES_IN_TURN = 16;
+    /** Pieces are read ahead only while less than this part of the memory for answers is taken, so slow clients hold little more than without. */
+    private static final int READ_AHEAD_PARTS = 8;
     private static final Refusal NO_PIECES = Refusal.of(StatusCode.RESOURCE_EXHAUSTED,
             "etcdserver: the answer is too large for one message, request fewer keys at a time");
 
@@ -203,6 +207,10 @@ public final class LongRead {
         places.ifPresent(Share::release);
     }
 
+    /** An encoded piece, and the memory that it takes. */
+    private record ReadPiece(ByteString bytes, Share share) {
+    }
+
     /** Sends a measured answer in pieces. Rows that are not held are read again, into memory that is reserved until the client has taken the piece. */
     private final class Pieces implements LongAnswer {
         private final List<Part> parts;
@@ -212,6 +220,8 @@ public final class LongRead {
         private int piece;
         /** One for each piece that the client has not taken yet. */
         private final Queue<Optional<Share>> untaken = new ConcurrentLinkedQueue<>();
+        /** The next pieces of the current listing, if they are read already. */
+        private final Queue<ReadPiece> readAhead = new ConcurrentLinkedQueue<>();
         private volatile Optional<Taker> last = Optional.empty();
         private volatile boolean closed;
 
@@ -247,11 +257,12 @@ public final class LongRead {
                 piece = 0;
                 part++;
             }
-            Optional<ByteString> kept = rows.keptPiece(wanted);
-            if (kept.isPresent()) {
-                bytes.add(kept.get());
+            Optional<ReadPiece> read = Optional.ofNullable(readAhead.poll());
+            Optional<ByteString> ready = read.map(ReadPiece::bytes).or(() -> rows.keptPiece(wanted));
+            if (ready.isPresent()) {
+                bytes.add(ready.get());
                 takeBytes(bytes);
-                give(bytes, Optional.empty(), taker);
+                give(bytes, read.map(ReadPiece::share), taker);
             } else {
                 readAgain(rows, wanted, bytes, taker);
             }
@@ -276,17 +287,21 @@ public final class LongRead {
             memory.take(rows.pieceBytes(wanted), this::giveUp, new Reply<>() {
                 @Override
                 public void accept(Share share) {
-                    reads.readOn(viewPin, view -> rows.readPiece(wanted, view), new Reply<ByteString>() {
+                    List<Share> shares = withSharesAhead(share, rows, wanted);
+                    reads.readOn(viewPin, view -> rows.readPieces(wanted, shares.size(), view), new Reply<List<ByteString>>() {
                         @Override
-                        public void accept(ByteString encoded) {
-                            bytes.add(encoded);
+                        public void accept(List<ByteString> encoded) {
+                            for (int ahead = 1; ahead < encoded.size(); ahead++) {
+                                readAhead.add(new ReadPiece(encoded.get(ahead), shares.get(ahead)));
+                            }
+                            bytes.add(encoded.getFirst());
                             takeBytes(bytes);
                             give(bytes, Optional.of(share), taker);
                         }
 
                         @Override
                         public void refuse(Refusal refusal) {
-                            share.release();
+                            shares.forEach(Share::release);
                             taker.failed(refusal);
                         }
                     });
@@ -297,6 +312,22 @@ public final class LongRead {
                     taker.failed(refusal);
                 }
             });
+        }
+
+        /** The share of a piece, and those of the following pieces for which memory is free. */
+        private List<Share> withSharesAhead(Share share, RowPieces rows, int wanted) {
+            List<Share> shares = new ArrayList<>(List.of(share));
+            long bytes = rows.pieceBytes(wanted);
+            for (int next = wanted + 1; next < rows.pieces() && shares.size() < MAX_PIECES_IN_TURN; next++) {
+                bytes += rows.pieceBytes(next);
+                boolean isFree = bytes <= TURN_BYTES && memory.takenBytes() + rows.pieceBytes(next) <= memory.limitBytes() / READ_AHEAD_PARTS;
+                Optional<Share> more = isFree ? memory.tryTake(rows.pieceBytes(next), this::giveUp) : Optional.empty();
+                if (more.isEmpty()) {
+                    break;
+                }
+                shares.add(more.get());
+            }
+            return shares;
         }
 
         private void give(List<ByteString> bytes, Optional<Share> share, Taker taker) {
@@ -315,6 +346,9 @@ public final class LongRead {
             if (oldest != null) {
                 oldest.ifPresent(Share::release);
             }
+            // A piece that was read ahead has waited before it was sent, which is not the client's fault.
+            untaken.forEach(share -> share.ifPresent(Share::touch));
+            readAhead.forEach(read -> read.share.touch());
             cacheBudget.touch();
             places.ifPresent(Share::touch);
         }
@@ -322,6 +356,9 @@ public final class LongRead {
         private void freeUntaken() {
             for (Optional<Share> share = untaken.poll(); share != null; share = untaken.poll()) {
                 share.ifPresent(Share::release);
+            }
+            for (ReadPiece read = readAhead.poll(); read != null; read = readAhead.poll()) {
+                read.share.release();
             }
         }
 

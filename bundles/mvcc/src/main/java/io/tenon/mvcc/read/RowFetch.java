@@ -1,5 +1,6 @@
 package io.tenon.mvcc.read;
 
+import io.tenon.mvcc.index.RevisionRow;
 import io.tenon.spi.storage.Bucket;
 
 /**
@@ -13,6 +14,8 @@ final class RowFetch {
     private static final int LEAST_CLUSTER = 8;
     /** The pages of a longer answer would replace all others in the engine's cache, and the collector would carry them through the heap. */
     private static final int MOST_CACHED_ROWS = 4096;
+    /** Passing over a row of this size costs more than finding one, so such rows are read one by one. */
+    private static final int MIN_LARGE_ROW_BYTES = 2 << 10;
     private static final byte[] NO_BOUND = {};
     private final MvccView view;
     private final RevisionList revisionList;
@@ -74,7 +77,7 @@ final class RowFetch {
     }
 
     private void fetch(int from, int to) {
-        if (to - from >= LEAST_CLUSTER) {
+        if (to - from >= LEAST_CLUSTER && !isLarge(first + order[from])) {
             scan(from, to);
         }
         // After a scan of a cluster, only missing rows are left: this names them.
@@ -84,6 +87,11 @@ final class RowFetch {
                 going = taker.row(position, view.row(revisionList.main(position), revisionList.sub(position)));
             }
         }
+    }
+
+    private boolean isLarge(int position) {
+        int place = view.summaries().placeOf(new RevisionRow(revisionList.main(position), revisionList.sub(position), false));
+        return place >= 0 && view.summaries().valueBytes(place) >= MIN_LARGE_ROW_BYTES;
     }
 
     private void scan(int from, int to) {

@@ -185,21 +185,25 @@ public final class RowPieces {
         });
     }
 
-    /** Reads a piece again, and encodes it. */
-    ByteString readPiece(int piece, MvccView view) {
-        int from = start(piece);
-        byte[][] rows = new byte[ends[piece] - from][];
-        RowFetch.fetch(view, revisionList, from, ends[piece], (position, row) -> {
+    /** Reads consecutive pieces again, and encodes each. Their rows are read together, in the order of the store. */
+    List<ByteString> readPieces(int first, int count, MvccView view) {
+        int from = start(first);
+        byte[][] rows = new byte[ends[first + count - 1] - from][];
+        RowFetch.fetch(view, revisionList, from, from + rows.length, (position, row) -> {
             rows[position - from] = projection.of(row);
             return true;
         });
-        return encode(piece, rows);
+        List<ByteString> encoded = new ArrayList<>(count);
+        for (int piece = first; piece < first + count; piece++) {
+            encoded.add(encode(piece, Arrays.copyOfRange(rows, start(piece) - from, ends[piece] - from)));
+        }
+        return encoded;
     }
 
     private ByteString encode(int piece, byte[][] rows) {
         ByteString encoded;
         try {
-            encoded = encode(rows, Math.min(lengths[piece], PIECE_BYTES));
+            encoded = encode(rows, lengths[piece] - Arrays.stream(rows).mapToInt(row -> row.length < OWN_PART_BYTES ? 0 : row.length).sum());
         } catch (IOException impossible) {
             throw new IllegalStateException("writing to memory failed", impossible);
         }
@@ -210,10 +214,10 @@ public final class RowPieces {
     }
 
     /** Small rows share an array, large ones are parts of their own. */
-    private ByteString encode(byte[][] rows, int likelyBytes) throws IOException {
+    private ByteString encode(byte[][] rows, int sharedBytes) throws IOException {
         List<ByteString> parts = new ArrayList<>();
-        ByteString.Output shared = ByteString.newOutput(likelyBytes);
-        CodedOutputStream out = CodedOutputStream.newInstance(shared, OWN_PART_BYTES);
+        ByteString.Output shared = ByteString.newOutput(sharedBytes);
+        CodedOutputStream out = CodedOutputStream.newInstance(shared, Math.min(sharedBytes, OWN_PART_BYTES));
         for (byte[] row : rows) {
             out.writeTag(field, WireFormat.WIRETYPE_LENGTH_DELIMITED);
             out.writeUInt32NoTag(row.length);
