@@ -157,8 +157,8 @@
             <phase>prepare-package</phase>
             <goals><goal>unpack-dependencies</goal></goals>
             <configuration>
-              <includeArtifactIds>tenon-lib-grpc</includeArtifactIds>
-              <includes>META-INF/native/*.so</includes>
+              <includeArtifactIds>tenon-lib-grpc,tenon-storage-mvstore</includeArtifactIds>
+              <includes>META-INF/native/*.so,net/jpountz/util/linux/*/*.so</includes>
               <outputDirectory>${project.build.directory}/native</outputDirectory>
             </configuration>
           </execution>

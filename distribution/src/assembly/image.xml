@@ -35,6 +35,13 @@
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
+    <!-- LZ4's library has one name on all processors, so each has a folder. -->
+    <fileSet>
+      <directory>target/native/net/jpountz/util/linux</directory>
+      <outputDirectory>lib/native</outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
     <!-- A module below this one adds to the image by leaving bin and lib in its target/image; nothing is added if it is not built. -->
     <fileSet>
       <directory>bench/target/image/bin</directory>

@@ -10,7 +10,7 @@ export const CHARTS = {
   requests: {title: 'Requests per second', write: value => format.count(Math.round(value * 10) / 10),
     series: [['all', 'requests', 'accent'], ['failed', 'failed', 'error']]},
   commits: {title: 'Commit time', write: format.millis, series: [['log sync', 'logSyncMillis', 'accent'], ['engine', 'engineCommitMillis', 'second']]},
-  size: {title: 'Storage', write: format.bytes, series: [['in use', 'storageInUseBytes', 'accent'], ['on disk', 'storageBytes', 'second']]},
+  size: {title: 'Storage', write: format.bytes, series: [['in use', 'storageInUseBytes', 'accent'], ['allocated', 'storageBytes', 'second']]},
   memory: {title: 'Heap', write: format.bytes, series: [['in use', 'heapInUseBytes', 'accent'], ['reserved', 'heapBytes', 'second']]},
 };
 

@@ -64,6 +64,7 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
     private volatile Keyspace keyspace = new Keyspace(new KeyIndex());
     // Owned by the apply loop.
     private Compaction compaction;
+    private ValueCheck valueCheck = ValueCheck.none();
     private Phase phase = Phase.NEW;
     private Optional<Ports> others = Optional.empty();
 
@@ -144,7 +145,8 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
     @Override
     public void restore(EngineView view, Ports ports) {
         others = Optional.of(ports);
-        begin(Restore.from(view, ports.leases()));
+        Restore.Result restored = Restore.from(view, ports.leases());
+        begin(restored.keyspace(), restored.valuesRead() ? ValueCheck.none() : ValueCheck.begin(view, restored.keyspace().revision()));
     }
 
     /** The index is built from the rows as they arrive; otherwise nothing could be applied while the whole store is read. */
@@ -165,12 +167,13 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
             @Override
             public void restore(EngineView view, Ports ports) {
                 others = Optional.of(ports);
-                begin(rows.finish(view, ports.leases()));
+                begin(rows.finish(view, ports.leases()), ValueCheck.none());
             }
         });
     }
 
-    private void begin(Keyspace restored) {
+    private void begin(Keyspace restored, ValueCheck check) {
+        valueCheck = check;
         List<Compaction.Waiter> waiters = compaction.waiters();
         keyspace = restored;
         historyKeepers.restored(restored);
@@ -226,6 +229,7 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
         compaction.published(reads.newest());
         historyKeepers.tick(nowNanos, keyspace.revision(), () -> isLearner(context));
         compaction.tick(context, nowNanos);
+        valueCheck.tick(reads);
         autoCompaction.tick(nowNanos, keyspace.revision());
     }
 
@@ -247,7 +251,7 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
 
     @Override
     public boolean isAtRest() {
-        return compaction.isFinished() && reads.nothingParked();
+        return compaction.isFinished() && valueCheck.isFinished() && reads.nothingParked();
     }
 
     @Override
@@ -262,7 +266,7 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
         }
         phase = Phase.HANDED_OVER;
         reads.retire();
-        return Optional.of(MvccHandover.of(keyspace, hashes, compaction).handover(id()));
+        return Optional.of(MvccHandover.of(keyspace, hashes, compaction, valueCheck).handover(id()));
     }
 
     @Override
@@ -271,6 +275,7 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
         Optional<MvccHandover> parked = MvccHandover.of(handover);
         parked.ifPresent(state -> {
             keyspace = state.keyspace();
+            valueCheck = state.valueCheck();
             state.hashes().forEach(hashes::add);
             historyKeepers.restored(keyspace);
             compaction = newCompaction();
@@ -367,15 +372,18 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
     /**
      * The state between two versions of the bundle. Format {@value #FORMAT}: the index as nested arrays; revision, compact revision, finished
      * compact revision; the compaction hashes, three numbers each; callers that wait for a compaction: revision, answer, reply; the
-     * rows that a compaction has yet to remove; the summaries of the rows. Earlier versions lack the last two.
+     * rows that a compaction has yet to remove; the summaries of the rows; the revisions whose values are not checked yet. Earlier
+     * versions lack the last three.
      */
-    private record MvccHandover(Keyspace keyspace, List<HashKv.Hash> hashes, List<Compaction.Waiter> waiters, byte[][] forgotten) {
+    private record MvccHandover(Keyspace keyspace, List<HashKv.Hash> hashes, List<Compaction.Waiter> waiters, byte[][] forgotten,
+                                ValueCheck valueCheck) {
         static final int FORMAT = 1;
         private static final int FORGOTTEN_AT = 4;
         private static final int SUMMARIES_AT = 5;
+        private static final int VALUE_CHECK_AT = 6;
 
-        static MvccHandover of(Keyspace keyspace, CompactionHashes hashes, Compaction compaction) {
-            return new MvccHandover(keyspace, hashes.all(), compaction.waiters(), compaction.forgotten());
+        static MvccHandover of(Keyspace keyspace, CompactionHashes hashes, Compaction compaction, ValueCheck valueCheck) {
+            return new MvccHandover(keyspace, hashes.all(), compaction.waiters(), compaction.forgotten(), valueCheck);
         }
 
         Handover handover(String machine) {
@@ -386,6 +394,7 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
                 waiters.stream().map(waiter -> new Object[] {waiter.revision(), waiter.answer(), waiter.reply()}).toArray(Object[][]::new),
                 forgotten,
                 keyspace.summaries().park(),
+                valueCheck.park(),
             };
             return new Handover(machine, FORMAT, content);
         }
@@ -408,7 +417,8 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
             for (Object[] waiter : (Object[][]) content[3]) {
                 waiters.add(waiter(waiter));
             }
-            return Optional.of(new MvccHandover(keyspace, hashes, waiters, content.length > FORGOTTEN_AT ? (byte[][]) content[FORGOTTEN_AT] : new byte[0][]));
+            return Optional.of(new MvccHandover(keyspace, hashes, waiters, content.length > FORGOTTEN_AT ? (byte[][]) content[FORGOTTEN_AT] : new byte[0][],
+                    content.length > VALUE_CHECK_AT ? ValueCheck.unpark((long[]) content[VALUE_CHECK_AT]) : ValueCheck.none()));
         }
 
         @SuppressWarnings("unchecked") // the format says so

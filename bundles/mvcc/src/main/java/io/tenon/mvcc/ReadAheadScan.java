@@ -4,6 +4,7 @@ import io.tenon.mvcc.index.RowSummaries;
 import io.tenon.mvcc.read.Projection;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineView;
+import io.tenon.spi.storage.KeyspaceVisitor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -36,7 +37,7 @@ final class ReadAheadScan {
         record Open() implements End {
         }
 
-        record Complete() implements End {
+        record Complete(boolean valuesRead) implements End {
         }
 
         record Failed(RuntimeException failure) implements End {
@@ -51,21 +52,21 @@ final class ReadAheadScan {
     /**
      * Gives every row to the user on the calling thread, in order; returns when the keyspace was read to its end and verified.
      *
-     * @throws io.tenon.spi.storage.EngineCorruptException as {@link EngineView#scanVerified}
+     * @return false if the engine has left values unread
+     * @throws io.tenon.spi.storage.EngineCorruptException as {@link EngineView#scanKeyspace}
      */
-    static void scanVerified(EngineView view, User user) {
+    static boolean scanVerified(EngineView view, User user) {
         if (view.count(Bucket.KEY) <= ROWS_A_PORTION) {
             // A few rows are read before a thread has started. In the simulator no member has more, and none may start a thread.
-            view.scanVerified(Bucket.KEY, (key, value) -> {
-                user.accept(key, value, RowSummaries.summarize(key, value));
+            return Summarizer.scan(view, (key, value, summary) -> {
+                user.accept(key, value, summary);
                 return true;
             });
-            return;
         }
         ReadAheadScan ahead = new ReadAheadScan();
         Thread scanner = Thread.ofPlatform().name("tenon-restore-scan").daemon().start(() -> ahead.scan(view));
         try {
-            ahead.use(user);
+            return ahead.use(user);
         } catch (InterruptedException stop) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted while the keyspace was restored", stop);
@@ -74,7 +75,7 @@ final class ReadAheadScan {
         }
     }
 
-    private void use(User user) throws InterruptedException {
+    private boolean use(User user) throws InterruptedException {
         while (true) {
             Portion portion = portions.take();
             for (int row = 0; row < portion.keys.size(); row++) {
@@ -84,7 +85,7 @@ final class ReadAheadScan {
                 case End.Open open -> {
                 }
                 case End.Complete complete -> {
-                    return;
+                    return complete.valuesRead;
                 }
                 case End.Failed failed -> throw failed.failure;
             }
@@ -94,10 +95,42 @@ final class ReadAheadScan {
     private void scan(EngineView view) {
         Filling filling = new Filling();
         try {
-            view.scanVerified(Bucket.KEY, filling::row);
-            filling.hand(new End.Complete());
+            filling.hand(new End.Complete(Summarizer.scan(view, filling::row)));
         } catch (RuntimeException failure) {
             filling.hand(new End.Failed(failure));
+        }
+    }
+
+    /** Passes rows and heads on in one form. */
+    private static final class Summarizer implements KeyspaceVisitor {
+        private final Receiver receiver;
+        private boolean valuesRead = true;
+
+        /** As {@link User}; returns false to stop. */
+        interface Receiver {
+            boolean row(byte[] key, byte[] value, long summary);
+        }
+
+        private Summarizer(Receiver receiver) {
+            this.receiver = receiver;
+        }
+
+        /** False if the engine has left values unread. */
+        static boolean scan(EngineView view, Receiver receiver) {
+            Summarizer summarizer = new Summarizer(receiver);
+            view.scanKeyspace(summarizer);
+            return summarizer.valuesRead;
+        }
+
+        @Override
+        public boolean row(byte[] key, byte[] value) {
+            return receiver.row(key, value, RowSummaries.summarize(key, value));
+        }
+
+        @Override
+        public boolean head(byte[] key, byte[] head, int rowBytes, int checksum) {
+            valuesRead = false;
+            return receiver.row(key, head, RowSummaries.summary(rowBytes, checksum));
         }
     }
 
@@ -109,9 +142,9 @@ final class ReadAheadScan {
         private int bytes;
 
         /** False if the reader has stopped. */
-        boolean row(byte[] key, byte[] value) {
+        boolean row(byte[] key, byte[] value, long summary) {
             byte[] indexed = value.length < LARGE_ROW_BYTES ? value : Projection.WITHOUT_VALUE.of(value);
-            summaries[keys.size()] = RowSummaries.summarize(key, value);
+            summaries[keys.size()] = summary;
             keys.add(key);
             values.add(indexed);
             bytes += indexed.length;

@@ -27,11 +27,19 @@ final class Restore {
     private final Map<ByteString, Long> leaseOfKey = new LinkedHashMap<>();
     private long newest = MvccView.FIRST_REVISION;
 
-    static Keyspace from(EngineView view, LeasePort leases) {
+    /**
+     * A keyspace that was read from a store.
+     *
+     * @param valuesRead false if the engine has left large values unread, and so unchecked
+     */
+    record Result(Keyspace keyspace, boolean valuesRead) {
+    }
+
+    static Result from(EngineView view, LeasePort leases) {
         Restore restore = new Restore();
-        ReadAheadScan.scanVerified(view, restore::row);
+        boolean valuesRead = ReadAheadScan.scanVerified(view, restore::row);
         restore.complete();
-        return restore.finish(view, leases);
+        return new Result(restore.finish(view, leases), valuesRead);
     }
 
     /**

@@ -26,7 +26,7 @@ public record StoredHash(int hash, long revision, long compactRevision) {
      * @throws io.tenon.api.RefusedException the revision was compacted, or is yet to come
      */
     public static StoredHash of(EngineView view, long revision) {
-        HashKv.Hash hash = HashKv.asked(Restore.from(view, NoLeases.INSTANCE).freeze(new ViewRows(view)), revision);
+        HashKv.Hash hash = HashKv.asked(Restore.from(view, NoLeases.INSTANCE).keyspace().freeze(new ViewRows(view)), revision);
         return new StoredHash(hash.hash(), hash.revision(), hash.compactRevision());
     }
 

@@ -377,16 +377,34 @@ final class DamagedStores implements Closeable {
         if (!Files.isDirectory(folder.engines())) {
             return List.of();
         }
-        Optional<Path> inUse = Optional.empty();
+        Optional<Manifest> manifest = Optional.empty();
         try {
-            inUse = Manifest.read(folder.engines()).map(manifest -> manifest.folder(folder.engines()));
+            manifest = Manifest.read(folder.engines());
         } catch (IOException damaged) {
             unusable.add(damaged.getMessage());
         }
-        Optional<Path> first = inUse;
+        if (manifest.isPresent()) {
+            requireKnownFormat(manifest.get());
+        }
+        Optional<Path> first = manifest.map(named -> named.folder(folder.engines()));
         try (Stream<Path> children = Files.list(folder.engines())) {
             return children.filter(child -> Files.isDirectory(child) && GENERATION.matcher(child.getFileName().toString()).matches())
                     .sorted(Comparator.comparingLong((Path child) -> first.equals(Optional.of(child)) ? Long.MAX_VALUE : numberOf(child)).reversed()).toList();
+        }
+    }
+
+    /** An intact store of a later release would look destroyed, and older data would be rescued in its place. */
+    private static void requireKnownFormat(Manifest manifest) throws CommandException {
+        int known;
+        try {
+            known = StoreCopy.engine(manifest.engine()).formatVersion();
+        } catch (CommandException unknownEngine) {
+            // The attempt to open its folder reports this.
+            return;
+        }
+        if (manifest.formatVersion() > known) {
+            throw new CommandException("the store has format " + manifest.formatVersion() + " of engine " + manifest.engine() + ", and this version "
+                    + "reads up to " + known + "; use the version of Tenon that wrote it");
         }
     }
 

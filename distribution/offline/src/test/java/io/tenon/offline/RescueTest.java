@@ -16,6 +16,7 @@ import io.tenon.mvcc.read.StoredKeyValue;
 import io.tenon.offline.SnapshotFile.HashCheck;
 import io.tenon.runtime.member.folder.OfflineStore;
 import io.tenon.runtime.member.proposal.RequestCodec;
+import io.tenon.runtime.member.storage.Manifest;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineView;
 import io.tenon.wire.etcdserverpb.InternalRaftRequest;
@@ -92,6 +93,16 @@ class RescueTest {
             store.session().flush();
         }
         Files.deleteIfExists(member.snap().resolve("db.imported"));
+    }
+
+    @Test
+    void storeOfALaterFormatIsNotTakenForDamaged() throws IOException {
+        moveTo("mvstore");
+        Path engines = damaged.resolve("member/tenon");
+        new Manifest("mvstore", 99, Manifest.read(engines).orElseThrow().generation()).write(engines);
+        UtilResult result = rescue();
+        assertEquals(1, result.exit());
+        assertTrue(result.toString().contains("use the version of Tenon that wrote it"), result.toString());
     }
 
     private UtilResult rescue() throws IOException {

@@ -43,7 +43,12 @@ public final class RowSummaries {
         CRC32C crc = new CRC32C();
         crc.update(rowKey);
         crc.update(value);
-        return (long) value.length << Integer.SIZE | crc.getValue();
+        return summary(value.length, (int) crc.getValue());
+    }
+
+    /** As {@link #summarize}, for a row whose length and checksum are known. */
+    public static long summary(int valueBytes, int checksum) {
+        return (long) valueBytes << Integer.SIZE | Integer.toUnsignedLong(checksum);
     }
 
     /** Adds a row behind all others. */

@@ -70,8 +70,9 @@ public final class StatusCommand extends Command {
 
     /** Programs get the bytes in use; people also read the allocated bytes. */
     static Cell size(StorageStatus storage) {
+        String compressed = storage.diskBytes() < storage.allocatedBytes() ? ", compressed to " + AmountFormat.bytes(storage.diskBytes()) + " on disk" : "";
         return Cell.bytes(storage.inUseBytes())
-                .reads(AmountFormat.bytes(storage.inUseBytes()) + " in use of " + AmountFormat.bytes(storage.allocatedBytes()));
+                .reads(AmountFormat.bytes(storage.inUseBytes()) + " in use of " + AmountFormat.bytes(storage.allocatedBytes()) + compressed);
     }
 
     /** Adds the state of consensus. */

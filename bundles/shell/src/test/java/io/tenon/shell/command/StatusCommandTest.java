@@ -21,7 +21,7 @@ class StatusCommandTest {
         var rules = EnumSet.of(ElectionRule.RESIGN_WITHOUT_QUORUM, ElectionRule.POLL_BEFORE_CAMPAIGN);
         var consensus = new ConsensusStatus(0x8e9e05c52164694dL, ConsensusStatus.Role.PRE_CANDIDATE, 0, 3, 17, 18, false, rules);
         var running = new NodeStatus.Running(new NodeIdentity(0x8e9e05c52164694dL, 0xcdf818194e3a8c32L), Optional.of(consensus), 17, 5,
-                new StorageStatus("mvstore", StorageStatus.State.DETACHED, 5L << 20, 1_000));
+                new StorageStatus("mvstore", StorageStatus.State.DETACHED, 5L << 20, 1_000, 2L << 20));
         var status = new NodeStatus("one", "3.5.30", Optional.of("3.5.0"), Optional.of(running),
                 List.of(new OptionStatus("checkquorum", EnumSet.of(ElectionRule.RESIGN_WITHOUT_QUORUM), "Steps down " + "when nobody answers ".repeat(5)),
                         new OptionStatus("prevote", Set.of(), "Switched off.")), List.of("local", "http"));
@@ -40,7 +40,7 @@ class StatusCommandTest {
                 applied index       17
                 revision            5
                 storage             mvstore, its bundle is away
-                storage size        1000 B in use of 5.0 MiB
+                storage size        1000 B in use of 5.0 MiB, compressed to 2.0 MiB on disk
                 option checkquorum  RESIGN_WITHOUT_QUORUM
                                     Steps down when nobody answers when nobody answers when nobody answers when
                                     nobody answers when nobody answers

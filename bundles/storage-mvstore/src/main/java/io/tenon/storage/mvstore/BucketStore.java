@@ -11,6 +11,7 @@ import io.tenon.spi.storage.session.StoreDisk;
 import io.tenon.storage.mvstore.ByteArrayType.CheckedValue;
 import io.tenon.storage.mvstore.ByteArrayType.KeyBlock;
 import io.tenon.storage.mvstore.file.BlockFileStore;
+import io.tenon.storage.mvstore.file.FileFormat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.EnumMap;
@@ -28,12 +29,14 @@ final class BucketStore implements SealedBatch.Visitor {
     /** Rows per page. More make a put more expensive, since it copies the page's arrays; fewer make the tree higher. */
     private static final int KEYS_PER_PAGE = 48;
     /** Heap size at which a page is split. */
-    private static final int PAGE_BYTES = 16 << 10;
+    static final int PAGE_BYTES = 16 << 10;
     /**
      * A page that is not cached here comes from the system's cache in some microseconds. Cached pages are expensive for the garbage
      * collector: they live long enough to be copied and are soon replaced, and these collections pause the node.
      */
     private static final int HEAP_PARTS_PER_CACHE = 64;
+    /** Limit of the default, which a large machine would otherwise make so large that collections take long. */
+    private static final long MAX_DEFAULT_CACHE_BYTES = 128L << 20;
     private static final int FILLING_CACHE_MIB = 1;
 
     private final BlockFileStore file;
@@ -41,6 +44,8 @@ final class BucketStore implements SealedBatch.Visitor {
     private final MVStore store;
     private final Map<Bucket, MVMap<byte[], byte[]>> maps = new EnumMap<>(Bucket.class);
     private final Map<Bucket, RowTally> tallies = new EnumMap<>(Bucket.class);
+    /** Empty in format 1. */
+    private final Optional<LargeRowMap> largeRows;
     /** Protects the last durable state from being overwritten, since a power failure leads back to it. */
     private MVStore.TxCounter durableState;
     private boolean filling;
@@ -60,14 +65,16 @@ final class BucketStore implements SealedBatch.Visitor {
                 tallies.put(bucket, new RowTally(stored == null ? BucketTally.EMPTY : BucketTally.of(stored)));
             }
         }
+        largeRows = file.format() == FileFormat.V1 ? Optional.empty() : Optional.of(new LargeRowMap(store, maps.get(Bucket.KEY), rowTally(Bucket.KEY)));
         durableState = store.registerVersionUsage();
     }
 
     /** Opens the store on the disk, or starts an empty one if there are no bytes; closes the disk if that fails. */
-    static BucketStore open(StoreDisk disk, EngineOptions options) throws IOException {
-        int cacheMiB = Math.clamp(options.cacheBytesOr(HEAP_PARTS_PER_CACHE) >> 20, 1, Integer.MAX_VALUE);
+    static BucketStore open(StoreDisk disk, EngineOptions options, BlockFileStore.Mode mode) throws IOException {
+        long cacheBytes = options.cacheBytes() > 0 ? options.cacheBytes() : Math.min(options.cacheBytesOr(HEAP_PARTS_PER_CACHE), MAX_DEFAULT_CACHE_BYTES);
+        int cacheMiB = Math.clamp(cacheBytes >> 20, 1, Integer.MAX_VALUE);
         try {
-            BlockFileStore file = new BlockFileStore(disk, Map.of("cacheSize", cacheMiB, "pageSplitSize", PAGE_BYTES), options.sync());
+            BlockFileStore file = new BlockFileStore(disk, Map.of("cacheSize", cacheMiB, "pageSplitSize", PAGE_BYTES), mode);
             return new BucketStore(file, cacheMiB, file.openStore(new MVStore.Builder().keysPerPage(KEYS_PER_PAGE)));
         } catch (IOException | RuntimeException | Error failure) {
             disk.close();
@@ -93,6 +100,10 @@ final class BucketStore implements SealedBatch.Visitor {
 
     @Override
     public void put(Bucket bucket, byte[] key, byte[] value) {
+        if (bucket == Bucket.KEY && largeRows.isPresent()) {
+            largeRows.get().put(key, value);
+            return;
+        }
         RowTally tally = rowTally(bucket);
         byte[] before = maps.get(bucket).put(key, value);
         if (before != null) {
@@ -103,6 +114,10 @@ final class BucketStore implements SealedBatch.Visitor {
 
     @Override
     public void delete(Bucket bucket, byte[] key) {
+        if (bucket == Bucket.KEY && largeRows.isPresent()) {
+            largeRows.get().delete(key);
+            return;
+        }
         RowTally tally = rowTally(bucket);
         byte[] before = maps.get(bucket).remove(key);
         if (before != null) {
@@ -123,6 +138,7 @@ final class BucketStore implements SealedBatch.Visitor {
     }
 
     void saveTallies() {
+        largeRows.ifPresent(LargeRowMap::saveTotals);
         tallies.forEach((bucket, tally) -> {
             if (tally.takeChanged()) {
                 maps.get(Bucket.TENON).put(BucketTally.key(bucket), tally.value().toBytes());
@@ -134,6 +150,7 @@ final class BucketStore implements SealedBatch.Visitor {
     void commit() {
         file.beforeCommit();
         store.commit();
+        file.afterCommit();
     }
 
     /** Makes the last commit durable; afterwards, space that only older states need may be overwritten. */
@@ -169,8 +186,12 @@ final class BucketStore implements SealedBatch.Visitor {
         return file.getCacheSizeUsed();
     }
 
-    /** The store at one commit: the roots of its maps, and a reference that keeps their pages. */
-    record Snapshot(BucketStore store, MVStore.TxCounter state, Map<Bucket, Page<byte[], byte[]>> roots) {
+    /**
+     * The store at one commit: the roots of its maps, and a reference that keeps their pages.
+     *
+     * @param largeRows empty in format 1
+     */
+    record Snapshot(BucketStore store, MVStore.TxCounter state, Map<Bucket, Page<byte[], byte[]>> roots, Optional<Page<byte[], byte[]>> largeRows) {
 
         Page<byte[], byte[]> root(Bucket bucket) {
             return roots.get(bucket);
@@ -187,12 +208,17 @@ final class BucketStore implements SealedBatch.Visitor {
         MVStore.TxCounter state = store.registerVersionUsage();
         Map<Bucket, Page<byte[], byte[]>> roots = new EnumMap<>(Bucket.class);
         maps.forEach((bucket, map) -> roots.put(bucket, map.getRootPage()));
-        return new Snapshot(this, state, roots);
+        return new Snapshot(this, state, roots, largeRows.map(LargeRowMap::root));
     }
 
     /** An estimate in steps of one percent: the size of the file without the gaps between chunks and within them. */
     long inUseBytes() {
         return file.storedBytes() / 100 * file.getFillRate() / 100 * file.getChunksFillRate();
+    }
+
+    /** Bytes that compression saves. */
+    long savedBytes() {
+        return largeRows.map(LargeRowMap::savedBytes).orElse(0L);
     }
 
     /** Marks the file as complete, syncs and closes it. All references to its states must have been released. */

@@ -21,7 +21,7 @@ abstract class ByteArrayType extends BasicDataType<byte[]> {
     }
 
     @Override
-    public final int getMemory(byte[] bytes) {
+    public int getMemory(byte[] bytes) {
         return ARRAY_HEADER_BYTES + bytes.length + ALIGNMENT_BYTES - 1 & -ALIGNMENT_BYTES;
     }
 
@@ -120,6 +120,41 @@ abstract class ByteArrayType extends BasicDataType<byte[]> {
             if (crc != crc(value, 0, value.length)) {
                 throw corrupt("checksum of a value is wrong");
             }
+            return value;
+        }
+    }
+
+    /** A large row as {@link RowCompressor} stores it: its length (variable) and bytes. Its checksum is in its {@link LargeRow head}. */
+    static final class LargeValue extends ByteArrayType {
+        static final LargeValue INSTANCE = new LargeValue();
+
+        /** Two values never fit into a page. So a read or a removal of one does not touch another. */
+        @Override
+        public int getMemory(byte[] bytes) {
+            return Math.max(super.getMemory(bytes), BucketStore.PAGE_BYTES / 2);
+        }
+
+        @Override
+        public void write(WriteBuffer target, byte[] value) {
+            target.putVarInt(value.length).put(value);
+        }
+
+        @Override
+        public byte[] read(ByteBuffer source) {
+            ByteBuffer stored = next(source);
+            byte[] value = new byte[stored.remaining()];
+            stored.get(value);
+            return value;
+        }
+
+        /** Returns the next value without a copy. */
+        static ByteBuffer next(ByteBuffer source) {
+            int size = DataUtils.readVarInt(source);
+            if (size < 0 || size > source.remaining()) {
+                throw corrupt("value of " + size + " bytes in a page of " + source.capacity());
+            }
+            ByteBuffer value = source.slice(source.position(), size);
+            source.position(source.position() + size);
             return value;
         }
     }

@@ -9,6 +9,9 @@ import io.tenon.spi.storage.session.DiskSpace;
 import io.tenon.spi.storage.session.StoreDisk;
 import io.tenon.spi.storage.session.StoreErrors;
 import io.tenon.spi.storage.session.StoreFolder;
+import io.tenon.storage.mvstore.file.BlockFileStore.Recovery;
+import io.tenon.storage.mvstore.file.BlockFileStore;
+import io.tenon.storage.mvstore.file.FileFormat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,25 +50,36 @@ final class MvStoreFolder implements AutoCloseable {
         return space;
     }
 
-    /** Opens the store; an empty folder gets an empty one. */
-    BucketStore openStore() throws IOException {
+    /** Gives an empty folder an empty store. */
+    void createIfEmpty(FileFormat format) throws IOException {
         Files.deleteIfExists(made);
         if (!Files.exists(data)) {
             folder.requireEmpty(data);
-            BucketStore empty = makeStore();
+            BucketStore empty = makeStore(format);
             empty.commit();
             empty.close();
             replaceStore();
         }
+    }
+
+    BucketStore openStore() throws IOException {
         if (Files.size(data) == 0) {
             throw ByteArrayType.corrupt(data + " is empty");
         }
-        return BucketStore.open(disks.open(data), options);
+        try {
+            return open(data, FileFormat.V2, Recovery.BY_HEADER);
+        } catch (BlockFileStore.IncompleteCommitException incomplete) {
+            return open(data, FileFormat.V2, Recovery.BY_SEARCH);
+        }
     }
 
-    private BucketStore makeStore() throws IOException {
+    private BucketStore makeStore(FileFormat format) throws IOException {
         Files.deleteIfExists(made);
-        return BucketStore.open(disks.open(made), options);
+        return open(made, format, Recovery.BY_SEARCH);
+    }
+
+    private BucketStore open(Path file, FileFormat formatOfNewFile, Recovery recovery) throws IOException {
+        return BucketStore.open(disks.open(file), options, new BlockFileStore.Mode(formatOfNewFile, recovery, options.sync()));
     }
 
     /** Replaces the present file with the new one, which must be closed; durable on return. */
@@ -74,9 +88,9 @@ final class MvStoreFolder implements AutoCloseable {
         folder.rename(made, data);
     }
 
-    /** Copies all rows of a view, checked, into a new file without unused space. */
-    void makeCopy(EngineView view) throws IOException {
-        BucketStore copy = makeStore();
+    /** Copies all rows of a view, checked, into a new file without unused space. It has the store's format, because MANIFEST records that. */
+    void makeCopy(EngineView view, FileFormat format) throws IOException {
+        BucketStore copy = makeStore(format);
         try {
             for (Bucket bucket : Bucket.values()) {
                 if (bucket != Bucket.TENON) {

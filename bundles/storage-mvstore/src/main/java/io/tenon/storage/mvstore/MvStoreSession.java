@@ -11,6 +11,7 @@ import io.tenon.spi.storage.session.AppliedRows;
 import io.tenon.spi.storage.session.DiskSpace;
 import io.tenon.spi.storage.session.HeldSnapshots;
 import io.tenon.spi.storage.session.SessionGuard;
+import io.tenon.storage.mvstore.file.FileFormat;
 import java.io.IOException;
 import org.h2.mvstore.DataUtils;
 import org.h2.mvstore.MVStoreException;
@@ -63,8 +64,9 @@ final class MvStoreSession implements EngineSession {
         movableBytes = store.inUseBytes();
     }
 
-    static MvStoreSession open(MvStoreFolder folder) throws IOException {
+    static MvStoreSession open(MvStoreFolder folder, FileFormat formatOfNewStore) throws IOException {
         try {
+            folder.createIfEmpty(formatOfNewStore);
             BucketStore store = folder.openStore();
             store.sync();
             return new MvStoreSession(folder, store);
@@ -113,10 +115,10 @@ final class MvStoreSession implements EngineSession {
             long before = store.file().writtenBytes();
             store.commit();
             long written = store.file().writtenBytes() - before;
+            long inUseBytes = store.inUseBytes();
             bytesSinceSettled += written;
-            movableBytes = Math.min(movableBytes + MOVED_PER_COMMITTED_BYTE * written,
-                    MOVED_PER_COMMITTED_BYTE * Math.max(store.inUseBytes(), MOST_RECLAIM_BYTES));
-            long mostUnsynced = Math.clamp(store.inUseBytes() / LIVE_PARTS_UNSYNCED, LEAST_UNSYNCED_BYTES, MOST_UNSYNCED_BYTES);
+            movableBytes = Math.min(movableBytes + MOVED_PER_COMMITTED_BYTE * written, MOVED_PER_COMMITTED_BYTE * Math.max(inUseBytes, MOST_RECLAIM_BYTES));
+            long mostUnsynced = Math.clamp(inUseBytes / LIVE_PARTS_UNSYNCED, LEAST_UNSYNCED_BYTES, MOST_UNSYNCED_BYTES);
             if (!folder.options().sync() || store.file().unsyncedBytes() > mostUnsynced) {
                 store.sync();
             }
@@ -199,7 +201,7 @@ final class MvStoreSession implements EngineSession {
         guard.attempt("defragment", () -> {
             folder.space().require(store.inUseBytes());
             try (EngineView view = view()) {
-                folder.makeCopy(view);
+                folder.makeCopy(view, store.file().format());
             }
             write("defragment", () -> {
                 folder.replaceStore();
@@ -228,7 +230,7 @@ final class MvStoreSession implements EngineSession {
     }
 
     private EngineSize measure() {
-        return new EngineSize(store.file().storedBytes(), store.inUseBytes());
+        return new EngineSize(store.file().storedBytes(), store.inUseBytes(), store.savedBytes());
     }
 
     @Override

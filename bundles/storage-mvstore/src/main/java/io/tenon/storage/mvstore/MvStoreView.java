@@ -1,14 +1,19 @@
 package io.tenon.storage.mvstore;
 
 import io.tenon.spi.storage.Bucket;
+import io.tenon.spi.storage.BucketTally;
 import io.tenon.spi.storage.EngineClosedException;
 import io.tenon.spi.storage.EngineCorruptException;
+import io.tenon.spi.storage.KeyspaceVisitor;
 import io.tenon.spi.storage.RowVisitor;
 import io.tenon.spi.storage.session.HeldSnapshot;
 import io.tenon.spi.storage.session.HeldView;
+import io.tenon.spi.storage.session.RowTally;
 import io.tenon.spi.storage.session.SessionGuard;
 import io.tenon.storage.mvstore.ByteArrayType.CheckedValue;
 import io.tenon.storage.mvstore.ByteArrayType.KeyBlock;
+import io.tenon.storage.mvstore.ByteArrayType.LargeValue;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
@@ -23,6 +28,7 @@ final class MvStoreView extends HeldView<BucketStore.Snapshot> {
     private static final long CACHE_CHECK_MASK = 0xFF << 6;
     /** About 1,500 rows: more than a page of a list that clients request repeatedly. */
     private static final int CACHED_LEAVES = 32;
+    private static final byte[] NO_BOUND = {};
 
     private final SessionGuard guard;
     private final MvStoreFolder folder;
@@ -40,8 +46,74 @@ final class MvStoreView extends HeldView<BucketStore.Snapshot> {
         while (!page.isLeaf()) {
             page = child(snapshot.store(), page, firstAbove(page, key));
         }
-        int place = firstAbove(page, key) - 1;
-        return place >= 0 && Arrays.equals(page.getKey(place), key) ? Optional.of(page.getValue(place)) : Optional.empty();
+        return valueIn(page, key).map(stored -> hasLargeRows(snapshot, bucket) ? whole(snapshot, key, stored) : stored);
+    }
+
+    private static Optional<byte[]> valueIn(Page<byte[], byte[]> leaf, byte[] key) {
+        int place = firstAbove(leaf, key) - 1;
+        return place >= 0 && Arrays.equals(leaf.getKey(place), key) ? Optional.of(leaf.getValue(place)) : Optional.empty();
+    }
+
+    private static boolean hasLargeRows(BucketStore.Snapshot snapshot, Bucket bucket) {
+        return bucket == Bucket.KEY && snapshot.largeRows().isPresent();
+    }
+
+    /** The row that a value of the keyspace's map is or stands for. */
+    private byte[] whole(BucketStore.Snapshot snapshot, byte[] key, byte[] stored) {
+        if (!LargeRow.isMarked(stored)) {
+            return stored;
+        }
+        byte[] row;
+        try {
+            ByteBuffer compressed = largeRow(snapshot, key).orElseThrow(() -> ByteArrayType.corrupt("a large row is missing"));
+            row = RowCompressor.restore(key, LargeRow.parse(stored), compressed);
+        } catch (MVStoreException | BufferUnderflowException | IllegalArgumentException failure) {
+            throw readFailed(failure);
+        }
+        guard.checkOpen();
+        return row;
+    }
+
+    /** Leaves of large rows bypass the cache, where each would displace fifty small rows. The system's cache has them. */
+    private Optional<ByteBuffer> largeRow(BucketStore.Snapshot snapshot, byte[] key) {
+        Page<byte[], byte[]> page = snapshot.largeRows().orElseThrow();
+        while (!page.isLeaf()) {
+            int place = firstAbove(page, key);
+            long position = page.getChildPagePos(place);
+            if (DataUtils.isPageSaved(position) && DataUtils.isLeafPosition(position)) {
+                return UncachedLeaf.largeValue(snapshot.store().file().page(position), key);
+            }
+            page = child(snapshot.store(), page, place);
+        }
+        return valueIn(page, key).map(ByteBuffer::wrap);
+    }
+
+    @Override
+    public void scanKeyspace(KeyspaceVisitor visitor) {
+        BucketStore.Snapshot snapshot = content();
+        if (snapshot.largeRows().isEmpty()) {
+            scanVerified(Bucket.KEY, visitor);
+            return;
+        }
+        RowTally found = new RowTally(BucketTally.EMPTY);
+        byte[][] before = new byte[1][];
+        boolean complete = new Scan(snapshot.store(), NO_BOUND, NO_BOUND, (key, stored) -> {
+            if (before[0] != null && Arrays.compareUnsigned(before[0], key) >= 0) {
+                throw corrupt("rows of bucket key are out of order");
+            }
+            before[0] = key;
+            if (!LargeRow.isMarked(stored)) {
+                found.add(key, stored);
+                return visitor.row(key, stored);
+            }
+            LargeRow large = LargeRow.parse(stored);
+            found.add(large.digest());
+            return visitor.head(key, large.head(), large.rowBytes(), large.checksum());
+        }).below(snapshot.root(Bucket.KEY));
+        BucketTally recorded = get(Bucket.TENON, BucketTally.key(Bucket.KEY)).map(BucketTally::of).orElse(BucketTally.EMPTY);
+        if (complete && !found.value().equals(recorded)) {
+            throw corrupt("bucket key has " + found.value() + ", recorded is " + recorded);
+        }
     }
 
     /** The position of the first key above this one. In a branch, it is the child for this key: child {@code i} has the keys below key {@code i}. */
@@ -88,7 +160,8 @@ final class MvStoreView extends HeldView<BucketStore.Snapshot> {
     @Override
     protected boolean visit(Bucket bucket, byte[] from, byte[] toExclusive, RowVisitor visitor) {
         BucketStore.Snapshot snapshot = content();
-        return new Scan(snapshot.store(), from, toExclusive, visitor).below(snapshot.root(bucket));
+        RowVisitor ofStored = hasLargeRows(snapshot, bucket) ? (key, stored) -> visitor.row(key, whole(snapshot, key, stored)) : visitor;
+        return new Scan(snapshot.store(), from, toExclusive, ofStored).below(snapshot.root(bucket));
     }
 
     /** A long scan bypasses the cache: it would evict pages that other readers need, and the garbage collector would have to copy the whole store. */
@@ -184,6 +257,25 @@ final class MvStoreView extends HeldView<BucketStore.Snapshot> {
      */
     private record UncachedLeaf(byte[][] keys, byte[][] values) {
         static UncachedLeaf read(ByteBuffer page) {
+            byte[][] keys = keys(page);
+            var leaf = new UncachedLeaf(keys, CheckedValue.INSTANCE.createStorage(keys.length));
+            CheckedValue.INSTANCE.read(page, leaf.values, keys.length);
+            return leaf;
+        }
+
+        /** The value of a key in a leaf of large rows, as a part of the page. */
+        static Optional<ByteBuffer> largeValue(ByteBuffer page, byte[] key) {
+            for (byte[] other : keys(page)) {
+                ByteBuffer value = LargeValue.next(page);
+                if (Arrays.equals(other, key)) {
+                    return Optional.of(value);
+                }
+            }
+            return Optional.empty();
+        }
+
+        /** Reads up to the values. */
+        private static byte[][] keys(ByteBuffer page) {
             page.position(page.position() + Integer.BYTES + Short.BYTES);
             DataUtils.readVarInt(page);
             DataUtils.readVarInt(page);
@@ -192,10 +284,9 @@ final class MvStoreView extends HeldView<BucketStore.Snapshot> {
             if (type != DataUtils.PAGE_TYPE_LEAF) {
                 throw ByteArrayType.corrupt("a leaf has type " + type);
             }
-            var leaf = new UncachedLeaf(KeyBlock.INSTANCE.createStorage(count), CheckedValue.INSTANCE.createStorage(count));
-            KeyBlock.INSTANCE.read(page, leaf.keys, count);
-            CheckedValue.INSTANCE.read(page, leaf.values, count);
-            return leaf;
+            byte[][] keys = KeyBlock.INSTANCE.createStorage(count);
+            KeyBlock.INSTANCE.read(page, keys, count);
+            return keys;
         }
     }
 }

@@ -52,7 +52,8 @@ final class HostConnection implements Function<List<String>, List<String>> {
         List<String> command = new ArrayList<>(List.of(javaHome.resolve("bin").resolve("java").toString()));
         command.addAll(options);
         command.addAll(cache.options());
-        command.addAll(List.of("-Djava.library.path=" + server.resolve("lib/native"), "-cp",
+        Path libraries = server.resolve("lib/native");
+        command.addAll(List.of("-Djava.library.path=" + libraries + File.pathSeparator + libraries.resolve(System.getProperty("os.arch")), "-cp",
                 jars.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator)),
                 "io.tenon.embedded.host.HostProcess", server.toString()));
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);

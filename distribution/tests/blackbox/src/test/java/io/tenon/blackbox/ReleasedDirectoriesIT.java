@@ -1,18 +1,24 @@
 package io.tenon.blackbox;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonParser;
 import io.tenon.servers.CommandResult;
 import io.tenon.wire.etcdserverpb.AuthUserListRequest;
 import io.tenon.wire.etcdserverpb.AuthUserListResponse;
+import io.tenon.wire.etcdserverpb.DefragmentRequest;
 import io.tenon.wire.etcdserverpb.HashKVRequest;
 import io.tenon.wire.etcdserverpb.HashKVResponse;
 import io.tenon.wire.etcdserverpb.LeaseLeasesRequest;
 import io.tenon.wire.etcdserverpb.LeaseLeasesResponse;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -56,8 +62,52 @@ class ReleasedDirectoriesIT {
         }
     }
 
+    /** The way back from format 2 is a swap to an engine whose format the earlier release has, too. */
+    @Test
+    void mvstoreKeepsFormat1UntilASwapMigratesIt() throws Exception {
+        Path data = unpack("cc6c32ad", "mvstore");
+        try (TenonServer server = TenonServer.start(data, "--name", "mvstore"); EtcdClient client = new EtcdClient(server)) {
+            long revision = client.putOk("large", EtcdClient.bytes("pod ".repeat(100_000)));
+            long hash = hashOf(client);
+            client.ok("Maintenance/Defragment", DefragmentRequest.getDefaultInstance());
+            assertManifest(data, "engine=mvstore\nformat=1\n");
+            assertFalse(server.shell().run("storage").ok().contains("compressed"));
+
+            server.shell().run("storage swap mvstore --wait").ok();
+            assertManifest(data, "engine=mvstore\nformat=2\n");
+            assertState(client, revision, hash);
+            CommandResult again = server.shell().runAll(List.of("storage", "storage swap mvstore"));
+            assertTrue(again.output().contains("compressed to") && again.output().contains("its store has the newest format"), again.output());
+
+            server.shell().run("storage swap bolt --wait").ok();
+            assertManifest(data, "engine=bolt\nformat=1\n");
+            assertState(client, revision, hash);
+        }
+    }
+
+    /** The process that wrote this directory was killed. It has compressed rows, a large row that is not compressed, and small ones. */
+    @Test
+    void mvstoreOfFormat2IsServed() throws Exception {
+        Path data = unpack(Path.of("src/test/resources/formats/mvstore-2.tar.gz"), "mvstore");
+        try (TenonServer server = TenonServer.start(data, "--name", "mvstore"); EtcdClient client = new EtcdClient(server)) {
+            assertState(client, 28, 2626756155L);
+        }
+    }
+
+    private static void assertManifest(Path data, String lines) throws IOException {
+        String manifest = Files.readString(data.resolve("member/tenon/MANIFEST"));
+        assertTrue(manifest.contains(lines), manifest);
+    }
+
+    private static long hashOf(EtcdClient client) throws Exception {
+        return Integer.toUnsignedLong(HashKVResponse.parseFrom(client.ok("Maintenance/HashKV", HashKVRequest.getDefaultInstance())).getHash());
+    }
+
     private Path unpack(String release, String engine) {
-        Path archive = Path.of("src/test/resources/released", release, engine + ".tar.gz");
+        return unpack(Path.of("src/test/resources/released", release, engine + ".tar.gz"), engine);
+    }
+
+    private Path unpack(Path archive, String engine) {
         CommandResult.of("tar", "--no-same-owner", "-xzf", archive.toString(), "-C", folder.toString()).ok();
         return folder.resolve(engine);
     }

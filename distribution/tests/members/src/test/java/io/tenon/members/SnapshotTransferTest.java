@@ -10,7 +10,10 @@ import io.tenon.api.consensus.Message;
 import io.tenon.api.consensus.SnapshotOutcome;
 import io.tenon.api.kv.RangeResult;
 import io.tenon.cluster.EtcdDatabase;
+import io.tenon.runtime.member.storage.Manifest;
+import io.tenon.servers.FileTree;
 import io.tenon.spi.state.StateMachine;
+import io.tenon.spi.storage.EngineOptions;
 import io.tenon.spi.storage.StorageEngine;
 import io.tenon.spi.transport.OutgoingSnapshot;
 import io.tenon.storage.memory.MemoryEngine;
@@ -24,6 +27,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.SequenceInputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -84,6 +88,34 @@ class SnapshotTransferTest {
         assertEquals(1, behind.read("after4", true).answer().count());
         assertEquals(List.of("2-" + engine.id()), behind.folders());
         assertEquals(List.of(), behind.receivedDatabases());
+    }
+
+    /** A rolling upgrade must not take the way back from a member that happens to fall behind. */
+    @Test
+    void snapshotKeepsTheFormatOfTheStore() throws Exception {
+        Path engines = Files.createDirectories(folder.resolve("c/member/tenon"));
+        start(new MvStoreEngine());
+        cluster.member("c").stop();
+        cluster.kill("c");
+        FileTree.remove(engines.resolve("1-mvstore"));
+        new MvStoreEngine().create(Files.createDirectory(engines.resolve("1-mvstore")), new EngineOptions(0, true), 1).close();
+        new Manifest("mvstore", 1, 1).write(engines);
+        cluster.start("c", folder.resolve("c"));
+        cluster.fallBehind("c");
+        cluster.heal("c");
+        cluster.converge();
+        assertEquals(Optional.of(new Manifest("mvstore", 1, 2)), Manifest.read(engines));
+        assertEquals(0, savedBytesAfterLargePut(cluster.member("c")));
+        assertTrue(savedBytesAfterLargePut(cluster.member("a")) > 0);
+    }
+
+    private long savedBytesAfterLargePut(InProcessMember member) {
+        cluster.until("it is put", cluster.leader().put("large", "x".repeat(10_000))::done);
+        cluster.converge();
+        for (int round = 0; round < 200; round++) {
+            cluster.round();
+        }
+        return member.parts.storage().size().savedBytes();
     }
 
     @Test

@@ -28,6 +28,16 @@ public interface EngineView extends AutoCloseable {
      */
     void scanVerified(Bucket bucket, RowVisitor visitor);
 
+    /**
+     * As {@link #scanVerified} for {@link Bucket#KEY}, but an engine may pass heads in the place of large rows. Their values are then neither read nor
+     * checked.
+     *
+     * @throws EngineCorruptException rows are missing, added or changed
+     */
+    default void scanKeyspace(KeyspaceVisitor visitor) {
+        scanVerified(Bucket.KEY, visitor);
+    }
+
     /** Rows in a bucket. */
     long count(Bucket bucket);
 

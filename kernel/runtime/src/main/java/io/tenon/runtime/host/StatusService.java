@@ -68,7 +68,8 @@ final class StatusService implements StatusBoard {
         NodeParts parts = now.parts();
         EngineSize size = parts.storage().size();
         StorageStatus storage = new StorageStatus(parts.generations().engineId(),
-                parts.storage().attached() ? StorageStatus.State.ATTACHED : StorageStatus.State.DETACHED, size.allocatedBytes(), size.inUseBytes());
+                parts.storage().attached() ? StorageStatus.State.ATTACHED : StorageStatus.State.DETACHED,
+                size.uncompressed().allocatedBytes(), size.uncompressed().inUseBytes(), size.allocatedBytes());
         return new NodeStatus.Running(parts.identity(), parts.consensus().get().map(Consensus::status), parts.applyLoop().applied().index(),
                 services.slots().history().revision(), storage);
     }

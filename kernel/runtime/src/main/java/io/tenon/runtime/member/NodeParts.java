@@ -46,6 +46,8 @@ public final class NodeParts {
     private static final long BATCH_BYTES = 16L << 20;
     /** Share of the heap that unsaved rows may take. */
     private static final long TAIL_SHARE_OF_HEAP = 8;
+    /** After a stall of the engine, all unsaved rows become one commit. It needs twice its size on the disk. */
+    private static final long MAX_TAIL_BYTES = 256L << 20;
     /** Share of the heap that payloads of proposals may take; each is there a second time as the decoded request. */
     private static final long PROPOSALS_SHARE_OF_HEAP = 16;
 
@@ -74,10 +76,11 @@ public final class NodeParts {
         long requestTimeoutNanos = config.timing().requestTimeout().toNanos();
         NodeConfig.Storage options = config.storage();
         storage = new StorageCoordinator(host, new StorageCoordinator.BatchLimits(options.batchInterval().toNanos(), options.batchLimit(), BATCH_BYTES,
-                heapBytes / TAIL_SHARE_OF_HEAP), this::runOnApplyLoop);
+                Math.min(heapBytes / TAIL_SHARE_OF_HEAP, MAX_TAIL_BYTES)), this::runOnApplyLoop);
         messageRouter = new MessageRouter(this::sendSnapshot, this::peerUnreachable);
         // The rows count against the quota, not the space that the engine will reuse.
-        QuotaGate quota = new QuotaGate(options.quotaBytes(), () -> storage.size().inUseBytes(), () -> machines.alarms().active(AlarmType.NOSPACE),
+        QuotaGate quota = new QuotaGate(options.quotaBytes(), () -> storage.size().uncompressed().inUseBytes(),
+                () -> machines.alarms().active(AlarmType.NOSPACE),
                 this::raiseNoSpaceAlarm);
         pipeline = new ProposalPipeline(new RequestCodec(config.compat()), new RequestIds(identity.memberId(), environment.wallMillis().getAsLong()),
                 new ProposalPipeline.Bounds(config.limits().maxRequestBytes(), requestTimeoutNanos, ProposalPipeline.Bounds.MOST_WAITING,

@@ -46,9 +46,11 @@ public final class StorageMetrics implements MetricSource {
         parts.swaps.progress().ifPresent(swap -> swap(sink, swap));
     }
 
+    /** etcd's metrics have the sizes that the quota counts, because alerts compare them with it. */
     private static void size(MetricSink sink, StorageStatus storage) {
-        sink.gauge("etcd_mvcc_db_total_size_in_bytes", "Bytes that the store takes on disk.", storage.allocatedBytes());
-        sink.gauge("etcd_mvcc_db_total_size_in_use_in_bytes", "Bytes of the store that hold rows.", storage.inUseBytes());
+        sink.gauge("etcd_mvcc_db_total_size_in_bytes", "Bytes that the store would take on disk without compression.", storage.allocatedBytes());
+        sink.gauge("etcd_mvcc_db_total_size_in_use_in_bytes", "Bytes of the store that hold rows, without compression.", storage.inUseBytes());
+        sink.gauge("tenon_storage_disk_bytes", "Bytes that the store takes on disk.", storage.diskBytes());
         sink.gauge("tenon_storage_attached", "1 while the bundle of the storage engine is there; without it rows wait in memory.",
                 storage.state() == StorageStatus.State.ATTACHED ? 1 : 0, "engine", storage.engine());
     }

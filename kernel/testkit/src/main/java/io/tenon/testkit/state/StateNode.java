@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -63,7 +64,12 @@ public final class StateNode {
     }
 
     public void restore() {
-        TablesView view = new TablesView(tables.copy(), mark);
+        restore(UnaryOperator.identity());
+    }
+
+    /** Like {@link #restore()}, from a view that a test has wrapped. */
+    public void restore(UnaryOperator<EngineView> wrapped) {
+        EngineView view = wrapped.apply(new TablesView(tables.copy(), mark));
         machines.forEach(machine -> machine.restore(view, ports));
         publish();
     }

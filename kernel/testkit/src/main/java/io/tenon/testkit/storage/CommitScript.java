@@ -1,15 +1,19 @@
 package io.tenon.testkit.storage;
 
+import com.google.protobuf.ByteString;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineException;
 import io.tenon.spi.storage.EngineSession;
+import io.tenon.wire.mvccpb.KeyValue;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.SplittableRandom;
 
 /** Commits made from a seed: the n-th is always the same, so the state after any of them can be computed again. */
 public final class CommitScript {
     private static final int KEYS = 600;
+    private static final int LARGE_ROW_ODDS = 40;
     private static final Bucket[] BUCKETS = {Bucket.KEY, Bucket.KEY, Bucket.KEY, Bucket.LEASE, Bucket.AUTH_USERS, Bucket.ALARM};
 
     private final long seed;
@@ -36,7 +40,7 @@ public final class CommitScript {
             if (!revision && random.nextInt(3) == 0) {
                 batch.delete(bucket, key);
             } else {
-                batch.put(bucket, key, value(random));
+                batch.put(bucket, key, random.nextInt(LARGE_ROW_ODDS) == 0 ? largeRow(random) : value(random));
             }
         }
         return batch;
@@ -53,6 +57,15 @@ public final class CommitScript {
         byte[] value = new byte[random.nextInt(200) == 0 ? random.nextInt(40_000) : random.nextInt(400)];
         random.nextBytes(value);
         return value;
+    }
+
+    /** A row of the keyspace with a value of some kilobytes, which an engine may compress or store apart. Most values can be compressed. */
+    private static byte[] largeRow(SplittableRandom random) {
+        byte[] value = new byte[2_000 + random.nextInt(4_000)];
+        random.nextBytes(value);
+        Arrays.fill(value, random.nextInt(value.length), value.length, (byte) 'x');
+        return KeyValue.newBuilder().setKey(ByteString.copyFromUtf8("/large/" + random.nextInt(KEYS))).setModRevision(random.nextLong(Long.MAX_VALUE))
+                .setValue(ByteString.copyFrom(value)).setLease(random.nextInt(3) - 1).build().toByteArray();
     }
 
     private static byte[] revision(long number) {

@@ -1,18 +1,24 @@
 package io.tenon.testkit.storage;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.BucketTally;
 import io.tenon.spi.storage.EngineView;
+import io.tenon.spi.storage.KeyspaceVisitor;
 import io.tenon.spi.storage.SealedBatch;
+import io.tenon.wire.mvccpb.KeyValue;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.HexFormat;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.zip.CRC32C;
 
 /** The slow, obvious store that engines are compared with. A copy is the state at a commit. */
 public final class ModelStore {
@@ -72,7 +78,48 @@ public final class ModelStore {
                 compare(bucket, view, found);
             }
         }
+        compareHeads(view, found);
         return found;
+    }
+
+    /** {@link EngineView#scanKeyspace} must give each row once, whole or as its head. */
+    private void compareHeads(EngineView view, List<String> found) {
+        Iterator<Map.Entry<byte[], byte[]>> expected = rows(Bucket.KEY).entrySet().iterator();
+        view.scanKeyspace(new KeyspaceVisitor() {
+            @Override
+            public boolean row(byte[] key, byte[] value) {
+                return next(key, row -> Arrays.equals(row, value));
+            }
+
+            @Override
+            public boolean head(byte[] key, byte[] head, int rowBytes, int checksum) {
+                return next(key, row -> {
+                    CRC32C crc = new CRC32C();
+                    crc.update(key);
+                    crc.update(row);
+                    return rowBytes == row.length && checksum == (int) crc.getValue() && (Arrays.equals(head, row) || Arrays.equals(head, withoutValue(row)));
+                });
+            }
+
+            private boolean next(byte[] key, Predicate<byte[]> matches) {
+                Map.Entry<byte[], byte[]> row = expected.hasNext() ? expected.next() : null;
+                if (row == null || !Arrays.equals(row.getKey(), key) || !matches.test(row.getValue())) {
+                    found.add("the scan of the keyspace has a wrong row or head at " + hex(key));
+                }
+                return true;
+            }
+        });
+        if (expected.hasNext()) {
+            found.add("the scan of the keyspace ends before " + hex(expected.next().getKey()));
+        }
+    }
+
+    private static byte[] withoutValue(byte[] row) {
+        try {
+            return KeyValue.parseFrom(row).toBuilder().clearValue().build().toByteArray();
+        } catch (InvalidProtocolBufferException noKeyValue) {
+            return row;
+        }
     }
 
     private void compare(Bucket bucket, EngineView view, List<String> found) {

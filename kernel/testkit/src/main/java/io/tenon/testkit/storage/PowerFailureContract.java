@@ -42,6 +42,11 @@ public abstract class PowerFailureContract {
         return engine(FileDisk::open);
     }
 
+    /** Creates the store that each test begins with. */
+    protected EngineSession create(Path store) throws EngineException {
+        return engine().open(store, OPTIONS);
+    }
+
     /** Checks the files of a store by other means than the engine. */
     protected void checkFiles(Path store) throws IOException {
         // Most formats have no other reader.
@@ -56,7 +61,7 @@ public abstract class PowerFailureContract {
     protected final Path begin() throws EngineException {
         Path begin = temp.resolve("begin");
         if (!Files.exists(begin)) {
-            engine().open(begin, OPTIONS).close();
+            create(begin).close();
         }
         return begin;
     }

@@ -42,18 +42,49 @@ public final class BlockFileStore extends RandomAccessStore {
     private final EarlySync early;
     private volatile long unsyncedBytes;
     private boolean opening = true;
+    /** The version of the newest chunk whose commit has returned: now, and at the last sync. MVStore also syncs in the middle of a commit. */
+    private long committedVersion;
+    private long durableVersion;
+    /** True until a commit of this session is durable, which lets a later search recognize abandoned chunks ({@link OpenPlan}). */
+    private boolean syncsNextCommit = true;
     private List<SFChunk> cleaned = List.of();
 
+    /** How the state of a file that was not closed is found. */
+    public enum Recovery {
+        /** At the commit that the header names, if there is one and its own chunk is complete; otherwise by a search. */
+        BY_HEADER,
+        /** By reading the whole file. */
+        BY_SEARCH
+    }
+
     /**
-     * @param settings as of MVStore's builder: {@code cacheSize}, {@code pageSplitSize}
-     * @param synced   false if the operator has disabled syncs
+     * How a file is opened.
+     *
+     * @param formatOfNewFile applies if the file is empty
+     * @param synced          false if the operator has disabled syncs
      */
-    public BlockFileStore(StoreDisk disk, Map<String, Object> settings, boolean synced) throws IOException {
+    public record Mode(FileFormat formatOfNewFile, Recovery recovery, boolean synced) {
+    }
+
+    /** The commit that the header names is incomplete, as after a power failure. Nothing was written, and the file can be opened by a search. */
+    public static final class IncompleteCommitException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        private IncompleteCommitException(Throwable cause) {
+            super(cause.getMessage(), cause);
+        }
+    }
+
+    /** @param settings as of MVStore's builder: {@code cacheSize}, {@code pageSplitSize} */
+    public BlockFileStore(StoreDisk disk, Map<String, Object> settings, Mode mode) throws IOException {
         super(new HashMap<>(settings));
         this.disk = disk;
-        this.synced = synced;
-        blocks = new Blocks(disk);
-        openPlan = new OpenPlan(blocks, disk.sizeBytes());
+        synced = mode.synced;
+        blocks = new Blocks(disk, Blocks.formatOf(disk).orElse(mode.formatOfNewFile));
+        openPlan = new OpenPlan(blocks, disk.sizeBytes(), mode.recovery);
+        if (format() == FileFormat.V2) {
+            blocks.beginSessionAfter(openPlan.lastSession());
+        }
         early = new EarlySync(disk::sync);
         init(disk.toString(), false);
         setRetentionTime(RELEASE_AT_ONCE);
@@ -63,24 +94,62 @@ public final class BlockFileStore extends RandomAccessStore {
     /**
      * Opens MVStore on this file. Marks the file as open, so that it does not count as closed. Invalidates chunks that are newer than the state that MVStore
      * has chosen, since the next ones get the same numbers. Durable on return.
+     *
+     * @throws IncompleteCommitException only with {@link Recovery#BY_HEADER}
      */
     public MVStore openStore(MVStore.Builder builder) throws IOException {
+        MVStore store;
+        List<Long> newer;
         try {
-            MVStore store = builder.fileStore(this).autoCommitDisabled().autoCommitBufferSize(0).open();
+            store = builder.fileStore(this).autoCommitDisabled().autoCommitBufferSize(0).open();
             opening = false;
-            for (long block : openPlan.newerThan(lastChunkVersion())) {
-                disk.write(ByteBuffer.allocate(Blocks.STORED_BYTES), block * Blocks.STORED_BYTES);
-                unsyncedBytes += Blocks.STORED_BYTES;
+            newer = openPlan.newerThan(newestChunk());
+        } catch (OpenPlan.LostStateError | RuntimeException | AssertionError failure) {
+            if (openPlan.followsPointer()) {
+                throw new IncompleteCommitException(failure);
             }
-            if (openPlan.wasClosed()) {
-                writeFully((SFChunk) null, 0, OpenPlan.headerWithoutPointer());
+            if (failure instanceof OpenPlan.LostStateError) {
+                throw DataUtils.newMVStoreException(DataUtils.ERROR_FILE_CORRUPT, "{0}", failure.getMessage());
             }
-            beforeCommit();
-            sync();
-            return store;
-        } catch (OpenPlan.LostStateError lost) {
-            throw DataUtils.newMVStoreException(DataUtils.ERROR_FILE_CORRUPT, "{0}", lost.getMessage());
+            throw failure;
         }
+        committedVersion = lastChunkVersion();
+        for (long block : newer) {
+            disk.write(ByteBuffer.allocate(Blocks.STORED_BYTES), block * Blocks.STORED_BYTES);
+        }
+        if (openPlan.wasLeftOpen()) {
+            // After a kill, the chosen state may be in the system's cache alone.
+            unsyncedBytes++;
+        }
+        sync();
+        if (format() == FileFormat.V2) {
+            writeOpenHeader();
+        } else if (openPlan.wasClosed()) {
+            write(0, OpenHeader.withoutPointer());
+        }
+        beforeCommit();
+        sync();
+        return store;
+    }
+
+    public FileFormat format() {
+        return blocks.format();
+    }
+
+    /** Lets the header point to the commit that MVStore has just written. */
+    public void afterCommit() {
+        if (format() == FileFormat.V2 && lastChunkVersion() > committedVersion) {
+            committedVersion = lastChunkVersion();
+            writeOpenHeader();
+            if (syncsNextCommit) {
+                sync();
+                syncsNextCommit = false;
+            }
+        }
+    }
+
+    private void writeOpenHeader() {
+        newestChunk().ifPresent(chunk -> write(0, new OpenHeader(chunk.block, chunk.id, chunk.version, durableVersion).toBlocks()));
     }
 
     /** Called by MVStore with the description in the head of a chunk, which lacks the position, or in a state. */
@@ -163,7 +232,15 @@ public final class BlockFileStore extends RandomAccessStore {
         if (position == 0 && OpenPlan.saysClosed(source)) {
             // Data must be on disk before a header marks it as complete.
             sync();
+        } else if (position == 0 && format() == FileFormat.V2 && size() > 0) {
+            // The header of an open file is written by afterCommit.
+            return;
         }
+        write(position, source);
+    }
+
+    private void write(long position, ByteBuffer source) {
+        int length = source.remaining();
         setSize(Math.max(size(), position + length));
         try {
             blocks.write(position / Blocks.DATA_BYTES, source);
@@ -190,6 +267,7 @@ public final class BlockFileStore extends RandomAccessStore {
             }
         }
         unsyncedBytes = 0;
+        durableVersion = committedVersion;
     }
 
     @Override
@@ -274,8 +352,8 @@ public final class BlockFileStore extends RandomAccessStore {
 
     /**
      * Whole blocks on a disk: {@value #DATA_BYTES} bytes of data, the number of their write (8 bytes), the position within that write (4), and a CRC-32C (4)
-     * over all of this and the number of the block. This detects a changed bit, a block of an older write within a newer one, and a block at the wrong
-     * position. Written by the owner of the session; read by any thread.
+     * over all of this and the number of the block, and in format 2 the format's number. This detects a changed bit, a block of an older write within a newer
+     * one, and a block at the wrong position. Written by the owner of the session; read by any thread.
      */
     static final class Blocks {
         static final int DATA_BYTES = 4096;
@@ -287,19 +365,55 @@ public final class BlockFileStore extends RandomAccessStore {
         static final int STORED_BYTES = CRC_AT + Integer.BYTES;
         private static final int STAGE_BLOCKS = 256;
 
+        /** In format 2 the number of a write has the number of its session above these bits. */
+        private static final int WRITE_BITS = 40;
+        /** A new file begins with a random session below this one, which leaves numbers for four million more. */
+        private static final long MAX_FIRST_SESSION = 1L << 22;
+
         private final StoreDisk disk;
+        private final FileFormat format;
         private final ByteBuffer stage = ByteBuffer.allocateDirect(STAGE_BLOCKS * STORED_BYTES);
         /** Starts at a random number and counts up, so that no two writes to a file have the same number. */
         private long writeNumber = ThreadLocalRandom.current().nextLong();
 
-        Blocks(StoreDisk disk) {
+        Blocks(StoreDisk disk, FileFormat format) {
             this.disk = disk;
+            this.format = format;
+        }
+
+        /** The format by which the first intact block is intact; empty if the file has none. */
+        static Optional<FileFormat> formatOf(StoreDisk disk) throws IOException {
+            ByteBuffer stored = ByteBuffer.allocate(STORED_BYTES);
+            long count = disk.sizeBytes() / STORED_BYTES;
+            for (long block = 0; block < count; block++) {
+                disk.read(stored.clear(), block * STORED_BYTES);
+                for (FileFormat format : FileFormat.values()) {
+                    if (stored.getInt(CRC_AT) == crc(format, stored, 0, block)) {
+                        return Optional.of(format);
+                    }
+                }
+            }
+            return Optional.empty();
+        }
+
+        FileFormat format() {
+            return format;
+        }
+
+        /** @param last the highest session in the file, or 0 if the file is new */
+        private void beginSessionAfter(long last) {
+            ThreadLocalRandom random = ThreadLocalRandom.current();
+            writeNumber = (last == 0 ? random.nextLong(1, MAX_FIRST_SESSION) : last + 1) << WRITE_BITS | random.nextLong(1L << WRITE_BITS - 1);
         }
 
         /** The write of a block, and its position within that write. */
         record Origin(long write, int place) {
             boolean follows(Origin before) {
                 return write == before.write && place == before.place + 1;
+            }
+
+            long session() {
+                return write >>> WRITE_BITS;
             }
         }
 
@@ -312,7 +426,7 @@ public final class BlockFileStore extends RandomAccessStore {
                 while (source.hasRemaining() && stage.hasRemaining()) {
                     int start = stage.position();
                     stage.put(source.slice(source.position(), DATA_BYTES)).putLong(writeNumber).putInt((int) (block - first));
-                    stage.putInt(crc(stage, start, block));
+                    stage.putInt(crc(format, stage, start, block));
                     source.position(source.position() + DATA_BYTES);
                     block++;
                 }
@@ -320,17 +434,21 @@ public final class BlockFileStore extends RandomAccessStore {
             }
         }
 
-        private static int crc(ByteBuffer stored, int start, long block) {
+        private static int crc(FileFormat format, ByteBuffer stored, int start, long block) {
             CRC32C crc = new CRC32C();
             crc.update(stored.slice(start, CRC_AT));
             for (int shift = 56; shift >= 0; shift -= 8) {
                 crc.update((int) (block >>> shift) & 0xFF);
             }
+            if (format != FileFormat.V1) {
+                // A version that knows only format 1 finds no intact block, so it neither reads nor changes the file.
+                crc.update(format.number());
+            }
             return (int) crc.getValue();
         }
 
-        static boolean isIntact(ByteBuffer stored, int start, long block) {
-            return stored.getInt(start + CRC_AT) == crc(stored, start, block);
+        boolean isIntact(ByteBuffer stored, int start, long block) {
+            return stored.getInt(start + CRC_AT) == crc(format, stored, start, block);
         }
 
         static Origin origin(ByteBuffer stored, int start) {

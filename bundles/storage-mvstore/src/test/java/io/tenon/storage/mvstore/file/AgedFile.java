@@ -12,6 +12,7 @@ import org.h2.mvstore.SFChunk;
 
 /** Changes a closed store as years, or a wrong clock, would have done. The rows stay the same. */
 public final class AgedFile {
+    static final BlockFileStore.Mode MODE = new BlockFileStore.Mode(FileFormat.V2, BlockFileStore.Recovery.BY_SEARCH, true);
     private AgedFile() {
     }
 
@@ -36,7 +37,7 @@ public final class AgedFile {
 
     /** Makes a commit that changes no row. */
     private static void change(Path data, Consumer<BlockFileStore> change) throws IOException {
-        BlockFileStore file = new BlockFileStore(FileDisk.open(data), Map.of(), true);
+        BlockFileStore file = new BlockFileStore(FileDisk.open(data), Map.of(), MODE);
         MVStore store = file.openStore(new MVStore.Builder());
         SFChunk last = file.newestChunk().orElseThrow();
         change.accept(file);

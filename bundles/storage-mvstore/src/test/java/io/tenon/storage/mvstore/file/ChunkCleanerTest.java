@@ -39,7 +39,7 @@ class ChunkCleanerTest {
     @Test
     void fewSmallChunksAreNotCleaned() throws Exception {
         try (StoreDisk disk = FileDisk.open(folder.resolve("data"))) {
-            BlockFileStore file = new BlockFileStore(disk, Map.of(), false);
+            BlockFileStore file = new BlockFileStore(disk, Map.of(), AgedFile.MODE);
             chunk(file, 2_000, 90);
             for (int i = 0; i < 3; i++) {
                 chunk(file, 4, 40);

@@ -15,14 +15,24 @@ public final class RowTally {
     }
 
     public void add(byte[] key, byte[] value) {
+        add(RowDigest.of(key, value));
+    }
+
+    /** Adds a row whose {@link RowDigest} is known. */
+    public void add(long rowDigest) {
         rows++;
-        digest += RowDigest.of(key, value);
+        digest += rowDigest;
         changed = true;
     }
 
     public void remove(byte[] key, byte[] value) {
+        remove(RowDigest.of(key, value));
+    }
+
+    /** Removes a row whose {@link RowDigest} is known. */
+    public void remove(long rowDigest) {
         rows--;
-        digest -= RowDigest.of(key, value);
+        digest -= rowDigest;
         changed = true;
     }
 

@@ -73,6 +73,7 @@ public final class ApplyLoop implements Loop, CommitSink {
     private volatile LogMark applied;
     /** Readers see everything up to this index, which is {@link #NOTHING} while state is replaced. Written by this loop alone. */
     private volatile long shown = NOTHING;
+    private long appliedBytes;
     private long leader;
     private List<Entry> current = List.of();
     private int next;
@@ -152,6 +153,11 @@ public final class ApplyLoop implements Loop, CommitSink {
     /** Place of the last applied entry. Thread-safe. */
     public LogMark applied() {
         return applied;
+    }
+
+    /** Bytes of all entries that were applied since the start. Called on this loop only. */
+    public long appliedBytes() {
+        return appliedBytes;
     }
 
     /**
@@ -476,6 +482,7 @@ public final class ApplyLoop implements Loop, CommitSink {
                 tickAtNanos = nowNanos;
             }
             applied = mark;
+            appliedBytes += entry.data().size();
         }
         return done;
     }

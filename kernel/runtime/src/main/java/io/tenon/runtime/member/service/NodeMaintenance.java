@@ -100,7 +100,7 @@ public final class NodeMaintenance implements Maintenance, LocalHealth {
     }
 
     private StatusResponse statusOf(NodeParts parts) {
-        EngineSize size = parts.storage().size();
+        EngineSize size = parts.storage().size().uncompressed();
         long revision = parts.machines().complete() ? parts.machines().keyspace().revision() : 0;
         StatusResponse.Builder status = StatusResponse.newBuilder().setHeader(parts.headers().of(revision))
                 .setVersion(config.compat().serverVersion()).setDbSize(size.allocatedBytes()).setDbSizeInUse(size.inUseBytes())

@@ -6,7 +6,9 @@ import io.tenon.spi.storage.EngineCorruptException;
 import io.tenon.spi.storage.EngineException;
 import io.tenon.spi.storage.EngineOptions;
 import io.tenon.spi.storage.EngineSession;
+import io.tenon.spi.storage.OlderFormatWriter;
 import io.tenon.spi.storage.StorageEngine;
+import io.tenon.spi.storage.WholeStoreFlusher;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -65,6 +67,11 @@ public final class EngineGenerations {
     /** The lock for filling a generation. */
     public GenerationLock lock() {
         return lock;
+    }
+
+    /** True if a flush costs as much as the store is large. Thread-safe. */
+    public boolean flushesWholeStore() {
+        return engine.filter(WholeStoreFlusher.class::isInstance).isPresent();
     }
 
     /** Thread-safe. */
@@ -139,22 +146,34 @@ public final class EngineGenerations {
         return engine.orElseThrow(() -> new EngineException("the storage engine's bundle is away"));
     }
 
-    /** Makes the folder of a new generation for the current engine, and opens an empty store in it. */
+    /** Makes the folder of a new generation for the current engine, and opens an empty store in it, in the current format if the engine can. */
     public Opened begin() throws IOException {
-        return begin(present());
+        StorageEngine with = present();
+        return begin(with, directory.manifest().map(current -> formatAfter(current, with)).orElse(with.formatVersion()));
     }
 
-    /** As above, for another engine. */
-    public synchronized Opened begin(StorageEngine with) throws IOException {
+    /** The format of a generation that a snapshot fills. */
+    private static int formatAfter(Manifest current, StorageEngine engine) {
+        return engine instanceof OlderFormatWriter writer && writer.writesFormat(current.formatVersion()) ? current.formatVersion() : engine.formatVersion();
+    }
+
+    /** As {@link #begin()}, for any engine and in its newest format. */
+    public Opened begin(StorageEngine with) throws IOException {
+        return begin(with, with.formatVersion());
+    }
+
+    private synchronized Opened begin(StorageEngine with, int formatVersion) throws IOException {
         long newest = directory.manifest().map(Manifest::generation).orElse(0L);
         for (Path folder : directory.folders()) {
             newest = Math.max(newest, parse(folder).map(Manifest::generation).orElse(0L));
         }
-        Manifest next = new Manifest(with.id(), with.formatVersion(), newest + 1);
+        Manifest next = new Manifest(with.id(), formatVersion, newest + 1);
         directory.create(directory.folder(next));
         boolean open = false;
         try {
-            Opened opened = new Opened(next, with.open(directory.folder(next), options), with);
+            Path folder = directory.folder(next);
+            Opened opened = new Opened(next, with instanceof OlderFormatWriter writer ? writer.create(folder, options, formatVersion)
+                    : with.open(folder, options), with);
             open = true;
             return opened;
         } finally {
@@ -209,7 +228,7 @@ public final class EngineGenerations {
         for (Manifest candidate : newer) {
             Optional<EngineSession> session = tryOpen(candidate);
             if (session.isPresent() && session.get().applied().equals(mark)) {
-                return Optional.of(new Opened(withFormat(candidate), session.get(), present()));
+                return Optional.of(new Opened(withFormat(candidate, current), session.get(), present()));
             }
             if (session.isPresent()) {
                 session.get().close();
@@ -243,8 +262,8 @@ public final class EngineGenerations {
      * The format is not in the folder's name; the version of the bundle that finishes an installation is the one that received the snapshot,
      * or a newer one.
      */
-    private Manifest withFormat(Manifest named) throws EngineException {
-        return new Manifest(named.engine(), present().formatVersion(), named.generation());
+    private Manifest withFormat(Manifest named, Manifest current) throws EngineException {
+        return new Manifest(named.engine(), formatAfter(current, present()), named.generation());
     }
 
     /** A folder that was being filled during a crash may be in any state. */

@@ -3,6 +3,7 @@ package io.tenon.runtime.member.storage;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineView;
+import io.tenon.spi.storage.KeyspaceVisitor;
 import io.tenon.spi.storage.RowVisitor;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -48,6 +49,11 @@ public final class ViewCounter {
         @Override
         public void scanVerified(Bucket bucket, RowVisitor visitor) {
             view.scanVerified(bucket, visitor);
+        }
+
+        @Override
+        public void scanKeyspace(KeyspaceVisitor visitor) {
+            view.scanKeyspace(visitor);
         }
 
         @Override

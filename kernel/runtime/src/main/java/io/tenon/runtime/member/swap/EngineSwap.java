@@ -170,7 +170,7 @@ final class EngineSwap implements Loop, SessionReplacement {
             return;
         }
         source = Optional.of(new Source(view));
-        total = new Amount(RowCursor.count(view), node.storage().size().inUseBytes());
+        total = new Amount(RowCursor.count(view), node.storage().size().uncompressed().inUseBytes());
         LOG.info("swap copies from={} to={} generation={} applied-index={} rows={}", before.engine(), plan.engine(), target.manifest().generation(),
                 view.applied().index(), total.rows());
     }

@@ -37,13 +37,14 @@ public final class SwapRunner {
     /** @throws SwapRefusedException it cannot begin; the message says what the operator can do */
     public SwapCheck check(StorageEngine target, SwapPlan plan) throws SwapRefusedException {
         String from = node.generations().engineId();
-        if (target.id().equals(from)) {
-            throw new SwapRefusedException("engine " + from + " serves already");
+        // A swap to the same engine migrates the store to the engine's newest format.
+        if (target.id().equals(from) && storedFormat() >= target.formatVersion()) {
+            throw new SwapRefusedException("engine " + from + " serves already, and its store has the newest format");
         }
         if (!node.storage().attached()) {
             throw new SwapRefusedException("the bundle of engine " + from + " is away; start it first");
         }
-        EngineSize size = node.storage().size();
+        EngineSize size = node.storage().size().uncompressed();
         SwapCheck check = new SwapCheck(from, target.id(), rows(),
                 size.inUseBytes() * SPACE_PERCENT / 100 + LEAST_SPOOL_BYTES + SwapTarget.RESERVE_BYTES, freeBytes(),
                 Duration.ofMillis(size.inUseBytes() * 2 * 1000 / plan.bytesPerSecond()));
@@ -52,6 +53,14 @@ public final class SwapRunner {
                     + mib(check.neededBytes()));
         }
         return check;
+    }
+
+    private int storedFormat() throws SwapRefusedException {
+        try {
+            return node.generations().directory().manifest().orElseThrow().formatVersion();
+        } catch (IOException failure) {
+            throw new SwapRefusedException("cannot read MANIFEST: " + failure.getMessage());
+        }
     }
 
     private static long mib(long bytes) {

@@ -1,0 +1,58 @@
+package io.tenon.storage.mvstore;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.tenon.spi.storage.EngineException;
+import io.tenon.spi.storage.EngineOptions;
+import io.tenon.spi.storage.EngineSession;
+import io.tenon.spi.storage.EngineView;
+import io.tenon.spi.storage.session.StoreDisk;
+import io.tenon.testkit.storage.CommitScript;
+import io.tenon.testkit.storage.PowerFailureContract;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A store keeps its format, so that the release that wrote it can still open it. */
+class FormatsTest {
+    private static final EngineOptions OPTIONS = new EngineOptions(1 << 20, false);
+
+    @Test
+    void storeOfFormat1IsNotCompressedByLaterWrites(@TempDir Path folder) throws Exception {
+        CommitScript script = new CommitScript(1, 80);
+        try (EngineSession session = new MvStoreEngine().create(folder.resolve("1"), OPTIONS, 1)) {
+            script.commit(session, 1, 10);
+        }
+        try (EngineSession old = new MvStoreEngine().open(folder.resolve("1"), OPTIONS);
+                EngineSession fresh = new MvStoreEngine().open(folder.resolve("2"), OPTIONS)) {
+            script.commit(old, 11, 20);
+            old.defragment();
+            script.commit(old, 21, 30);
+            script.commit(fresh, 1, 30);
+            assertEquals(0, old.size().savedBytes());
+            assertTrue(fresh.size().savedBytes() > 0, fresh.size().toString());
+            try (EngineView view = old.view()) {
+                assertEquals(List.of(), script.model(30).differences(view));
+            }
+        }
+    }
+
+    /** The search of the whole file, which is the only recovery of format 1, also runs in the tests of format 2. */
+    @Nested
+    @Tag("long")
+    class PowerFailureInFormat1 extends PowerFailureContract {
+        @Override
+        protected MvStoreEngine engine(StoreDisk.Opener disks) {
+            return new MvStoreEngine(disks);
+        }
+
+        @Override
+        protected EngineSession create(Path store) throws EngineException {
+            return new MvStoreEngine().create(store, OPTIONS, 1);
+        }
+    }
+}
