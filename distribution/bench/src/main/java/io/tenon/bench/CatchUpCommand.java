@@ -1,9 +1,7 @@
 package io.tenon.bench;
 
 import com.google.protobuf.ByteString;
-import io.tenon.wire.etcdserverpb.StatusResponse;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -92,10 +90,7 @@ final class CatchUpCommand implements Callable<Integer> {
     /** True if it has applied all that the leader had committed when this was called. */
     private static boolean hasCaughtUp(ClusterUnderTest cluster, MemberUnderTest member) throws Exception {
         TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
-        long committed = cluster.leader().status().map(StatusResponse::getRaftIndex).orElse(Long.MAX_VALUE);
-        Optional<StatusResponse> status = member.status();
-        // A member that waits for its snapshot has applied nothing, but reports the index that it has heard of.
-        return status.filter(one -> one.getRaftAppliedIndex() >= committed && one.getHeader().getRevision() > 1).isPresent();
+        return cluster.hasCaughtUp(member);
     }
 
     /** Steady puts for this many seconds, or until {@code end} is done. */

@@ -10,6 +10,7 @@ import io.tenon.servers.ServerAddresses;
 import io.tenon.wire.etcdserverpb.MemberAddRequest;
 import io.tenon.wire.etcdserverpb.MemberRemoveRequest;
 import io.tenon.wire.etcdserverpb.RangeRequest;
+import io.tenon.wire.etcdserverpb.StatusResponse;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -111,6 +112,22 @@ final class ClusterUnderTest implements AutoCloseable {
         via.connection().await(ADD, MemberAddRequest.newBuilder().addPeerURLs(member.addresses().peerUrl()).build().toByteArray());
         member.launch(bootstrapFlags("existing"));
         return member;
+    }
+
+    /** Adds a learner and starts its process with further flags. Unlike a voter, it does not stop a cluster of one until it has caught up. */
+    MemberUnderTest addLearner(List<String> flags) throws Exception {
+        MemberUnderTest via = leader();
+        MemberUnderTest member = place();
+        via.connection().await(ADD, MemberAddRequest.newBuilder().addPeerURLs(member.addresses().peerUrl()).setIsLearner(true).build().toByteArray());
+        member.launch(Stream.concat(bootstrapFlags("existing").stream(), flags.stream()).toList());
+        return member;
+    }
+
+    /** True if a member has applied all that the leader had committed when this was called. */
+    boolean hasCaughtUp(MemberUnderTest member) throws Exception {
+        long committed = leader().status().map(StatusResponse::getRaftIndex).orElse(Long.MAX_VALUE);
+        // A member that waits for its snapshot has applied nothing, but reports the index that it has heard of.
+        return member.status().filter(one -> one.getRaftAppliedIndex() >= committed && one.getHeader().getRevision() > 1).isPresent();
     }
 
     /** Removes a member from the cluster and ends it. */

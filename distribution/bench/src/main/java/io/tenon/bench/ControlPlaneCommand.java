@@ -1,6 +1,7 @@
 package io.tenon.bench;
 
 import io.tenon.bench.ControlPlaneTimes.Kind;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +23,7 @@ import picocli.CommandLine.Option;
     "",
     "Latency counts from the planned time of a request. The generator warms up on a small cluster of the last --server."})
 final class ControlPlaneCommand implements Callable<Integer> {
-    private static final long QUOTA_BYTES = 64L << 30;
+    private static final List<String> FLAGS = List.of("--quota-backend-bytes", Long.toString(64L << 30));
     private static final int WARMUP_PODS = 2_000;
     private static final double MIB = 1 << 20;
 
@@ -43,6 +44,10 @@ final class ControlPlaneCommand implements Callable<Integer> {
 
     @Option(names = "--rounds", defaultValue = "1", description = "clusters of each server, in alternating order (default: ${DEFAULT-VALUE})")
     private int rounds;
+
+    @Option(names = "--maintenance", description = "after the restart, and under the load: takes a snapshot, adds a learner, and swaps Tenon's engine to "
+            + "rocksdb. The disk needs twice the size of the pods")
+    private boolean maintenance;
 
     @Override
     public Integer call() throws Exception {
@@ -66,8 +71,12 @@ final class ControlPlaneCommand implements Callable<Integer> {
                 try (ClusterUnderTest cluster = new ClusterUnderTest(server, members)) {
                     System.err.printf("%s, round %d of %d%n", cluster.name(), round + 1, rounds);
                     Round measured = new Round(cluster, options);
-                    measured.load(seconds);
+                    ControlPlaneLoad ended = measured.load(seconds);
                     measured.restart();
+                    if (maintenance) {
+                        measured.maintain(ended);
+                    }
+                    measured.record("failures", (double) measured.failures);
                     table.add(cluster.name(), measured.figures);
                 }
             }
@@ -88,43 +97,77 @@ final class ControlPlaneCommand implements Callable<Integer> {
             this.options = options;
         }
 
-        void load(int seconds) throws Exception {
-            cluster.launch(List.of("--quota-backend-bytes", Long.toString(QUOTA_BYTES)));
+        /** Long rounds show each figure as soon as it is known. */
+        void record(String name, double value) {
+            System.err.printf("  %s: %,.1f%n", name, value);
+            figures.put(name, value);
+        }
+
+        /** Returns the load, which has ended. */
+        ControlPlaneLoad load(int seconds) throws Exception {
+            cluster.launch(FLAGS);
             cluster.awaitFirstAnswers();
             try (var load = new ControlPlaneLoad(options, cluster.members().stream().map(member -> member.addresses().endpoint()).toList())) {
                 long startNanos = System.nanoTime();
                 double cpuBefore = cluster.cpuSeconds();
                 load.create();
-                figures.put("creating the objects, s", secondsSince(startNanos));
+                record("creating the objects, s", secondsSince(startNanos));
                 double cpuCreated = cluster.cpuSeconds();
-                figures.put("CPU of all members meanwhile, s", cpuCreated - cpuBefore);
+                record("CPU of all members meanwhile, s", cpuCreated - cpuBefore);
+                long faultsCreated = majorFaults();
                 load.watch();
                 long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
                 ControlPlaneTimes times = counted(load.runUntil(() -> System.nanoTime() - endNanos >= 0));
                 for (Kind kind : Kind.values()) {
-                    figures.put(kind.title() + " p50, ms", times.millis(kind, 50));
-                    figures.put(kind.title() + " p99, ms", times.millis(kind, 99));
+                    record(kind.title() + " p50, ms", times.millis(kind, 50));
+                    record(kind.title() + " p99, ms", times.millis(kind, 99));
                 }
-                figures.put("CPU of all members under the load, s", cluster.cpuSeconds() - cpuCreated);
-                list(load);
+                record("CPU of all members under the load, s", cluster.cpuSeconds() - cpuCreated);
+                record("major page faults meanwhile", (double) (majorFaults() - faultsCreated));
+                load.stopCompacting();
+                under(load, "listing all pods", load::listPods);
+                record("resident memory of the largest member, MiB",
+                        cluster.members().stream().mapToLong(member -> member.usage().residentBytes()).max().orElseThrow() / MIB);
+                record("store on disk, MiB", cluster.leader().storeBytes() / MIB);
+                return load;
             }
-            figures.put("failures", (double) failures);
-            figures.put("resident memory of the largest member, MiB",
-                    cluster.members().stream().mapToLong(member -> member.usage().residentBytes()).max().orElseThrow() / MIB);
-            figures.put("store on disk, MiB", cluster.leader().status().orElseThrow().getDbSize() / MIB);
         }
 
-        private void list(ControlPlaneLoad load) throws Exception {
-            load.stopCompacting();
+        /** etcd maps its store, so each page that the system has evicted is a fault. */
+        private long majorFaults() {
+            return cluster.members().stream().mapToLong(member -> member.usage().majorFaults()).sum();
+        }
+
+        void maintain(ControlPlaneLoad before) throws Exception {
+            MaintenanceSteps steps = new MaintenanceSteps(cluster);
+            try (var load = new ControlPlaneLoad(before)) {
+                load.watch();
+                under(load, "taking a snapshot", steps::takeSnapshot);
+                List<MemberUnderTest> learners = new ArrayList<>();
+                under(load, "adding a member", () -> learners.add(steps.addLearner(FLAGS)));
+                steps.remove(learners.getFirst());
+                if (steps.canSwap()) {
+                    under(load, "swapping the engine", () -> steps.swapTo("rocksdb"));
+                }
+            }
+        }
+
+        /** An operation that blocks. */
+        private interface Step {
+            void run() throws Exception;
+        }
+
+        /** Measures a step, and the load meanwhile. */
+        private void under(ControlPlaneLoad load, String name, Step step) throws Exception {
             try (ExecutorService thread = Executors.newSingleThreadExecutor()) {
-                Future<Double> listSeconds = thread.submit(() -> {
+                Future<Double> stepSeconds = thread.submit(() -> {
                     long startNanos = System.nanoTime();
-                    load.listPods();
+                    step.run();
                     return secondsSince(startNanos);
                 });
-                ControlPlaneTimes times = counted(load.runUntil(listSeconds::isDone));
-                figures.put("listing all pods under the load, s", listSeconds.get());
-                figures.put("node lease p99 meanwhile, ms", times.millis(Kind.NODE_LEASE, 99));
+                ControlPlaneTimes times = counted(load.runUntil(stepSeconds::isDone));
+                record(name + " under the load, s", stepSeconds.get());
+                record("node lease p99 while " + name + ", ms", times.millis(Kind.NODE_LEASE, 99));
             }
         }
 
@@ -142,7 +185,7 @@ final class ControlPlaneCommand implements Callable<Integer> {
             long startNanos = System.nanoTime();
             member.launch();
             cluster.awaitFirstAnswer(member);
-            figures.put("restart after a kill, s", secondsSince(startNanos));
+            record("restart after a kill, s", secondsSince(startNanos));
         }
 
         private static double secondsSince(long startNanos) {

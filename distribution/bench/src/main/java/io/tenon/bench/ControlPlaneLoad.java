@@ -72,6 +72,21 @@ final class ControlPlaneLoad implements AutoCloseable {
         events = resource("events", EVENT_BYTES, 0);
     }
 
+    /** Goes on with the objects of a load that has ended, on new connections. */
+    ControlPlaneLoad(ControlPlaneLoad before) {
+        this(before.options, before.endpoints);
+        copyRevisions(before.nodeLeases, nodeLeases);
+        copyRevisions(before.pods, pods);
+        eventsSent = before.eventsSent;
+        eventLease = before.eventLease;
+    }
+
+    private static void copyRevisions(Resource from, Resource to) {
+        for (int object = 0; object < from.revisions.length(); object++) {
+            to.revisions.set(object, from.revisions.get(object));
+        }
+    }
+
     private Resource resource(String name, int valueBytes, int objects) {
         return new Resource(new ResourceClient(name, endpoints), new ObjectValues(valueBytes), new AtomicLongArray(objects));
     }

@@ -28,9 +28,9 @@ final class FigureTable {
         out.println("|---|" + "---:|".repeat(servers.size() + (compared ? 1 : 0)));
         rows.forEach((name, values) -> {
             List<String> cells = new ArrayList<>(List.of(name));
-            servers.forEach(server -> cells.add(spread(values.get(server))));
+            servers.forEach(server -> cells.add(values.containsKey(server) ? spread(values.get(server)) : ""));
             if (compared) {
-                cells.add(ratio(values.get(servers.getFirst()), values.get(servers.get(1))));
+                cells.add(ratio(values.getOrDefault(servers.getFirst(), List.of()), values.getOrDefault(servers.get(1), List.of())));
             }
             out.println("| " + String.join(" | ", cells) + " |");
         });
@@ -41,8 +41,9 @@ final class FigureTable {
         return Rounds.withSpread(values.stream().allMatch(value -> value >= 100 || value == Math.rint(value)) ? "%,.0f" : "%,.1f", numbers);
     }
 
-    /** The ratios of the single rounds; there are none if the baseline was 0. */
+    /** The ratios of the single rounds; there are none if the baseline was 0, or if a server lacks the figure. */
     private static String ratio(List<Double> one, List<Double> other) {
-        return other.contains(0.0) ? "" : Rounds.withSpread("%.2f", IntStream.range(0, one.size()).mapToDouble(at -> one.get(at) / other.get(at)).toArray());
+        return other.contains(0.0) || one.isEmpty() || one.size() != other.size() ? ""
+                : Rounds.withSpread("%.2f", IntStream.range(0, one.size()).mapToDouble(at -> one.get(at) / other.get(at)).toArray());
     }
 }

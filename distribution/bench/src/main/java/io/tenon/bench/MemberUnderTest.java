@@ -9,11 +9,13 @@ import io.tenon.servers.ServerAddresses;
 import io.tenon.servers.ServerProcess;
 import io.tenon.wire.etcdserverpb.StatusRequest;
 import io.tenon.wire.etcdserverpb.StatusResponse;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -81,6 +83,13 @@ final class MemberUnderTest extends ServerProcess {
 
     Path data() {
         return data;
+    }
+
+    /** Size of its files without the log. */
+    long storeBytes() throws IOException {
+        try (Stream<Path> files = Files.walk(data)) {
+            return files.filter(file -> !file.startsWith(data.resolve("member/wal"))).map(Path::toFile).filter(File::isFile).mapToLong(File::length).sum();
+        }
     }
 
     String name() {

@@ -58,6 +58,9 @@ final class OrdinaryCommand implements Callable<Integer> {
             + "(default: ${DEFAULT-VALUE})")
     private List<Integer> windows;
 
+    @Option(names = "--rest", defaultValue = "0", description = "seconds between a cluster's first answers and the load (default: ${DEFAULT-VALUE})")
+    private int restSeconds;
+
     @Option(names = "--warmup", defaultValue = "10", description = "seconds of load before the first measurement (default: ${DEFAULT-VALUE})")
     private int warmupSeconds;
 
@@ -146,6 +149,7 @@ final class OrdinaryCommand implements Callable<Integer> {
         try (ClusterUnderTest cluster = new ClusterUnderTest(text, members, tls ? Security.TLS : Security.CLEARTEXT)) {
             cluster.launch();
             cluster.awaitFirstAnswers();
+            TimeUnit.SECONDS.sleep(restSeconds);
             List<Window> all = IntStream.range(0, lengths.size()).mapToObj(_ -> new Window()).toList();
             // Looking at the members must not delay a request.
             try (ExecutorService looking = Executors.newSingleThreadExecutor()) {

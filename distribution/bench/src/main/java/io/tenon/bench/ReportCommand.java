@@ -23,7 +23,7 @@ import picocli.CommandLine;
 
 /** {@code tenon-bench report}: runs the usual comparisons one after the other and writes their tables to one page. */
 @Command(name = "report", mixinStandardHelpOptions = true, sortOptions = false,
-        description = "Runs the usual comparisons of servers in turn, which takes about half an hour with one round, and writes their tables, with machine and date, as "
+        description = "Runs the usual comparisons of servers in turn, which takes about 40 minutes with one round, and writes their tables, with machine and date, as "
                 + "one page in Markdown. Run nothing else on the machine meanwhile, and give this generator memory: TENON_BENCH_HEAP=4g.")
 final class ReportCommand implements Callable<Integer> {
     private static final List<Section> SECTIONS = List.of(
@@ -32,9 +32,11 @@ final class ReportCommand implements Callable<Integer> {
             new Section("Clusters of three", "CPU is that of all three members, which share the machine with the load.",
                     "cluster --seconds 5 --warmup 4 --rounds %1$d"),
             new Section("Clusters of three after their start", "New clusters get 100 puts and 200 linearizable reads a second. CPU is that of all members.",
-                    "ordinary --windows 20 --restarts 0 --rounds %1$d"),
-            new Section("A Kubernetes control plane", "New clusters of three, with 150 MB of pods and a fifth of the requests of 5,000 nodes. Lower is better.",
-                    "control-plane --pods 15000 --load 0.2 --seconds 20 --compact-every 7 --rounds %1$d"),
+                    "ordinary --windows 10,20 --warmup 5 --rounds %1$d"),
+            new Section("Control plane, three members", "New clusters with 0.3 GB of pods and a fifth of the requests of 5,000 nodes. Lower is better.",
+                    "control-plane --pods 30000 --load 0.2 --seconds 15 --compact-every 5 --rounds %1$d"),
+            new Section("Control plane, 1 GB", "One member, with half of the requests of 5,000 nodes. Lower is better.",
+                    "control-plane --members 1 --pods 100000 --load 0.5 --seconds 15 --compact-every 5 --rounds %1$d"),
             new Section("Failover", "From SIGKILL of the leader to the next acknowledged write.", "failover --kills %2$d"),
             new Section("Starts", "From the start of the processes of a new cluster until every member has answered a linearizable read.", "start --rounds %1$d"),
             new Section("First seconds after a start", "Puts of 64 clients.", "cold --seconds 10 --rounds %1$d"),
@@ -44,6 +46,12 @@ final class ReportCommand implements Callable<Integer> {
             new Section("Idle, and TLS", "One member. The loads have 64 clients.", "costs"),
             new Section("Updates of bundles", "One member under 200 puts a second.", "updates"),
             new Section("Memory and restart", "A million keys are put, listed with one request, and the server is started again.", "footprint"));
+    /** These take up to half an hour for each round and server, and much disk space. Each runs only if {@code --only} has its whole title. */
+    private static final List<Section> LARGE_SECTIONS = List.of(
+            new Section("Control plane, 10 GB", "The same load on ten times as many pods.",
+                    "control-plane --members 1 --pods 1000000 --load 0.5 --seconds 30 --compact-every 10 --rounds %1$d"),
+            new Section("Control plane, 30 GB", "The same load on three million pods, and the operations that read the whole store.",
+                    "control-plane --members 1 --pods 3000000 --load 0.5 --seconds 30 --compact-every 10 --maintenance --rounds %1$d"));
     private static final String BY_ETCD = "By etcd's own benchmark";
     private static final int KILLS_IN_A_ROUND = 5;
 
@@ -56,7 +64,8 @@ final class ReportCommand implements Callable<Integer> {
     @Option(names = "--rounds", defaultValue = "3", description = "times each load is run on each server (default: ${DEFAULT-VALUE})")
     private int rounds;
 
-    @Option(names = "--only", defaultValue = "", description = "measure only the sections whose title contains this text, and keep the page's others")
+    @Option(names = "--only", defaultValue = "", description = "measure only the sections whose title contains this text, and keep the page's others. "
+            + "The sections 'Control plane, 10 GB' and 'Control plane, 30 GB' are measured only if they are named here")
     private String only;
 
     @Option(names = "--kube-apiserver", paramLabel = "PROGRAM", description = "adds a section with this kube-apiserver as the client")
@@ -78,9 +87,10 @@ final class ReportCommand implements Callable<Integer> {
         FiguresPage page = only.isEmpty() || Files.notExists(output) ? new FiguresPage(head()) : FiguresPage.parse(Files.readString(output));
         Stream<Section> kubernetes = apiServer.stream().map(program -> new Section("kube-apiserver", "Clusters of three that have just started, with TLS. CPU is "
                 + "that of all members.", "kubernetes --seconds 20 --rounds %1$d"));
-        List<Section> chosen = Stream.concat(SECTIONS.stream(), kubernetes).filter(section -> section.title.contains(only)).toList();
-        // The head of a page that is kept may name another day or machine.
-        String measured = only.isEmpty() ? "" : "\n\nMeasured on " + LocalDate.now(ZoneOffset.UTC) + ": " + machine() + ".";
+        List<Section> chosen = Stream.concat(Stream.concat(SECTIONS.stream(), kubernetes).filter(section -> section.title.contains(only)),
+                LARGE_SECTIONS.stream().filter(section -> section.title.equals(only))).toList();
+        // The head of a page that is kept may name another day, machine or baseline.
+        String measured = only.isEmpty() ? "" : "\n\nMeasured on " + LocalDate.now(ZoneOffset.UTC) + ": " + machine() + "." + baseline();
         if (etcdBenchmark.isPresent() && BY_ETCD.contains(only)) {
             page.put(BY_ETCD, "`distribution/bench/etcd-benchmark`" + measured + "\n\nOne member, after a round that warms it up.\n\n"
                     + tableByEtcd(etcdBenchmark.get()));
@@ -95,6 +105,15 @@ final class ReportCommand implements Callable<Integer> {
         }
         System.err.println("written to " + output);
         return 0;
+    }
+
+    private String baseline() throws IOException, InterruptedException {
+        if (servers.size() < 2) {
+            return "";
+        }
+        List<String> command = ClusterUnderTest.NamedCommand.parse(servers.get(1)).command();
+        String flags = command.size() == 1 ? "" : " with `" + String.join(" ", command.subList(1, command.size())) + "`";
+        return "\nThe baseline is " + version(servers.get(1)).replace(" Version:", "") + flags + ".";
     }
 
     private String head() throws IOException, InterruptedException {

@@ -26,11 +26,20 @@ public final class ProcessUsage {
         return ticks(4) / TICKS_PER_SECOND;
     }
 
+    /** Page faults that had to wait for the disk, since the process started. */
+    public long majorFaults() {
+        return Long.parseLong(statFields()[9]);
+    }
+
     /** The sum of the first ones of utime, stime, cutime and cstime. */
     private long ticks(int times) {
+        return Arrays.stream(statFields(), 11, 11 + times).mapToLong(Long::parseLong).sum();
+    }
+
+    /** The fields behind the name of the program. */
+    private String[] statFields() {
         String stat = read("stat");
-        String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
-        return Arrays.stream(fields, 11, 11 + times).mapToLong(Long::parseLong).sum();
+        return stat.substring(stat.lastIndexOf(')') + 2).split(" ");
     }
 
     public long residentBytes() {

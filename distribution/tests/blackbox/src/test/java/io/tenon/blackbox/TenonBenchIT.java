@@ -74,6 +74,15 @@ class TenonBenchIT {
     }
 
     @Test
+    @Tag("long")
+    void maintenanceUnderLoadHasNoFailures() {
+        Path image = ServerKind.image().resolve("bin");
+        String said = CommandResult.of(image.resolve("tenon-bench").toString(), "control-plane", "--server", "tenon=" + image.resolve("tenon"), "--members",
+                "1", "--pods", "300", "--nodes", "300", "--load", "0.05", "--seconds", "1", "--warmup", "0", "--maintenance").ok();
+        assertTrue(said.contains("| failures | 0 |") && said.contains("| swapping the engine under the load, s |"), said);
+    }
+
+    @Test
     void controlPlaneLoadHasNoFailures() {
         Path image = ServerKind.image().resolve("bin");
         String said = CommandResult.of(image.resolve("tenon-bench").toString(), "control-plane", "--server", "tenon=" + image.resolve("tenon"), "--members",
