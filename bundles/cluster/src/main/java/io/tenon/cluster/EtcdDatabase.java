@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.osgi.service.component.annotations.Component;
 
 /** etcd's database is a bolt file whose buckets are the store's. The rows are the same in both, the place in the log included. */
@@ -93,11 +94,21 @@ public final class EtcdDatabase implements DatabaseForm {
 
         @Override
         public void rows(byte[] bucket, Rows rows) throws IOException {
+            scan(bucket, named -> source.scan(named, (key, value) -> {
+                give(rows, key, value);
+                return true;
+            }));
+        }
+
+        /** A large store would otherwise be read for minutes before its first byte is sent. */
+        @Override
+        public void rowsForLayout(byte[] bucket, Rows rows) throws IOException {
+            scan(bucket, named -> source.scanLengths(named, (key, length) -> give(rows, key, new byte[length])));
+        }
+
+        private static void scan(byte[] bucket, Consumer<Bucket> scan) throws IOException {
             try {
-                source.scan(Bucket.of(new String(bucket, StandardCharsets.UTF_8)).orElseThrow(), (key, value) -> {
-                    give(rows, key, value);
-                    return true;
-                });
+                scan.accept(Bucket.of(new String(bucket, StandardCharsets.UTF_8)).orElseThrow());
             } catch (UncheckedIOException failure) {
                 throw failure.getCause();
             }

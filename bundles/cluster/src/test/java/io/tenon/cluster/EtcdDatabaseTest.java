@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.ObjIntConsumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -98,6 +99,30 @@ class EtcdDatabaseTest {
         form.read(written(), (bucket, key, value) -> read.add(bucket + " " + new String(key, StandardCharsets.UTF_8) + " "
                 + HexFormat.of().formatHex(value)));
         assertEquals(expected, read);
+    }
+
+    @Test
+    void sizeIsKnownWithoutReadingValues() throws IOException {
+        for (int i = 0; i < 300; i++) {
+            put(Bucket.KEY, "revision-%05d".formatted(i), "value ".repeat(i * 10));
+        }
+        ExportSource lengths = new ExportSource() {
+            @Override
+            public void scan(Bucket bucket, RowVisitor visitor) {
+                throw new AssertionError("values of " + bucket + " were read");
+            }
+
+            @Override
+            public void scanLengths(Bucket bucket, ObjIntConsumer<byte[]> visitor) {
+                source().scanLengths(bucket, visitor);
+            }
+
+            @Override
+            public BucketTally tally(Bucket bucket) {
+                return source().tally(bucket);
+            }
+        };
+        assertEquals(Files.size(written()), form.file(lengths).sizeBytes());
     }
 
     @Test

@@ -12,6 +12,11 @@ public interface BoltSource {
     /** Passes on every row of a bucket, keys strictly ascending in unsigned byte order. */
     void rows(byte[] bucket, Rows rows) throws IOException;
 
+    /** As {@link #rows}, to compute the layout: a value may be any bytes of the right length. */
+    default void rowsForLayout(byte[] bucket, Rows rows) throws IOException {
+        rows(bucket, rows);
+    }
+
     /** Receives the rows of a bucket. */
     @FunctionalInterface
     interface Rows {

@@ -71,7 +71,11 @@ public final class BoltWriter {
         TreeBuilder root = new TreeBuilder(pages);
         for (byte[] name : source.buckets()) {
             TreeBuilder bucket = new TreeBuilder(pages);
-            source.rows(name, bucket::row);
+            if (pages.stream.isPresent()) {
+                source.rows(name, bucket::row);
+            } else {
+                source.rowsForLayout(name, bucket::row);
+            }
             root.bucket(name, bucketValue(bucket.finish(), pages));
         }
         return pages.add(root.finish());

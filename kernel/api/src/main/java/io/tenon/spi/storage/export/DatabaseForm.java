@@ -13,7 +13,7 @@ import org.osgi.annotation.versioning.ProviderType;
 public interface DatabaseForm {
 
     /**
-     * Reads the source once to learn the size.
+     * Reads the lengths of the source's rows to learn the size.
      *
      * @param source does not change while the file is used
      */
