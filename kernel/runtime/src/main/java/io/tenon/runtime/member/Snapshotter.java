@@ -4,6 +4,8 @@ import io.tenon.api.config.NodeConfig;
 import io.tenon.api.consensus.Consensus;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.api.consensus.Snapshot;
+import io.tenon.runtime.member.SnapshotTrigger.Due;
+import io.tenon.runtime.member.SnapshotTrigger.Flush;
 import io.tenon.runtime.member.consensus.CurrentLog;
 import io.tenon.runtime.member.storage.StorageCoordinator;
 import io.tenon.spi.log.LogException;
@@ -12,51 +14,39 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes a Raft snapshot every so many entries, so that the log can be cut. The snapshot's index never passes what the engine has made
+ * Takes the Raft snapshots that {@link SnapshotTrigger} finds due, and cuts the log. The snapshot's index never passes what the engine has made
  * durable: the engine is flushed first. Stepped on the apply loop.
- *
- * <p>A start reads the log from the newest snapshot on, and 100,000 pods are a gigabyte. So there also is a snapshot after so many bytes. That one does not cut
- * the log: a follower that was away for a minute should get entries, not the whole store (ADR 48).
  */
 final class Snapshotter {
     private static final Logger LOG = LoggerFactory.getLogger(Snapshotter.class);
-    private static final long MAX_BYTES_BETWEEN = 128L << 20;
 
     private final NodeParts node;
-    private final long entriesBetween;
+    private final SnapshotTrigger trigger;
     /** Entries below the snapshot that stay for slow followers. */
     private final long entriesKept;
-    /** The index of the newest snapshot that has cut the log. */
-    private long lastIndex;
-    /** {@link io.tenon.runtime.member.apply.ApplyLoop#appliedBytes} at the newest snapshot of either kind. */
-    private long lastBytes;
     private boolean running;
 
     Snapshotter(NodeParts node, NodeConfig.Storage options) {
         this.node = node;
-        entriesBetween = options.snapshotCount();
+        trigger = new SnapshotTrigger(options.snapshotCount(), node.log().recovery().snapshot().index());
         entriesKept = options.snapshotCatchUpEntries();
-        lastIndex = node.log().recovery().snapshot().index();
     }
 
     void check(long nowNanos) {
         LogMark applied = node.applyLoop().applied();
-        lastIndex = Math.max(lastIndex, node.snapshots().installedIndex());
+        trigger.cut(node.snapshots().installedIndex());
         long bytes = node.applyLoop().appliedBytes();
-        boolean hasManyEntries = applied.index() - lastIndex > entriesBetween;
-        boolean hasManyBytes = bytes - lastBytes > MAX_BYTES_BETWEEN && applied.index() > lastIndex && !node.generations().flushesWholeStore();
-        // A start counts entries from the newest snapshot of either kind. A member that restarts often would never cut its log if its first one did not.
-        boolean cutIsDue = hasManyEntries || lastBytes == 0;
-        if (running || !(hasManyEntries || hasManyBytes) || !node.storage().attached() || !node.machines().complete() || node.consensus().get().isEmpty()) {
+        Due due = trigger.due(applied.index(), bytes, node.generations().flushesWholeStore() ? Flush.WHOLE_STORE : Flush.CHANGES);
+        if (running || due == Due.NOTHING || !node.storage().attached() || !node.machines().complete() || node.consensus().get().isEmpty()) {
             return;
         }
         running = true;
         MembershipPort membership = node.machines().membership();
         Snapshot snapshot = new Snapshot(applied.index(), applied.term(), membership.confState(), membership.snapshotData());
         Runnable onSaved = () -> {
-            lastBytes = bytes;
+            trigger.saved(bytes);
             saved(snapshot);
-            if (cutIsDue) {
+            if (due == Due.SNAPSHOT_AND_CUT) {
                 cutLog(snapshot);
             }
         };
@@ -86,7 +76,7 @@ final class Snapshotter {
     }
 
     private void cutLog(Snapshot snapshot) {
-        lastIndex = Math.max(lastIndex, snapshot.index());
+        trigger.cut(snapshot.index());
         long forget = Math.min(snapshot.index() - entriesKept, node.snapshots().oldestNeeded(node.host().nowNanos()) - 1);
         if (forget > 0) {
             node.consensus().get().ifPresent(consensus -> forgetIn(consensus, forget));
