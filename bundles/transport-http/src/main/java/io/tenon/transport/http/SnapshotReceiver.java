@@ -41,6 +41,8 @@ final class SnapshotReceiver {
 
     /** Answers the request when the snapshot is saved or has failed. Returns at once. */
     void receive(Request request, Response response, Callback callback) {
+        // The connection is silent while a large database is imported. A read that waits for the peer still times out.
+        request.addIdleTimeoutListener(_ -> false);
         if (!workers.start(() -> PeerAnswers.write(take(request), response, callback), () -> { })) {
             PeerAnswers.write(PeerAnswer.text(FAILED, "failed to save KV snapshot (too many snapshots at once)"), response, callback);
         }

@@ -27,6 +27,8 @@ final class SnapshotUpload {
     static final Duration STALL_LIMIT = Duration.ofSeconds(120);
     /** The receiver may need this long to make the snapshot durable. */
     private static final Duration SAVE_LIMIT = Duration.ofSeconds(600);
+    /** A receiver of etcd's database imports it after its last byte. It gets this multiple of the time of the upload for that. */
+    private static final int IMPORT_TIME_FACTOR = 10;
     private static final int TAKEN = 204;
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotUpload.class);
 
@@ -117,6 +119,7 @@ final class SnapshotUpload {
             snapshot.prepareDatabase();
         }
         transfer.progressed();
+        long startNanos = System.nanoTime();
         underWay.add(transfer);
         try (PeerHttpConnection connection = parts.peerDialer().connect(transfer.socket, transfer.url)) {
             ChunkedOutput body = connection.post(PATH, headers, transfer::progressed);
@@ -130,7 +133,7 @@ final class SnapshotUpload {
             }
             body.finish();
             transfer.writing = false;
-            connection.readLimit(SAVE_LIMIT);
+            connection.readLimit(SAVE_LIMIT.plusNanos(canonical ? 0 : IMPORT_TIME_FACTOR * (System.nanoTime() - startNanos)));
             ResponseHead head = connection.readHead();
             if (head.status() != TAKEN) {
                 throw new IOException(head.status() + " " + connection.text(head));

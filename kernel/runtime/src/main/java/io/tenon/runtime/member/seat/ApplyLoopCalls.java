@@ -10,8 +10,9 @@ import java.util.function.Supplier;
 
 /** Runs tasks on the apply loop and waits until they are done. Used by the lifecycle thread, never by a loop. */
 final class ApplyLoopCalls {
-    /** Far more than it takes to read all rows again, or to rewrite the store, for any store within the quota. */
     private static final Duration LONGEST = Duration.ofSeconds(600);
+    /** Enough to read 100 GB from a disk with 5 MB a second. */
+    private static final Duration WHOLE_STORE_TIMEOUT = Duration.ofHours(6);
 
     private final NodeParts parts;
     private final WaitStrategy waits;
@@ -37,7 +38,7 @@ final class ApplyLoopCalls {
     void runLong(Runnable work) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         parts.applyLoop().mustRun(() -> parts.applyLoop().lend("restore", () -> complete(done, work)));
-        await(done, "the apply loop");
+        waits.await(done, WHOLE_STORE_TIMEOUT, "the apply loop");
     }
 
     /**

@@ -48,7 +48,7 @@ public final class EtcdDatabaseFiles {
         return in(folder, () -> { });
     }
 
-    /** @param onImport called again and again while a first start imports etcd's database */
+    /** @param onImport called again and again while a first start imports etcd's database, and while a snapshot arrives */
     public static EtcdDatabaseFiles in(Path folder, Runnable onImport) {
         return new EtcdDatabaseFiles(Optional.of(folder), onImport);
     }
@@ -90,12 +90,13 @@ public final class EtcdDatabaseFiles {
     }
 
     /** Saves a received file; it need not survive a crash. A failure leaves no file. */
-    Path save(long index, InputStream database) throws IOException {
+    Path save(long index, InputStream database, ReceptionMeter meter) throws IOException {
         Path file = folder.orElseThrow(() -> new IOException("this node has no disk")).resolve(RECEIVED.formatted(index));
         boolean whole = false;
         try (OutputStream out = Files.newOutputStream(file)) {
             byte[] piece = new byte[COPY_BYTES];
             for (int count = database.read(piece); count >= 0; count = database.read(piece)) {
+                meter.add(count);
                 out.write(piece, 0, count);
             }
             whole = true;

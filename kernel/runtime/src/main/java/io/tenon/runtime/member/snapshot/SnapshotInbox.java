@@ -80,7 +80,7 @@ final class SnapshotInbox implements PeerInbox {
         DatabaseForm form = databaseFiles.form();
         ConfState confState = message.snapshot().confState();
         receive(message, mark -> {
-            Path file = databaseFiles.save(mark.index(), database);
+            Path file = databaseFiles.save(mark.index(), database, meter());
             try {
                 return take(mark, new IncomingDatabase(form, file, (found, members) -> confState(found, mark, confState),
                         message.snapshot().data().toStringUtf8()));
@@ -96,6 +96,10 @@ final class SnapshotInbox implements PeerInbox {
             throw new EngineCorruptException("its rows are those at " + found + ", the message before it says " + announced);
         }
         return confState;
+    }
+
+    private ReceptionMeter meter() {
+        return new ReceptionMeter(() -> generations.directory().freeBytes(), databaseFiles::importing);
     }
 
     /** Receives a state. */
@@ -130,7 +134,11 @@ final class SnapshotInbox implements PeerInbox {
         try {
             opened = Optional.of(generations.begin());
             MachineArrivals arrivals = new MachineArrivals(machines.inPlace());
-            new StoreImport(opened.get().session(), arrivals::row).read(state);
+            ReceptionMeter meter = meter();
+            new StoreImport(opened.get().session(), (bucket, key, value) -> {
+                meter.add((long) key.length + value.length);
+                arrivals.row(bucket, key, value);
+            }).read(state);
             arrivals.complete();
             if (!generations.isCurrent(opened.get())) {
                 throw new EngineException("the storage engine's bundle left meanwhile");

@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 public final class SnapshotSender {
     /** Limit of snapshots that are sent at once; each keeps a view of the engine open. */
     public static final int MOST_IN_FLIGHT = 16;
-    /** How long the log is kept for a member that has received its snapshot and needs the following entries. */
+    /** The log is kept at least this long for a member that has received its snapshot and needs the following entries. */
     static final long KEPT_AFTER_END_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotSender.class);
 
@@ -40,15 +40,25 @@ public final class SnapshotSender {
     /** The last logged problem: consensus retries with every heartbeat, and one line is enough. */
     private String complaint = "";
 
-    /** One snapshot on its way, or ended less than {@link #KEPT_AFTER_END_NANOS} ago. */
-    private static final class Transfer {
-        private final long index;
+    /** One snapshot on its way, or delivered to a member that may still catch up. */
+    static final class Transfer {
+        /** The index at which consensus continues until the member's answer tells it a later one. */
+        private final long keptIndex;
         private final long beganNanos;
         private Optional<Long> endedAtNanos = Optional.empty();
 
-        Transfer(long index, long beganNanos) {
-            this.index = index;
+        Transfer(long keptIndex, long beganNanos) {
+            this.keptIndex = keptIndex;
             this.beganNanos = beganNanos;
+        }
+
+        void delivered(long nowNanos) {
+            endedAtNanos = Optional.of(nowNanos);
+        }
+
+        /** The member lacks all entries of the time of the transfer. Twice that time is enough if it applies them 1.5 times as fast as they come. */
+        boolean isOver(long nowNanos) {
+            return endedAtNanos.filter(ended -> nowNanos - ended >= KEPT_AFTER_END_NANOS + 2 * (ended - beganNanos)).isPresent();
         }
     }
 
@@ -72,7 +82,7 @@ public final class SnapshotSender {
         complaint = "";
         MembershipPort membership = parts.machines().membership();
         Snapshot snapshot = new Snapshot(mark.index(), mark.term(), membership.confState(), membership.snapshotData());
-        Transfer transfer = new Transfer(mark.index(), parts.host().nowNanos());
+        Transfer transfer = new Transfer(message.snapshot().index(), parts.host().nowNanos());
         transfers.add(transfer);
         parts.storage().viewAt(mark, parts.host().nowNanos(), new StorageCoordinator.Outcome<>(
                 view -> parts.applyLoop().mustRun(() -> depart(with(message, snapshot), transfer, view)),
@@ -107,7 +117,7 @@ public final class SnapshotSender {
             throw new IllegalStateException("the engine shows " + view.applied() + " to send, applied was " + mark);
         }
         OutgoingView outgoing = new OutgoingView(message, new ViewReader(view, parts.onFailure()), parts.databaseFiles(),
-                outcome -> arrived(message.to(), transfer, outcome));
+                outcome -> arrived(message, transfer, outcome));
         Optional<PeerTransport> transport = parts.messageRouter().reaching(message.to());
         if (transport.isEmpty()) {
             outgoing.ended(SnapshotOutcome.FAILED);
@@ -119,8 +129,9 @@ public final class SnapshotSender {
     }
 
     /** Thread-safe. */
-    private void arrived(long member, Transfer transfer, SnapshotOutcome outcome) {
-        LOG.info("snapshot sent to={} snapshot-index={} outcome={}", Long.toHexString(member), transfer.index, outcome);
+    private void arrived(Message message, Transfer transfer, SnapshotOutcome outcome) {
+        long member = message.to();
+        LOG.info("snapshot sent to={} snapshot-index={} outcome={}", Long.toHexString(member), message.snapshot().index(), outcome);
         parts.applyLoop().mustRun(() -> ended(transfer, outcome));
         parts.consensus().get().ifPresent(consensus -> consensus.snapshotSent(member, outcome));
     }
@@ -128,7 +139,7 @@ public final class SnapshotSender {
     private void ended(Transfer transfer, SnapshotOutcome outcome) {
         switch (outcome) {
             case DELIVERED -> {
-                transfer.endedAtNanos = Optional.of(parts.host().nowNanos());
+                transfer.delivered(parts.host().nowNanos());
                 parts.storage().times().snapshots().record(parts.host().nowNanos() - transfer.beganNanos);
             }
             case FAILED -> transfers.remove(transfer);
@@ -145,12 +156,12 @@ public final class SnapshotSender {
     }
 
     /**
-     * The oldest entry that members with a snapshot on its way still need: that of the snapshot, whose term precedes the following entries.
+     * The oldest entry that members with a snapshot on its way still need: that of the snapshot which consensus has named.
      * {@link Long#MAX_VALUE} when there is none.
      */
     public long oldestNeeded(long nowNanos) {
-        transfers.removeIf(transfer -> transfer.endedAtNanos.isPresent() && nowNanos - transfer.endedAtNanos.get() >= KEPT_AFTER_END_NANOS);
-        return transfers.stream().mapToLong(transfer -> transfer.index).min().orElse(Long.MAX_VALUE);
+        transfers.removeIf(transfer -> transfer.isOver(nowNanos));
+        return transfers.stream().mapToLong(transfer -> transfer.keptIndex).min().orElse(Long.MAX_VALUE);
     }
 
     /** An engine's view that is sent to a member as a snapshot. */

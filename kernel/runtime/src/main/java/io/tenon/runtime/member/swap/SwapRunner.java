@@ -23,7 +23,8 @@ public final class SwapRunner {
     /** Disk space of a store while it is filled, in percent of its rows. */
     private static final long SPACE_PERCENT = 150;
     private static final long LEAST_SPOOL_BYTES = 64L << 20;
-    private static final long MOST_SPOOL_BYTES = 1L << 30;
+    /** The spool may grow to this size, or to that of the store: the copy of a large store takes long, and more is written meanwhile. */
+    private static final long USUAL_SPOOL_BYTES = 1L << 30;
     /** Time limit to end a swap: a step, or the switch, is far shorter, and draining is cut short. */
     private static final long END_SECONDS = 60;
 
@@ -81,6 +82,10 @@ public final class SwapRunner {
         }
     }
 
+    static long maxSpoolBytes(long storeBytes, long freeBytes) {
+        return Math.clamp(freeBytes / 4, LEAST_SPOOL_BYTES, Math.max(USUAL_SPOOL_BYTES, storeBytes));
+    }
+
     /** Called after {@link #check}. */
     public SwapProgress begin(StorageEngine target, SwapPlan plan) throws SwapRefusedException {
         if (!node.generations().lock().take(() -> end("a snapshot from the leader arrives"))) {
@@ -89,7 +94,7 @@ public final class SwapRunner {
         Optional<EngineSwap> swap = Optional.empty();
         try {
             Manifest before = node.generations().directory().manifest().orElseThrow();
-            long spoolBytes = Math.clamp(freeBytes() / 4, LEAST_SPOOL_BYTES, MOST_SPOOL_BYTES);
+            long spoolBytes = maxSpoolBytes(node.storage().size().uncompressed().inUseBytes(), freeBytes());
             swap = Optional.of(new EngineSwap(node, plan, SwapTarget.open(node.generations(), target, spoolBytes), before));
         } catch (IOException | RuntimeException failure) {
             throw new SwapRefusedException("engine " + target.id() + " cannot open an empty store: " + failure.getMessage());
