@@ -54,6 +54,7 @@
     <module>tracing</module>
     <module>backup</module>
     <module>history</module>
+    <module>kubernetes</module>
     <module>shell</module>
     <module>console</module>
   </modules>

@@ -54,6 +54,7 @@
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-tracing</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-backup</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-history</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.tenon</groupId><artifactId>tenon-kubernetes</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-shell</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-console</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-grpc</artifactId><version>${project.version}</version></dependency>

@@ -30,13 +30,6 @@
     <dependency><groupId>org.eclipse.jetty</groupId><artifactId>jetty-io</artifactId></dependency>
     <dependency><groupId>org.eclipse.jetty</groupId><artifactId>jetty-util</artifactId></dependency>
     <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.gogo.runtime</artifactId><scope>provided</scope></dependency>
-    <dependency>
-      <!-- Read by the build alone, for the names of the fields of Kubernetes objects. -->
-      <groupId>io.kubernetes</groupId>
-      <artifactId>client-java-proto</artifactId>
-      <version>27.0.1</version>
-      <scope>provided</scope>
-    </dependency>
   </dependencies>
 
   <build>
@@ -80,36 +73,6 @@
             </configuration>
           </execution>
         </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>kubernetes-schema</id>
-            <phase>process-classes</phase>
-            <goals><goal>exec</goal></goals>
-            <configuration>
-              <skip>false</skip>
-              <executable>${build.java}</executable>
-              <classpathScope>compile</classpathScope>
-              <arguments>
-                <argument>--sun-misc-unsafe-memory-access=allow</argument>
-                <argument>-classpath</argument>
-                <classpath/>
-                <argument>io.tenon.console.build.KubernetesSchema</argument>
-                <argument>${web.libraries}/kubernetes.json</argument>
-              </arguments>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <excludes><exclude>io/tenon/console/build/**</exclude></excludes>
-        </configuration>
       </plugin>
     </plugins>
   </build>

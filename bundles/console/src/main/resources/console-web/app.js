@@ -7,6 +7,7 @@ const PAGES = [
   {name: 'cluster', title: 'Cluster'},
   {name: 'keys', title: 'Keys'},
   {name: 'key', under: 'keys'},
+  {name: 'namespaces', title: 'Namespaces'},
   {name: 'watch', title: 'Watch'},
   {name: 'deleted', title: 'Deleted', forRoot: true},
   {name: 'leases', title: 'Leases', forRoot: true},
@@ -108,9 +109,10 @@ class App extends LightElement {
       <button @click=${() => location.reload()}>Try again</button></p>`);
     if (hash === location.hash) {
       page.query = new URLSearchParams(query);
-      document.title = `${page.heading || 'Tenon'} · ${session.member}`;
       this.set({page, entry});
       await this.updateComplete;
+      document.title = `${page.heading || 'Tenon'} · ${session.member}`;
+      this.querySelector('header [aria-current]')?.scrollIntoView({block: 'nearest', inline: 'center'});
       scrollTo(0, 0);
       this.querySelector('main')?.focus({preventScroll: true});
     }

@@ -3,12 +3,14 @@ import {api, format, html, LightElement} from 'tenon';
 
 const HOUR_MILLIS = 3_600_000;
 const HEIGHT = 150;
+/** The steps between the ticks of bytes. */
+const POWERS_OF_TWO = Array.from({length: 50}, (_, power) => 2 ** power);
 const DARK = matchMedia('(prefers-color-scheme: dark)');
 
-/** Each series is [label, field of a sample, colour of style.css]. */
+/** Each series is [label, field of a sample, colour of style.css]. A later one covers an earlier one with the same values. */
 export const CHARTS = {
   requests: {title: 'Requests per second', write: value => format.count(Math.round(value * 10) / 10),
-    series: [['all', 'requests', 'accent'], ['failed', 'failed', 'error']]},
+    series: [['failed', 'failed', 'error'], ['all', 'requests', 'accent']]},
   commits: {title: 'Commit time', write: format.millis, series: [['log sync', 'logSyncMillis', 'accent'], ['engine', 'engineCommitMillis', 'second']]},
   size: {title: 'Storage', write: format.bytes, series: [['in use', 'storageInUseBytes', 'accent'], ['allocated', 'storageBytes', 'second']]},
   memory: {title: 'Heap', write: format.bytes, series: [['in use', 'heapInUseBytes', 'accent'], ['reserved', 'heapBytes', 'second']]},
@@ -74,7 +76,7 @@ class Chart extends LightElement {
       cursor: {show: false},
       scales: {y: {range: (plot, least, most) => [0, (most || 1) * 1.1]}},
       axes: [{...axis, size: 24, space: 90, values: (plot, ticks) => ticks.map(tick => format.time(tick * 1000))},
-        {...axis, size: 70, values: (plot, ticks) => ticks.map(this.chart.write)}],
+        {...axis, size: 70, values: (plot, ticks) => ticks.map(this.chart.write), ...this.chart.write === format.bytes ? {incrs: POWERS_OF_TWO} : {}}],
       series: [{}, ...this.chart.series.map(([, , name]) => ({stroke: colour(name), width: 1.5, spanGaps: true, points: {show: false}}))],
     };
   }

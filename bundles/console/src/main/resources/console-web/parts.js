@@ -12,7 +12,8 @@ export function table(rows, columns, empty) {
   }
   return html`<div class="table" tabindex="0"><table>
     <thead><tr>${columns.map(column => html`<th scope="col" class=${column.kind ?? ''}>${column.title}</th>`)}</tr></thead>
-    <tbody>${rows.map(row => html`<tr>${columns.map(column => html`<td class=${column.kind ?? ''}>${column.cell(row)}</td>`)}</tr>`)}</tbody>
+    <tbody>${rows.map(row => html`<tr>${columns.map(column =>
+      html`<td class=${column.kind ?? ''} data-title=${column.title}><div>${column.cell(row)}</div></td>`)}</tr>`)}</tbody>
   </table></div>`;
 }
 

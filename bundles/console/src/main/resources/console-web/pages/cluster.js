@@ -11,10 +11,10 @@ export default class ClusterPage extends Page {
     return {...overview, samples};
   }
 
-  view({cluster, problems, samples}) {
+  view({cluster, problems, differing, samples}) {
     return html`
       <div role="status">${problems.length > 0 ? problems.map(problem) : html`<p class="notice good">All members answer, and there is no alarm.</p>`}</div>
-      ${cluster ? html`${summary(cluster)}<h2>Members</h2>${members(cluster)}` : nothing}
+      ${cluster ? html`${summary(cluster)}<h2>Members</h2>${members(cluster, differing)}` : nothing}
       <h2>The last hour on ${session.member}</h2>
       <div class="charts">${Object.values(CHARTS).map(chart => html`<tenon-chart .chart=${chart} .samples=${samples}></tenon-chart>`)}</div>`;
   }
@@ -36,7 +36,7 @@ function summary(cluster) {
   });
 }
 
-function members(cluster) {
+function members(cluster, differing) {
   const storage = member => member.inUseBytes === null ? format.text() : html`
     ${cluster.quotaBytes ? html`<meter value=${member.inUseBytes / cluster.quotaBytes} high="0.8" optimum="0" aria-label="Share of the quota"></meter>` : nothing}
     ${format.bytes(member.inUseBytes)}`;
@@ -44,7 +44,7 @@ function members(cluster) {
     {title: 'Member', cell: member => html`<b>${member.name || 'not started'}</b> ${member.self ? badge('this node') : nothing}
       <br><small class="key">${member.id}</small>`},
     {title: 'State', cell: member => member.failure ? html`${badge('down', 'error')}<br><small>${member.failure}</small>`
-      : badge('up', 'good')},
+      : differing.includes(member.id) ? badge('up, data differs', 'error') : badge('up', 'good')},
     {title: 'Role', cell: member => member.role === 'leader' ? badge('leader', 'accent') : member.role},
     {title: 'Program', kind: 'word', cell: member => html`${format.text(member.program || member.version)}
       ${member.program.startsWith('tenon') && member.version ? html`<br><small>as etcd ${member.version}</small>` : nothing}`},

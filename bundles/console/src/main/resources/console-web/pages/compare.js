@@ -19,7 +19,7 @@ export default class ComparePage extends Page {
         {title: 'Program', cell: member => format.text(member.program)},
         {title: 'Revision', kind: 'number', cell: member => format.text(member.revision)},
         {title: 'Hash', kind: 'key', cell: member => format.text(member.hash)},
-        {title: 'Verdict', cell: member => html`${badge(member.verdict, kind(member))}
+        {title: 'Verdict', cell: member => html`${badge(member.verdict === 'undecided' ? 'differs' : member.verdict, kind(member))}
           ${member.sinceRevision === null ? nothing : `since revision ${member.sinceRevision}, ${format.time(member.sinceTime)}`}`},
       ], 'This member knows no members yet.')}
       ${session.readOnly ? nothing : html`<div class="bar">

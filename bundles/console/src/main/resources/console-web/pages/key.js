@@ -1,8 +1,9 @@
 // One key: its value, and its versions with their differences.
-import {api, badge, dialog, dialogButtons, facts, format, html, link, nothing, Page, session, table} from 'tenon';
+import {api, badge, command, dialog, dialogButtons, facts, format, html, link, nothing, Page, session, submitted, table} from 'tenon';
 import {fromBase64} from '../values/bytes.js';
 import {currentValue} from '../values/editor.js';
-import {valueDifference} from '../values/view.js';
+import {decoded, loadValue, stored} from '../values/forms.js';
+import {concealed, valueDifference} from '../values/view.js';
 import {path} from './keys.js';
 
 export default class KeyPage extends Page {
@@ -15,17 +16,24 @@ export default class KeyPage extends Page {
   opened;
   /** The task of the editor while it is open. */
   editing;
+  /** The open dialog for an object of Kubernetes: {object, editStored}. */
+  applying;
   isDeleting = false;
 
   get key() {
     return this.query.get('key') ?? '';
   }
 
+  connectedCallback() {
+    this.heading = this.key.split('/').findLast(name => name) ?? 'Key';
+    super.connectedCallback();
+  }
+
   async load() {
     const now = await api.get('key', {key: this.key}).catch(failure => failure.status === 404 ? undefined : Promise.reject(failure));
     // The value does not wait for it: the node may have to search its recycle bin, or run without the bundle history.
     api.get('history', {key: this.key}).catch(failure => failure).then(versions => this.set({versions}));
-    return {now, bytes: typeof now?.base64 === 'string' ? fromBase64(now.base64) : undefined};
+    return {now, bytes: typeof now?.base64 === 'string' ? stored(fromBase64(now.base64), this.key, now.modRevision) : undefined};
   }
 
   controls() {
@@ -43,17 +51,22 @@ export default class KeyPage extends Page {
       ${this.opened ? html`<h2 id="changes" tabindex="-1">Changes in revision ${this.opened.revision}</h2>${this.opened.difference}` : nothing}
       ${this.editing ? html`<tenon-editor .task=${this.editing} @closed=${() => this.set({editing: undefined})}
         @saved=${() => this.act(async () => this.set({editing: undefined}) ?? 'Saved.')}></tenon-editor>` : nothing}
+      ${this.applying ? this.applyDialog(this.applying) : nothing}
       ${this.isDeleting && now ? this.deleteDialog(now) : nothing}`;
   }
 
   bytesOf(revision) {
-    return api.bytes('value', {key: this.key, revision});
+    return loadValue(this.key, revision);
   }
 
   current(now, value) {
     const revision = now.modRevision;
     const bytes = async () => value ?? await this.bytesOf(revision);
-    const edit = async () => this.set({editing: {key: this.key, base: {revision, bytes: await bytes()}}});
+    const edit = async () => {
+      const editing = {key: this.key, base: {revision, bytes: await bytes()}};
+      const object = await decoded(editing.base.bytes);
+      this.set(object?.manifest ? {applying: {object, editStored: () => this.set({applying: undefined, editing})}} : {editing});
+    };
     return html`
       ${facts({'Size': format.bytes(now.sizeBytes), 'Changed in revision': revision, 'Created in revision': now.createRevision, 'Version': now.version,
         'Lease': now.lease && session.right !== 'user' ? html`<a class="key" href=${link('leases', {id: now.lease})}>${now.lease}</a>` : now.lease ?? 'none'})}
@@ -88,7 +101,20 @@ export default class KeyPage extends Page {
       const before = older && older.sizeBytes !== null ? await this.bytesOf(older.revision) : new Uint8Array();
       this.set({opened: {revision, difference: await valueDifference(before, await this.bytesOf(revision), ['YAML', 'JSON', 'Text'])}});
     });
-    this.querySelector('#changes')?.focus();
+    await this.updateComplete;
+    this.querySelector('#changes')?.focus({preventScroll: true});
+    this.querySelector('#changes')?.scrollIntoView({block: 'start'});
+  }
+
+  /** A change through kube-apiserver is validated and audited, and one in the store is not. */
+  applyDialog({object, editStored}) {
+    const file = `${this.heading}.yaml`;
+    const text = html`<textarea name="text" rows="18" spellcheck="false" aria-label="YAML" .value=${`${object.manifest}\n`}></textarea>`;
+    return dialog('Edit as YAML', html`<form class="stack" @submit=${submitted(fields => download(file, fields.text))}>
+      <p>Change the object here, download it, and run ${command('kubectl apply -f FILE')}. Kubernetes then checks the change.</p>
+      ${object.secret ? concealed(text) : text}
+      ${dialogButtons(html`<button type="button" @click=${editStored}>Edit the stored bytes</button>`, html`<button class="primary">Download YAML</button>`)}
+    </form>`, () => this.set({applying: undefined}));
   }
 
   deleteDialog(now) {

@@ -1,8 +1,12 @@
-// The keys and folders below a prefix, or all keys that begin with a text. The node sends at most 500 rows.
+// The keys and folders below a prefix, all keys that begin with a text, or those that contain it. The node sends at most 500 rows.
 import {api, dialog, dialogButtons, format, go, html, link, nothing, Page, session, submitted} from 'tenon';
 import '../values/editor.js';
 
 const FIRST_ROWS = 50;
+/** A search for a part of a key ends with the request that has found so many. */
+const ENOUGH_FOUND = 100;
+/** To delete more keys, the prefix has to be typed. */
+const MAX_UNCONFIRMED_KEYS = 100;
 
 /** Links to the folders above a key. */
 export function path(key) {
@@ -19,6 +23,12 @@ export default class KeysPage extends Page {
   deleting;
   /** The listing of which all rows are drawn. */
   drawn;
+  /** The prefix as it was typed to confirm a deletion. */
+  typed = '';
+  /** By the key of a row, its bytes; undefined until they are asked for. */
+  sizes;
+  /** What a long search or count has done so far. */
+  progress;
 
   get isSearch() {
     return this.query.has('search');
@@ -30,7 +40,13 @@ export default class KeysPage extends Page {
 
   async load() {
     try {
-      return await api.get(this.isSearch ? 'search' : 'folder', {prefix: this.prefix, from: this.query.get('from')});
+      if (this.query.has('find')) {
+        return await this.find(this.query.get('find'));
+      }
+      const listing = await api.get(this.isSearch ? 'search' : 'folder', {prefix: this.prefix, from: this.query.get('from')});
+      // Without a key that begins so, the text was meant as a part of one. A user may lack the permission for all keys.
+      return this.isSearch && listing.keys === 0 ? await this.find(this.prefix).catch(failure => failure.status === 403 ? listing : Promise.reject(failure))
+        : listing;
     } catch (failure) {
       if (failure.status !== 403 || !session.user) {
         throw failure;
@@ -39,11 +55,46 @@ export default class KeysPage extends Page {
     }
   }
 
+  /** Asks for one part of a prefix after the other, until the visitor has enough or the page is left. Returns where the rest begins. */
+  async scan(path, query, visitor) {
+    let {from} = query;
+    let read = 0;
+    try {
+      for (let going = true; going && this.isConnected;) {
+        const part = await api.get(path, {...query, from});
+        read += part.read;
+        from = part.next;
+        going = visitor(part) && Boolean(from);
+        this.set({progress: `${format.keys(read)} read…`});
+      }
+    } finally {
+      this.set({progress: undefined});
+    }
+    return from;
+  }
+
+  async find(text) {
+    const rows = [];
+    const next = await this.scan('find', {text, from: this.query.get('from')}, part => rows.push(...part.rows) < ENOUGH_FOUND);
+    return {prefix: '', text, rows, keys: rows.length, next};
+  }
+
+  async countSizes() {
+    const sizes = new Map();
+    await this.scan('sizes', {prefix: this.prefix}, part => {
+      Object.entries(part.bytes).forEach(([key, bytes]) => sizes.set(key, (sizes.get(key) ?? 0) + bytes));
+      return true;
+    });
+    this.sizes = sizes;
+  }
+
   controls() {
     return html`<form class="bar" role="search" @submit=${submitted(({search}) => go('keys', {search}))}>
-      <input name="search" class="key grow" type="search" .value=${this.prefix} spellcheck="false" aria-label="Prefix" placeholder="Keys that begin with…">
+      <input name="search" class="key grow" type="search" .value=${this.query.get('find') ?? this.prefix} spellcheck="false" aria-label="Prefix"
+        placeholder="A prefix, or a part of a key">
       <button>Search</button>
-    </form>${path(this.prefix)}`;
+      <button type="button" @click=${event => go('keys', {find: event.target.form.search.value})}>Find anywhere</button>
+    </form>${path(this.prefix)}${this.progress ? html`<p class="loading">${this.progress}</p>` : nothing}`;
   }
 
   view(listing) {
@@ -51,9 +102,10 @@ export default class KeysPage extends Page {
       return permitted(listing.grants);
     }
     return html`
-      <div class="bar"><p class="grow summary">${this.summary(listing)}</p>${this.buttons(listing)}</div>
+      <div class="bar"><p class="grow summary">${this.summary(listing)}</p>${listing.text === undefined ? this.buttons(listing) : nothing}</div>
       ${listing.rows.length > 0 ? html`<div class="rows" @keydown=${moveByArrows}>${this.rows(listing)}</div>`
-        : html`<p class="empty">${listing.prefix ? 'No key begins with this prefix.' : 'The store is empty.'}</p>`}
+        : html`<p class="empty">${listing.text ? 'No key contains this text.'
+          : listing.prefix ? 'No key begins with this prefix.' : 'The store is empty.'}</p>`}
       <div class="bar">
         ${this.query.has('from') ? html`<a class="button" href=${this.pageFrom()}>First page</a>` : nothing}
         ${listing.next ? html`<a class="button" href=${this.pageFrom({from: listing.next})}>Next page</a>` : nothing}
@@ -72,12 +124,16 @@ export default class KeysPage extends Page {
   }
 
   pageFrom(from) {
-    return link('keys', {[this.isSearch ? 'search' : 'prefix']: this.prefix, ...from});
+    const text = this.data.text;
+    return link('keys', text === undefined ? {[this.isSearch ? 'search' : 'prefix']: this.prefix, ...from} : {find: text, ...from});
   }
 
-  summary({rows, keys, next}) {
+  summary({rows, keys, next, text}) {
+    if (text !== undefined) {
+      return `${format.keys(keys)} with “${text}”${next ? ' so far' : ''}`;
+    }
     if (!next && !this.query.has('from')) {
-      return format.keys(keys);
+      return format.keys(keys) + (this.sizes ? `, ${format.bytes([...this.sizes.values()].reduce((sum, bytes) => sum + bytes, 0))}` : '');
     }
     const shown = rows.reduce((sum, row) => sum + row.keys, 0);
     return `${this.query.has('from') ? 'Another' : 'First'} ${format.count(shown)} of ${format.keys(keys)}`;
@@ -86,6 +142,7 @@ export default class KeysPage extends Page {
   buttons({prefix, keys}) {
     return html`
       <button @click=${() => this.refresh()}>Refresh</button>
+      ${this.isSearch || keys === 0 ? nothing : html`<button ?disabled=${this.busy} @click=${() => this.act(() => this.countSizes())}>Show sizes</button>`}
       <a class="button" href=${link('watch', {prefix})}>Watch</a>
       ${session.readOnly ? nothing : html`<button @click=${() => this.set({editing: {key: prefix, isNew: true}})}>New key</button>`}
       ${session.readOnly || !prefix || keys === 0 ? nothing : html`<button class="danger" @click=${() => this.countForDelete()}>Delete all</button>`}`;
@@ -97,13 +154,14 @@ export default class KeysPage extends Page {
     if (kind === 'long keys') {
       return html`<p><span class="key">${name.slice(0, 200)}…</span><small>${format.keys(keys)} of more than 4 KiB; use etcdctl</small></p>`;
     }
+    const size = this.sizes?.has(key) ? ` · ${format.bytes(this.sizes.get(key))}` : '';
     return kind === 'folder'
-      ? html`<a class="folder" href=${link('keys', {prefix: key})}><span class="key">${name}</span><small>${format.keys(keys)}</small></a>`
-      : html`<a href=${link('key', {key})}><span class="key">${name}</span><small>revision ${revision}</small></a>`;
+      ? html`<a class="folder" href=${link('keys', {prefix: key})}><span class="key">${name}</span><small>${format.keys(keys)}${size}</small></a>`
+      : html`<a href=${link('key', {key})}><span class="key">${name}</span><small>revision ${revision}${size}</small></a>`;
   }
 
   countForDelete() {
-    this.act(async () => this.set({deleting: await api.get('search', {prefix: this.prefix})}));
+    this.act(async () => this.set({typed: '', deleting: await api.get('search', {prefix: this.prefix})}));
   }
 
   deleteDialog({prefix, keys, revision, rows}) {
@@ -111,10 +169,14 @@ export default class KeysPage extends Page {
       this.deleting = undefined;
       return `${format.keys((await api.delete('folder', {prefix, revision})).deleted)} deleted.`;
     });
+    const isLarge = keys > MAX_UNCONFIRMED_KEYS;
     return dialog(`Delete ${format.keys(keys)}?`, html`
       <p>All keys that begin with <b class="key">${prefix}</b> are deleted, unless one of them is written before you confirm.</p>
       <pre class="value">${rows.slice(0, 8).map(row => row.key.slice(0, 200)).join('\n')}${keys > 8 ? '\n…' : ''}</pre>
-      ${dialogButtons(html`<button class="danger" @click=${confirm}>Delete ${format.keys(keys)}</button>`)}`, () => this.set({deleting: undefined}));
+      ${isLarge ? html`<label class="confirm">Type the prefix to confirm
+        <input name="confirm" class="key" spellcheck="false" autocomplete="off" @input=${event => this.set({typed: event.target.value})}></label>` : nothing}
+      ${dialogButtons(html`<button class="danger" ?disabled=${isLarge && this.typed !== prefix} @click=${confirm}>Delete ${format.keys(keys)}</button>`)}`,
+    () => this.set({deleting: undefined}));
   }
 }
 

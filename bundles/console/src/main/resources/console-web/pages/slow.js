@@ -20,7 +20,8 @@ export default class SlowPage extends Page {
   view({slow}) {
     const longest = Math.max(...slow.map(request => request.totalMillis));
     return html`
-      <p class="hint">The slowest requests of the last quarter of an hour that this member has logged. Reads are not among them.</p>
+      <p class="hint">The slowest requests of the last quarter of an hour that clients have sent to this member.
+        Reads are not among them, nor are the requests to other members.</p>
       <p class="legend">${STAGES.map(([title, , text], at) => html`<span class="series stage-${at}"><b>${title}</b> ${text}</span>`)}</p>
       ${table(slow, [
         {title: 'Time', cell: request => format.time(request.time)},

@@ -35,7 +35,8 @@ export default class UsersPage extends Page {
         ${found.length > MOST_NAMES / 2 ? `and ${found.length - MOST_NAMES / 2} more` : nothing}</div>`;
     };
     return html`
-      ${enabled ? nothing : html`<p class="notice warning">Authentication is off: every client may do everything, whatever these roles say.</p>`}
+      ${enabled ? nothing : html`<p class="notice ${session.clientCertificates ? 'accent' : 'warning'}">Authentication is off: every client
+        ${session.clientCertificates ? 'with a trusted certificate ' : ''}may do everything, whatever these roles say.</p>`}
       <div class="bar"><input class="grow" type="search" aria-label="Filter" placeholder="Filter by name"
         @input=${event => this.set({filter: event.target.value})}></div>
       <h2>Users</h2>${list(users, 'user')}<h2>Roles</h2>${list(roles, 'role')}`;

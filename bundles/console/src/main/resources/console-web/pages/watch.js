@@ -58,9 +58,10 @@ export default class WatchPage extends Page {
   }
 
   add(events) {
+    const time = Date.now();
     this.seen += events.length;
     if (this.pausedAt === undefined) {
-      this.events = [...this.events, ...events.filter(event => this.passes(event))].slice(-MOST_EVENTS);
+      this.events = [...this.events, ...events.filter(event => this.passes(event)).map(event => ({...event, time}))].slice(-MOST_EVENTS);
     }
     this.#drawing ??= setTimeout(() => {
       this.#drawing = undefined;
@@ -94,9 +95,12 @@ export default class WatchPage extends Page {
     return html`
       ${this.interruption ? html`<p class="notice error" role="alert">${this.interruption}
         ${this.hasEnded ? html`<button @click=${() => this.watch()}>Watch from now</button>` : nothing}</p>` : nothing}
-      <p class="summary">${this.isWatching ? `${format.count(this.seen)} events${more}` : 'Not watching.'}</p>
-      ${rows.length === 0 ? html`<p class="empty">Changes appear here as they happen.</p>` : html`<div class="rows events">${rows.map(event => html`
-        <a href=${link('key', {key: event.key})}><small>${event.revision}</small><b class=${event.type}>${event.type}</b>
+      <p class="summary">${this.isWatching ? `${format.count(this.seen)} ${this.seen === 1 ? 'event' : 'events'}${more}` : 'Not watching.'}</p>
+      ${rows.length === 0 ? html`<p class="empty">Changes appear here as they happen.</p>` : html`
+        <div class="events headings"><p><small>Received</small><small>Revision</small><small>Event</small><small>Key</small><small>Value</small></p></div>
+        <div class="rows events">${rows.map(event => html`
+        <a href=${link('key', {key: event.key})}><small>${format.time(event.time)}</small><small>${event.revision}</small>
+          <b class=${event.type}>${event.type}</b>
           <span class="key">${event.key}</span><small class="key">${event.preview}</small></a>`)}</div>`}`;
   }
 }

@@ -1,6 +1,7 @@
 // The dialog that writes a key: edit, review the difference, save. It fires "saved" with the key, or "closed".
 import {api, dialog, dialogButtons, format, html, LightElement, nothing, submitted} from 'tenon';
 import {editable} from './bytes.js';
+import {loadValue} from './forms.js';
 import {valueDifference} from './view.js';
 
 /** A text area with more is too slow to type in. */
@@ -11,7 +12,7 @@ const ABSENT = {revision: 0, bytes: new Uint8Array()};
 export async function currentValue(key) {
   try {
     const {modRevision} = await api.get('key', {key});
-    return {revision: modRevision, bytes: await api.bytes('value', {key, revision: modRevision})};
+    return {revision: modRevision, bytes: await loadValue(key, modRevision)};
   } catch (failure) {
     if (failure.status === 404) {
       return ABSENT;

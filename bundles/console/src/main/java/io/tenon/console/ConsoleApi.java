@@ -17,8 +17,10 @@ import io.tenon.console.http.Route;
 import io.tenon.console.keys.Accounts;
 import io.tenon.console.keys.KeyFolders;
 import io.tenon.console.keys.KeyReads;
+import io.tenon.console.keys.KeyScans;
 import io.tenon.console.keys.KeyWrites;
 import io.tenon.console.keys.LiveWatches;
+import io.tenon.console.keys.Undeletions;
 import io.tenon.console.node.BundleChanges;
 import io.tenon.console.node.ClusterOverview;
 import io.tenon.console.node.MetricHistory;
@@ -43,7 +45,7 @@ final class ConsoleApi {
     private final Supplier<List<PageSource>> pages;
 
     /** @param user empty for the owner, and while authentication is off */
-    record Session(String member, String user, Route.Right right, boolean readOnly, List<Page> pages) {
+    record Session(String member, String user, Route.Right right, boolean readOnly, List<Page> pages, boolean clientCertificates) {
     }
 
     record Page(String name, String title) {
@@ -78,21 +80,26 @@ final class ConsoleApi {
     private List<Route> keyRoutes() {
         var folders = new KeyFolders(node.keys);
         var reads = new KeyReads(node.keys, node.recovery);
-        var writes = new KeyWrites(node.keys, node.recovery, node.config.limits().maxRequestBytes());
+        var writes = new KeyWrites(node.keys, node.config.limits().maxRequestBytes());
+        var undeletions = new Undeletions(node.recovery);
+        var scans = new KeyScans(node.keys);
         OperatorCommands commands = node.commands;
         return List.of(
                 json(GET, "folder", USER, folders::children),
                 json(GET, "search", USER, folders::search),
+                json(GET, "find", USER, scans::find),
+                json(GET, "sizes", USER, scans::sizes),
                 json(GET, "key", USER, reads::key),
                 new Route(GET, "value", USER, reads::value),
+                json(GET, "decoded", USER, reads::decoded),
                 json(GET, "history", USER, reads::versions),
-                new Route(GET, "watch", USER, new LiveWatches(node.watches)::watch),
+                new Route(GET, "watch", USER, new LiveWatches(node.watches, node.recovery)::watch),
                 json("PUT", "key", USER, writes::put),
                 json(DELETE, "key", USER, writes::delete),
                 json(DELETE, "folder", USER, writes::deletePrefix),
                 json(GET, "deleted", ROOT, _ -> parseString(commands.deleted())),
-                new Route(GET, "undelete", ROOT, exchange -> writes.undelete(exchange, Mode.DRY_RUN)),
-                new Route(POST, "undelete", ROOT, exchange -> writes.undelete(exchange, Mode.WRITE)),
+                new Route(GET, "undelete", ROOT, exchange -> undeletions.run(exchange, Mode.DRY_RUN)),
+                new Route(POST, "undelete", ROOT, exchange -> undeletions.run(exchange, Mode.WRITE)),
                 json(GET, "leases", ROOT, _ -> parseString(commands.leases(MAX_LEASES))),
                 json(GET, "lease", ROOT, exchange -> parseString(commands.lease(leaseId(exchange), MAX_LEASE_KEYS))));
     }
@@ -134,7 +141,7 @@ final class ConsoleApi {
         String user = caller.admit(new Demand.User()).call().caller().getUsername();
         Route.Right right = caller instanceof Caller.Owner ? OWNER : caller.isRoot() ? ROOT : USER;
         List<Page> more = right == USER ? List.of() : pages.get().stream().map(page -> new Page(page.name(), page.title())).toList();
-        return new Session(node.config.name(), user, right, exchange.isReadOnly(), more);
+        return new Session(node.config.name(), user, right, exchange.isReadOnly(), more, node.config.isOn("client-cert-auth"));
     }
 
     private Object contributed(Exchange exchange) {

@@ -21,6 +21,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** The newest keys with a prefix in a snapshot of etcd: a database file with its SHA-256 behind it. Used by one thread; blocks on the disk. */
 final class BackupKeys implements Closeable {
@@ -48,6 +49,11 @@ final class BackupKeys implements Closeable {
 
     /** @throws io.tenon.api.RefusedException the file cannot be used; the message says why */
     static BackupKeys open(Path path, ByteString prefix) throws IOException {
+        return open(path, prefix, _ -> true);
+    }
+
+    /** As {@link #open(Path, ByteString)}, with only the keys whose newest version is wanted. */
+    static BackupKeys open(Path path, ByteString prefix, Predicate<KeyValue> wanted) throws IOException {
         if (!path.isAbsolute()) {
             throw refusal("give the whole path of the backup, because the node reads it: " + path);
         }
@@ -64,7 +70,7 @@ final class BackupKeys implements Closeable {
         boolean open = false;
         try {
             file.check();
-            BackupKeys keys = new BackupKeys(path, file, newest(file, prefix), warnings);
+            BackupKeys keys = new BackupKeys(path, file, newest(file, prefix, wanted), warnings);
             open = true;
             return keys;
         } catch (BoltException damaged) {
@@ -116,14 +122,15 @@ final class BackupKeys implements Closeable {
     }
 
     /** The rows of the newest versions, in the order of the file. */
-    private static List<byte[]> newest(BoltFile file, ByteString prefix) throws IOException {
+    private static List<byte[]> newest(BoltFile file, ByteString prefix, Predicate<KeyValue> wanted) throws IOException {
         Map<ByteString, byte[]> rows = new HashMap<>();
         long mostBytes = Runtime.getRuntime().maxMemory() / HEAP_PART;
         long[] bytes = {0};
         file.scan(BUCKET, new byte[0], new byte[0], (row, value) -> {
-            ByteString key = parse(value).getKey();
+            KeyValue kv = parse(value);
+            ByteString key = kv.getKey();
             if (key.startsWith(prefix) && !key.isEmpty()) {
-                if (row.length == TOMBSTONE_BYTES) {
+                if (row.length == TOMBSTONE_BYTES || !wanted.test(kv)) {
                     bytes[0] -= rows.remove(key) == null ? 0 : BYTES_OF_A_KEY + key.size();
                 } else {
                     bytes[0] += rows.put(key, row) == null ? BYTES_OF_A_KEY + key.size() : 0;

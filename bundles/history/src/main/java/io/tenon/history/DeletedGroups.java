@@ -5,16 +5,18 @@ import io.tenon.api.Refusal;
 import io.tenon.api.StatusCode;
 import io.tenon.api.history.DeletedGroup.Request;
 import io.tenon.spi.history.HistoryKeeper.Deletion;
+import io.tenon.spi.history.KeyInterpreter.Action;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Recorded deletions, in the groups in which they come back: each request that deleted several keys is one, and so are single keys of one minute and one
- * family. Used by one thread.
+ * Recorded deletions, in the groups in which they come back: each request that deleted several keys is one, and so are the single keys of one action. Other
+ * single keys are grouped by minute and family. Used by one thread.
  */
 final class DeletedGroups {
     /** Half a KiB each at most. When there are more, small ones go first. */
@@ -22,6 +24,9 @@ final class DeletedGroups {
     static final int SECONDS_OF_GROUP = 60;
     /** Bounds the memory that a restore needs to find the newest value of each key. */
     static final int MOST_SINGLE_KEYS = 100_000;
+    /** Of all actions together, with up to 16 bytes each. When there are more, the oldest actions go. */
+    static final int MAX_ACTION_KEYS = 500_000;
+    private static final int MAX_TITLE_CHARACTERS = 400;
     /** Of a key that is kept for display. */
     private static final int MOST_KEY_BYTES = 128;
     private static final int LARGE_KEYS = 100;
@@ -32,6 +37,9 @@ final class DeletedGroups {
     private final TreeMap<Long, Group> byNumber = new TreeMap<>();
     /** Groups of single keys that take more, by family. All of them are in {@link #byNumber}, too. */
     private final Map<Kin, Group> open = new HashMap<>();
+    /** The numbers of the groups that take more keys of an action, by its id. */
+    private final Map<String, Long> ofAction = new HashMap<>();
+    private long actionKeys;
     /** When closed groups were last removed from the open ones. */
     private long sweptSeconds;
     private long nextNumber;
@@ -41,17 +49,26 @@ final class DeletedGroups {
     private record Kin(ByteString family, Request request) {
     }
 
+    /** The action behind the keys of a group. Id and title are empty after a purge, because they may have a purged name. */
+    record Cause(String id, String title, ActionRevisions revisions) {
+    }
+
     /**
      * Deleted keys that come back together.
      *
      * @param seconds of the first deletion, since 1970
-     * @param family  of single keys; empty for a request that deleted several
+     * @param family  of single keys, or the namespace of an action; empty for a request that deleted several
      * @param prefix  what all keys have in common
      * @param first   in key order; cut if it is long
      * @param last    in key order; cut if it is long
      */
     record Group(long number, long seconds, long firstRevision, long lastRevision, long keys, Request request, ByteString family, ByteString prefix,
-                 ByteString first, ByteString last, String user) {
+                 ByteString first, ByteString last, String user, Optional<Cause> cause) {
+
+        Group(long number, long seconds, long firstRevision, long lastRevision, long keys, Request request, ByteString family, ByteString prefix,
+              ByteString first, ByteString last, String user) {
+            this(number, seconds, firstRevision, lastRevision, keys, request, family, prefix, first, last, user, Optional.empty());
+        }
 
         boolean isOfSingleKeys() {
             return request == Request.KEYS || request == Request.UNKNOWN && (keys == 1 || firstRevision != lastRevision);
@@ -59,7 +76,7 @@ final class DeletedGroups {
 
         /** Whether this group has a key that was deleted in one of its revisions, if no request for several keys did that. */
         boolean hasKey(ByteString key) {
-            return !isOfSingleKeys() || DeletedGroups.family(key).equals(family);
+            return cause.isPresent() ? key.startsWith(prefix) : !isOfSingleKeys() || DeletedGroups.family(key).equals(family);
         }
 
         /** The Kubernetes namespace of keys that do not share a folder; otherwise empty. */
@@ -76,7 +93,8 @@ final class DeletedGroups {
             // A group of unknown kind with one key counts as one of single keys, which is found by its family.
             boolean becomesSingle = request == Request.UNKNOWN && !isOfSingleKeys() && keys - removedKeys <= 1;
             return new Group(number, seconds, firstRevision, lastRevision, Math.max(1, keys - removedKeys), request,
-                    becomesSingle ? DeletedGroups.family(firstLeft) : family, prefix, cut(firstLeft), cut(lastLeft), user);
+                    becomesSingle ? DeletedGroups.family(firstLeft) : family, prefix, cut(firstLeft), cut(lastLeft), user,
+                    cause.map(known -> new Cause("", "", known.revisions)));
         }
 
         private Group with(long seconds, Deletion deletion) {
@@ -85,13 +103,18 @@ final class DeletedGroups {
             // Missed deletions are found after newer ones were told.
             return new Group(number, Math.min(this.seconds, seconds), Math.min(firstRevision, deletion.revision()),
                     Math.max(lastRevision, deletion.revision()), keys + 1, request, family, folder(common(prefix, folder(key))),
-                    order.compare(key, first) < 0 ? key : first, order.compare(key, last) > 0 ? key : last, user.equals(deletion.user()) ? user : "several");
+                    order.compare(key, first) < 0 ? key : first, order.compare(key, last) > 0 ? key : last, user.equals(deletion.user()) ? user : "several",
+                    cause);
         }
     }
 
     /** @param nextNumber of the next group */
     DeletedGroups(List<Group> saved, long nextNumber) {
-        saved.forEach(group -> byNumber.put(group.number, group));
+        for (Group group : saved) {
+            byNumber.put(group.number, group);
+            group.cause.ifPresent(cause -> ofAction.put(cause.id, group.number));
+            actionKeys += actionKeys(group);
+        }
         this.nextNumber = nextNumber;
     }
 
@@ -112,6 +135,45 @@ final class DeletedGroups {
     Group add(long seconds, Deletion deletion, Request request) {
         Group group = deletion.keys() == 1 ? single(seconds, deletion, request == Request.UNKNOWN ? request : Request.KEYS)
                 : several(seconds, deletion, request);
+        return keep(group);
+    }
+
+    /** As {@link #add(long, Deletion, Request)}, for a single key that an action has deleted. */
+    Group add(long seconds, Deletion deletion, Request request, Action action) {
+        String id = shorten(action.id());
+        ByteString key = cut(deletion.first());
+        Group group = Optional.ofNullable(ofAction.get(id)).map(byNumber::get).filter(before -> actionKeys(before) < MAX_ACTION_KEYS / 2)
+                .map(before -> before.with(seconds, deletion))
+                .orElseGet(() -> new Group(nextNumber++, seconds, deletion.revision(), deletion.revision(), 1, request == Request.UNKNOWN ? request : Request.KEYS,
+                        cut(ByteString.copyFromUtf8(action.namespace())), folder(key), key, key, deletion.user(),
+                        Optional.of(new Cause(id, shorten(action.title()), new ActionRevisions()))));
+        actionKeys -= actionKeys(group);
+        group.cause.orElseThrow().revisions.add(deletion.revision());
+        actionKeys += actionKeys(group);
+        ofAction.put(id, group.number);
+        if (actionKeys > MAX_ACTION_KEYS) {
+            dropOldActions(group);
+        }
+        return keep(group);
+    }
+
+    private static String shorten(String text) {
+        return text.substring(0, Math.min(text.length(), MAX_TITLE_CHARACTERS));
+    }
+
+    private static int actionKeys(Group group) {
+        return group.cause.map(cause -> cause.revisions.count()).orElse(0);
+    }
+
+    private void dropOldActions(Group growing) {
+        for (Group old : all()) {
+            if (actionKeys > MAX_ACTION_KEYS - MAX_ACTION_KEYS / PART_DROPPED && old.cause.isPresent() && old.number != growing.number) {
+                removeAll(List.of(old));
+            }
+        }
+    }
+
+    private Group keep(Group group) {
         byNumber.put(group.number, group);
         if (byNumber.size() > MOST_GROUPS) {
             dropSmall();
@@ -152,13 +214,17 @@ final class DeletedGroups {
     void replace(Group smaller) {
         removeAll(List.of(smaller));
         byNumber.put(smaller.number, smaller);
+        actionKeys += actionKeys(smaller);
     }
 
     /** Removes these groups. */
     void removeAll(List<Group> gone) {
         for (Group group : gone) {
             removals++;
-            byNumber.remove(group.number);
+            Optional.ofNullable(byNumber.remove(group.number)).ifPresent(removed -> {
+                actionKeys -= actionKeys(removed);
+                removed.cause.ifPresent(cause -> ofAction.remove(cause.id, removed.number));
+            });
             open.computeIfPresent(new Kin(group.family, group.request), (_, now) -> now.number == group.number ? null : now);
         }
     }
@@ -168,10 +234,11 @@ final class DeletedGroups {
         return open.size();
     }
 
-    /** A busy cluster deletes single keys all the time; they must not displace the deletion of a whole prefix. */
+    /** A busy cluster deletes single keys all the time; they must not displace an action of a user, nor the deletion of a whole prefix. */
     private void dropSmall() {
         removeAll(byNumber.values().stream()
-                .sorted(Comparator.comparingInt((Group group) -> group.keys >= LARGE_KEYS ? 1 : 0).thenComparingLong(Group::number))
+                .sorted(Comparator.comparingInt((Group group) -> group.keys >= LARGE_KEYS ? 2 : group.cause.isPresent() ? 1 : 0)
+                        .thenComparingLong(Group::number))
                 .limit(MOST_GROUPS / PART_DROPPED).toList());
     }
 

@@ -14,6 +14,7 @@ import io.tenon.history.DeletedGroups.Group;
 import io.tenon.spi.history.HistoryKeeper;
 import io.tenon.spi.history.HistoryKeeper.Deletion;
 import io.tenon.spi.history.HistoryKeeper.News;
+import io.tenon.spi.history.KeyInterpreter.Action;
 import io.tenon.spi.storage.EngineClosedException;
 import io.tenon.wire.mvccpb.KeyValue;
 import java.io.Closeable;
@@ -48,6 +49,7 @@ final class DeletionRecorder implements Closeable {
     private final GroupFile file;
     private final DeletedGroups deletedGroups;
     private final RecycleBin bin;
+    private final EarlierVersions earlier;
     private final MissedRevisions missed;
     /** The first of the missed revisions, while it is being read. */
     private Optional<Gap> gap = Optional.empty();
@@ -62,8 +64,9 @@ final class DeletionRecorder implements Closeable {
      * @param history to read missed deletions and values from
      * @param leases  returns a test for whether a lease exists now
      */
-    DeletionRecorder(KeyHistory history, Supplier<LongPredicate> leases, Files files) throws IOException {
+    DeletionRecorder(KeyHistory history, Supplier<LongPredicate> leases, Files files, EarlierVersions earlier) throws IOException {
         this.history = history;
+        this.earlier = earlier;
         this.leases = leases;
         times = files.times;
         file = files.file;
@@ -86,6 +89,11 @@ final class DeletionRecorder implements Closeable {
         return groups;
     }
 
+    /** Callable from any thread. */
+    EarlierVersions earlier() {
+        return earlier;
+    }
+
     /** An index of {@link #groups}. Callable from any thread. */
     GroupIndex index() {
         return new GroupIndex(groups, singles::mayContain);
@@ -105,7 +113,7 @@ final class DeletionRecorder implements Closeable {
         }
         for (Deletion deletion : news.deletions()) {
             if (deletion.revision() > known) {
-                file.save(deletedGroups.add(seconds, deletion, late ? Request.UNKNOWN : request(deletion)));
+                addToGroup(seconds, deletion, late ? Request.UNKNOWN : request(deletion));
             }
         }
         recordedRevision = Math.max(known, news.revision());
@@ -116,6 +124,11 @@ final class DeletionRecorder implements Closeable {
             times.add(seconds, news.completeAfter()); // ends a pause, so that the later revisions have a time
             times.add(seconds, news.revision());
         }
+    }
+
+    private void addToGroup(long seconds, Deletion deletion, Request request) throws IOException {
+        Optional<Action> action = deletion.keys() == 1 ? earlier.interpretation().action(deletion.revision(), deletion.first()) : Optional.empty();
+        file.save(action.map(known -> deletedGroups.add(seconds, deletion, request, known)).orElseGet(() -> deletedGroups.add(seconds, deletion, request)));
     }
 
     private static Request request(Deletion deletion) {
@@ -176,30 +189,39 @@ final class DeletionRecorder implements Closeable {
         // The compaction before may not have removed its rows yet.
         long from = Math.max(history.deletedFrom(), savedRevision + 1);
         List<Group> due = groups.stream().filter(group -> group.overlaps(from, revision)).toList();
+        EarlierVersions.Saving versions = earlier.new Saving(revision);
         if (!due.isEmpty() && bin.size().limitBytes() > 0) {
             long startNanos = System.nanoTime();
             try (RecycleBin.Writer writer = bin.new Writer()) {
-                save(due, writer, from, revision);
+                save(due, writer, new Due(from, revision, versions));
                 writer.finish();
                 savedRevision = revision;
+                versions.finish();
                 writer.checkAllKept();
             }
             LOG.info("saved values of deleted keys before a compaction revision={} bin-bytes={} took-ms={}", revision, bin.size().sizeBytes(),
                     TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
+        } else {
+            versions.finish();
         }
         expire(Instant.now());
+    }
+
+    /** The revisions whose deletions a compaction removes, both included, and the collector of earlier versions. */
+    private record Due(long from, long revision, EarlierVersions.Saving versions) {
     }
 
     /** Removes the values that are too old, and the records that have none left. */
     void expire(Instant now) throws IOException {
         bin.trim(now);
+        earlier.bin().trim(now);
         forget();
     }
 
-    private void save(List<Group> due, RecycleBin.Writer writer, long from, long revision) throws IOException {
+    private void save(List<Group> due, RecycleBin.Writer writer, Due span) throws IOException {
         GroupIndex index = new GroupIndex(due, singles::mayContain);
-        long first = Math.max(from, due.stream().mapToLong(Group::firstRevision).min().orElse(from));
-        long last = Math.min(revision, due.stream().mapToLong(Group::lastRevision).max().orElse(revision));
+        long first = Math.max(span.from, due.stream().mapToLong(Group::firstRevision).min().orElseThrow());
+        long last = Math.min(span.revision, due.stream().mapToLong(Group::lastRevision).max().orElseThrow());
         Optional<Place> place = Optional.of(Place.of(first));
         while (place.isPresent()) {
             DeletedPage page;
@@ -210,8 +232,13 @@ final class DeletionRecorder implements Closeable {
                 throw compacted;
             }
             for (DeletedKey key : page.keys()) {
-                if (index.find(key.place().revision(), keyValue(key).getKey()).isPresent()) {
+                KeyValue kv = keyValue(key);
+                Optional<Group> group = index.find(key.place().revision(), kv.getKey());
+                if (group.isPresent()) {
                     writer.add(key);
+                }
+                if (group.filter(Group::isOfSingleKeys).isPresent()) {
+                    span.versions.add(kv);
                 }
             }
             place = page.next();
@@ -225,9 +252,10 @@ final class DeletionRecorder implements Closeable {
     KeyPurge purge(PurgeRequest request) throws IOException {
         long saved = Math.max(savedRevision, Math.min(history.deletedFrom() - 1, history.revision()));
         KeyPurge purge = new KeyPurge(request.target(), groups, index(), saved);
-        purge.plan(bin);
+        purge.plan(bin, earlier);
         if (request.mode() == Mode.WRITE) {
             savedRevision = saved;
+            earlier.bin().purge(purge::purgesEarlier, saved);
             bin.purge(purge::purges, saved);
             purge.change(deletedGroups);
             publish();
@@ -310,7 +338,7 @@ final class DeletionRecorder implements Closeable {
         void end() throws IOException {
             if (revision.isPresent()) {
                 Deletion deletion = new Deletion(revision.getAsLong(), count, keys.getFirst(), keys.getLast(), HistoryKeeper.Request.RANGE, "");
-                file.save(deletedGroups.add(seconds, deletion, Request.UNKNOWN));
+                addToGroup(seconds, deletion, Request.UNKNOWN);
             }
             revision = OptionalLong.empty();
             keys.clear();

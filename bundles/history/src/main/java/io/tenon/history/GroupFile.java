@@ -2,6 +2,7 @@ package io.tenon.history;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.history.DeletedGroup.Request;
+import io.tenon.history.DeletedGroups.Cause;
 import io.tenon.history.DeletedGroups.Group;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -17,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,7 +54,7 @@ final class GroupFile implements Closeable {
                     long number = fields.readLong();
                     next = Math.max(next, number + 1);
                     if (fields.available() > 0) {
-                        saved.put(number, group(number, fields));
+                        saved.put(number, group(number, fields, Optional.ofNullable(saved.get(number)).flatMap(Group::cause)));
                     }
                 }
                 if (reader.isDamaged()) {
@@ -75,7 +77,7 @@ final class GroupFile implements Closeable {
         try {
             written.add(ByteBuffer.allocate(Long.BYTES).putLong(now.nextNumber() - 1).array());
             for (Group group : now.all()) {
-                written.add(record(group));
+                written.add(record(group, ActionRevisions::toArray));
             }
             written.sync();
             RecordFile.rename(unfinished, path);
@@ -90,7 +92,7 @@ final class GroupFile implements Closeable {
 
     /** Adds the state of a group, which readers may see only after {@link #flush}. */
     void save(Group group) throws IOException {
-        file.add(record(group));
+        file.add(record(group, revisions -> new long[] {revisions.lastAdded()}));
     }
 
     /** Removals are durable on return, and additions are written. */
@@ -104,7 +106,8 @@ final class GroupFile implements Closeable {
         }
     }
 
-    private static byte[] record(Group group) throws IOException {
+    /** @param added chooses the revisions of an action that no earlier record of the file has */
+    private static byte[] record(Group group, Function<ActionRevisions, long[]> added) throws IOException {
         ByteArrayOutputStream record = new ByteArrayOutputStream();
         DataOutputStream fields = new DataOutputStream(record);
         for (long field : new long[] {group.number(), group.seconds(), group.firstRevision(), group.lastRevision(), group.keys()}) {
@@ -116,17 +119,36 @@ final class GroupFile implements Closeable {
             fields.writeInt(bytes.size());
             bytes.writeTo(fields);
         }
+        if (group.cause().isPresent()) {
+            fields.writeUTF(group.cause().get().id());
+            fields.writeUTF(group.cause().get().title());
+            for (long revision : added.apply(group.cause().get().revisions())) {
+                fields.writeLong(revision);
+            }
+        }
         return record.toByteArray();
     }
 
-    private static Group group(long number, DataInputStream fields) throws IOException {
+    private static Group group(long number, DataInputStream fields, Optional<Cause> before) throws IOException {
         long seconds = fields.readLong();
         long firstRevision = fields.readLong();
         long lastRevision = fields.readLong();
         long keys = fields.readLong();
         Request request = Request.valueOf(fields.readUTF());
         String user = fields.readUTF();
-        return new Group(number, seconds, firstRevision, lastRevision, keys, request, bytes(fields), bytes(fields), bytes(fields), bytes(fields), user);
+        return new Group(number, seconds, firstRevision, lastRevision, keys, request, bytes(fields), bytes(fields), bytes(fields), bytes(fields), user,
+                cause(fields, before));
+    }
+
+    private static Optional<Cause> cause(DataInputStream fields, Optional<Cause> before) throws IOException {
+        if (fields.available() == 0) {
+            return Optional.empty();
+        }
+        Cause cause = new Cause(fields.readUTF(), fields.readUTF(), before.map(Cause::revisions).orElseGet(ActionRevisions::new));
+        while (fields.available() > 0) {
+            cause.revisions().add(fields.readLong());
+        }
+        return Optional.of(cause);
     }
 
     private static ByteString bytes(DataInputStream fields) throws IOException {

@@ -7,13 +7,16 @@ import io.tenon.api.kv.KeyHistory;
 import io.tenon.api.kv.KeyHistory.DeletedKey;
 import io.tenon.api.kv.KeyHistory.Place;
 import io.tenon.history.DeletedGroups.Group;
+import io.tenon.wire.mvccpb.KeyValue;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.BinaryOperator;
 
@@ -32,8 +35,19 @@ final class KeyPurge {
     private final Map<Long, Tally> tallies = new HashMap<>();
     private final List<Group> removedGroups = new ArrayList<>();
     private final List<Group> smallerGroups = new ArrayList<>();
+    /** The objects that have earlier versions in their bin, and those of them that are purged. */
+    private final Set<Life> withEarlier = new HashSet<>();
+    private final Set<Life> purgedLives = new HashSet<>();
     private long values;
     private long bytes;
+
+    /** A key from one creation to its deletion. */
+    private record Life(ByteString key, long createRevision) {
+
+        static Life of(KeyValue kv) {
+            return new Life(ByteString.copyFrom(kv.getKey().toByteArray()), kv.getCreateRevision());
+        }
+    }
 
     /** The saved values of one group: how many are purged, and the first and last key of the others. */
     private static final class Tally {
@@ -67,11 +81,29 @@ final class KeyPurge {
         return purges.test(deleted.place().revision(), DeletionRecorder.keyValue(deleted).getKey());
     }
 
-    /** Reads the bin once, and decides what becomes of each group. Changes nothing. */
-    void plan(RecycleBin bin) throws IOException {
+    /** As {@link #purges}, for a version from before a deletion. Valid after {@link #plan}. */
+    boolean purgesEarlier(DeletedKey version) {
+        return purgesEarlier(DeletionRecorder.keyValue(version));
+    }
+
+    private boolean purgesEarlier(KeyValue version) {
+        return target instanceof PurgeRequest.Group ? purgedLives.contains(Life.of(version)) : purges.test(0L, version.getKey());
+    }
+
+    /** Reads the bins, and decides what becomes of each group. Changes nothing. */
+    void plan(RecycleBin bin, EarlierVersions earlier) throws IOException {
+        if (target instanceof PurgeRequest.Group) {
+            earlier.inBin((version, _) -> withEarlier.add(Life.of(version)));
+        }
         try (RecycleBin.Values saved = bin.read(Place.of(0), Long.MAX_VALUE)) {
             saved.forEachRemaining(this::count);
         }
+        earlier.inBin((version, _) -> {
+            if (purgesEarlier(version)) {
+                values++;
+                bytes += version.getSerializedSize();
+            }
+        });
         for (Group group : groups) {
             Tally tally = tallies.getOrDefault(group.number(), new Tally());
             if (tally.purged == 0 && (group.firstRevision() > savedRevision || !names(group))) {
@@ -87,12 +119,14 @@ final class KeyPurge {
 
     private void count(DeletedKey deleted) {
         long revision = deleted.place().revision();
-        ByteString key = DeletionRecorder.keyValue(deleted).getKey();
+        KeyValue kv = DeletionRecorder.keyValue(deleted);
+        ByteString key = kv.getKey();
         Optional<Tally> tally = index.find(revision, key).map(group -> tallies.computeIfAbsent(group.number(), _ -> new Tally()));
         if (purges.test(revision, key)) {
             values++;
             bytes += deleted.kv().size();
             tally.ifPresent(ofGroup -> ofGroup.purged++);
+            Optional.of(Life.of(kv)).filter(withEarlier::contains).ifPresent(purgedLives::add);
         } else {
             // A copy, because a part of a ByteString keeps all of it in memory.
             tally.ifPresent(ofGroup -> ofGroup.keep(ByteString.copyFrom(DeletedGroups.cut(key).toByteArray())));

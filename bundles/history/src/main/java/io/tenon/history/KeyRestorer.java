@@ -5,10 +5,16 @@ import io.tenon.api.Refusal;
 import io.tenon.api.Refusals;
 import io.tenon.api.RefusedException;
 import io.tenon.api.StatusCode;
+import io.tenon.api.history.KeyPattern;
+import io.tenon.api.history.RestoreItem;
+import io.tenon.api.history.RestoreItem.Outcome;
+import io.tenon.api.history.RestoreListener;
 import io.tenon.api.history.RestoreRequest;
 import io.tenon.api.history.RestoreRequest.Leaseless;
 import io.tenon.api.history.RestoreRequest.Mode;
 import io.tenon.api.history.RestoreResult;
+import io.tenon.spi.history.RestorePlan;
+import io.tenon.spi.history.RestorePlan.Role;
 import io.tenon.wire.etcdserverpb.Compare;
 import io.tenon.wire.etcdserverpb.PutRequest;
 import io.tenon.wire.etcdserverpb.RequestOp;
@@ -27,7 +33,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 
 /**
  * Writes keys back by transactions, several at a time. A transaction has a nested one for each key, which does nothing if the key was changed since it was
@@ -39,17 +44,24 @@ final class KeyRestorer {
     private static final int ENOUGH_BYTES = 256 << 10;
     /** Of the numbers and tags around a key and its value. */
     private static final int FRAME_BYTES = 64;
+    /** Of the transaction of one key. */
+    private static final int MAX_COMPARISONS = 2;
     private static final long ANSWER_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long PAUSE_MILLIS = 100;
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
     private static final long PROGRESS_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final String CHANGED_MEANWHILE = "a client wrote it during the restore";
     /** Errors that end by themselves, in a cluster that has a quorum. */
     private static final Set<StatusCode> PASSING = Set.of(StatusCode.UNAVAILABLE, StatusCode.DEADLINE_EXCEEDED, StatusCode.UNKNOWN);
 
     private final NodeRequests node;
     private final RestoreRequest request;
     private final Existing existing;
-    private final Consumer<RestoreResult> progress;
+    private final RestoreListener listener;
+    private final int maxKeys;
+    private final List<WantedKey> unsent = new ArrayList<>();
+    private long unsentBytes;
+    private final List<Written> watched = new ArrayList<>();
     private final Deque<Batch> sent = new ArrayDeque<>();
     private Set<Long> leases;
     private long nextProgressNanos = System.nanoTime() + PROGRESS_NANOS;
@@ -77,17 +89,52 @@ final class KeyRestorer {
      * A key as it should be again.
      *
      * @param deletedAgain whether a later value of the key was deleted, too: then the key stays absent
+     * @param kind         of its object; empty for other keys
+     * @param plan         present if an interpreter has decided to write it
      */
-    record WantedKey(ByteString key, ByteString value, long lease, BooleanSupplier deletedAgain) {
+    record WantedKey(KeyValue kv, BooleanSupplier deletedAgain, String kind, Optional<RestorePlan.Write> plan) {
+
+        WantedKey(KeyValue kv, BooleanSupplier deletedAgain) {
+            this(kv, deletedAgain, "", Optional.empty());
+        }
 
         /** A key that is restored whatever was deleted since. */
-        WantedKey(ByteString key, ByteString value, long lease) {
-            this(key, value, lease, () -> false);
+        WantedKey(KeyValue kv) {
+            this(kv, () -> false);
+        }
+
+        /** Reads the value. */
+        WantedKey(RestorePlan.Write plan) {
+            this(KeyValue.newBuilder().setKey(plan.item().key()).setValue(plan.value().get()).build(), () -> false, plan.item().kind(), Optional.of(plan));
+        }
+
+        ByteString key() {
+            return kv.getKey();
+        }
+
+        ByteString value() {
+            return kv.getValue();
+        }
+
+        long lease() {
+            return kv.getLease();
         }
 
         int sizeBytes() {
-            return key.size() + value.size();
+            return key().size() + value().size();
         }
+
+        private long requestBytes() {
+            return (long) sizeBytes() + key().size() + FRAME_BYTES + plan.flatMap(RestorePlan.Write::absentKey).map(ByteString::size).orElse(0);
+        }
+
+        private boolean has(Role role) {
+            return plan.filter(write -> write.role() == role).isPresent();
+        }
+    }
+
+    /** An object that is expected to stay, and the revision in which it was written. */
+    record Written(RestoreItem item, long revision) {
     }
 
     /** Keys of one transaction. */
@@ -101,36 +148,95 @@ final class KeyRestorer {
     private record Write(WantedKey wanted, long seenRevision, long lease) {
     }
 
-    KeyRestorer(NodeRequests node, RestoreRequest request, Existing existing, Consumer<RestoreResult> progress) throws InterruptedException {
+    KeyRestorer(NodeRequests node, RestoreRequest request, Existing existing, RestoreListener listener) throws InterruptedException {
         this.node = node;
         this.request = request;
         this.existing = existing;
-        this.progress = progress;
+        this.listener = listener;
+        // The comparisons of a nested transaction count, too.
+        maxKeys = Math.max(1, node.mostOperations() - MAX_COMPARISONS);
         leases = node.leases();
     }
 
-    /** Restores all of these keys, each of which comes once. */
-    void restore(KeySource source) throws InterruptedException, IOException {
-        int mostKeys = Math.max(1, node.mostOperations() - 1);
-        int mostBytes = Math.min(ENOUGH_BYTES, node.mostRequestBytes() / 2);
-        List<WantedKey> batch = new ArrayList<>();
-        long batchBytes = 0;
-        for (Optional<WantedKey> key = source.next(); key.isPresent(); key = source.next()) {
-            WantedKey next = key.get();
-            total++;
-            long nextBytes = (long) next.sizeBytes() + next.key().size() + FRAME_BYTES;
-            if (!batch.isEmpty() && (batch.size() >= mostKeys || batchBytes + nextBytes > mostBytes)) {
-                send(batch);
-                batch = new ArrayList<>();
-                batchBytes = 0;
-            }
-            batch.add(next);
-            batchBytes += nextBytes;
+    /** Counts a key of the source. */
+    void countRead() throws InterruptedException {
+        total++;
+        tellProgress();
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
         }
-        send(batch);
+    }
+
+    /** Restores a key, at the latest in {@link #awaitAll}. Each key comes once. */
+    void add(WantedKey key) throws InterruptedException {
+        addTogether(List.of(key));
+    }
+
+    /** Restores keys in one transaction. If they are too many for that, the first ones are committed before the others. */
+    void addUnit(List<RestorePlan.Write> unit) throws InterruptedException {
+        List<WantedKey> first = new ArrayList<>();
+        long firstBytes = 0;
+        for (RestorePlan.Write write : unit) {
+            WantedKey key = new WantedKey(write);
+            firstBytes += key.requestBytes();
+            if (!first.isEmpty() && (first.size() == maxKeys || firstBytes > node.mostRequestBytes() / 2)) {
+                break;
+            }
+            first.add(key);
+        }
+        addTogether(first);
+        if (first.size() < unit.size()) {
+            awaitAll();
+            for (RestorePlan.Write write : unit.subList(first.size(), unit.size())) {
+                add(new WantedKey(write));
+            }
+        }
+    }
+
+    private void addTogether(List<WantedKey> keys) throws InterruptedException {
+        long keysBytes = keys.stream().mapToLong(WantedKey::requestBytes).sum();
+        if (!unsent.isEmpty() && (unsent.size() + keys.size() > maxKeys || unsentBytes + keysBytes > Math.min(ENOUGH_BYTES, node.mostRequestBytes() / 2))) {
+            send();
+        }
+        unsent.addAll(keys);
+        unsentBytes += keysBytes;
+    }
+
+    /** All keys that were added are committed on return. */
+    void awaitAll() throws InterruptedException {
+        send();
         while (!sent.isEmpty()) {
             finish(sent.remove());
         }
+    }
+
+    /** Reports a key that exists and is not written. */
+    void keep(RestoreItem item) {
+        same += item.outcome() == Outcome.UNCHANGED ? 1 : 0;
+        changed += item.outcome() == Outcome.SKIP ? 1 : 0;
+        listener.onItem(item);
+    }
+
+    private void keep(WantedKey wanted, Outcome outcome, String reason) {
+        keep(new RestoreItem(wanted.key(), wanted.kind, outcome, reason));
+    }
+
+    private void skip(WantedKey wanted, String reason) {
+        listener.onItem(new RestoreItem(wanted.key(), wanted.kind, Outcome.SKIP, reason));
+    }
+
+    /** Reports a key that stays absent, because a later deletion has it. */
+    void skipDeletedAgain(WantedKey wanted) {
+        deletedAgain++;
+        skip(wanted, "it was written and deleted again since");
+    }
+
+    long restored() {
+        return restored;
+    }
+
+    List<Written> watched() {
+        return watched;
     }
 
     /** @param gone keys that should have come, but have no value any more */
@@ -138,16 +244,18 @@ final class KeyRestorer {
         return new RestoreResult(total, restored, bytes, withLease, same, changed, leaseEnded, gone, tooLarge, deletedAgain, warnings);
     }
 
-    private void send(List<WantedKey> keys) throws InterruptedException {
+    private void send() throws InterruptedException {
         if (Thread.interrupted()) {
             throw new InterruptedException();
         }
         List<Write> writes = new ArrayList<>();
-        for (WantedKey key : keys) {
+        for (WantedKey key : unsent) {
             compare(key).ifPresent(writes::add);
         }
+        unsent.clear();
+        unsentBytes = 0;
         if (request.mode() == Mode.DRY_RUN) {
-            writes.forEach(this::count);
+            writes.forEach(write -> count(write, 0));
         } else if (!writes.isEmpty()) {
             lastAnswerNanos = sent.isEmpty() ? System.nanoTime() : lastAnswerNanos;
             sent.add(new Batch(writes, node.write(transaction(writes)), System.nanoTime()));
@@ -161,7 +269,7 @@ final class KeyRestorer {
     private void tellProgress() {
         if (System.nanoTime() - nextProgressNanos >= 0) {
             nextProgressNanos = System.nanoTime() + PROGRESS_NANOS;
-            progress.accept(result(0, List.of()));
+            listener.onProgress(result(0, List.of()));
         }
     }
 
@@ -169,15 +277,19 @@ final class KeyRestorer {
     private Optional<Write> compare(WantedKey wanted) throws InterruptedException {
         Optional<KeyValue> now = node.read(wanted.key());
         if (now.isPresent() && now.get().getValue().equals(wanted.value())) {
-            same++;
+            keep(wanted, Outcome.UNCHANGED, "it exists with this value");
             return Optional.empty();
         }
-        if (now.isPresent() && existing == Existing.KEEP) {
-            changed++;
+        if (now.isPresent() && wanted.has(Role.DERIVED)) {
+            count(new Write(wanted, 0, 0), now.get().getModRevision());
+            return Optional.empty();
+        }
+        if (now.isPresent() && wanted.plan.map(plan -> plan.seenRevision() != now.get().getModRevision()).orElse(existing == Existing.KEEP)) {
+            keep(wanted, Outcome.SKIP, wanted.plan.isPresent() ? CHANGED_MEANWHILE : "it exists with another value");
             return Optional.empty();
         }
         if (now.isEmpty() && wanted.deletedAgain.getAsBoolean()) {
-            deletedAgain++;
+            skipDeletedAgain(wanted);
             return Optional.empty();
         }
         return attach(wanted, now.map(KeyValue::getModRevision).orElse(0L));
@@ -187,14 +299,25 @@ final class KeyRestorer {
     private Optional<Write> attach(WantedKey wanted, long seenRevision) {
         boolean ended = wanted.lease() != 0 && !leases.contains(wanted.lease());
         leaseEnded += ended ? 1 : 0;
-        return ended && request.leaseless() == Leaseless.LEAVE_OUT ? Optional.empty()
-                : Optional.of(new Write(wanted, seenRevision, ended ? 0 : wanted.lease()));
+        if (ended && request.leaseless() == Leaseless.LEAVE_OUT) {
+            skip(wanted, "its lease has ended");
+            return Optional.empty();
+        }
+        return Optional.of(new Write(wanted, seenRevision, ended ? 0 : wanted.lease()));
     }
 
-    private void count(Write write) {
+    /** @param revision in which the key was written */
+    private void count(Write write, long revision) {
+        WantedKey wanted = write.wanted;
         restored++;
-        bytes += write.wanted.sizeBytes();
+        bytes += wanted.sizeBytes();
         withLease += write.lease == 0 ? 0 : 1;
+        RestoreItem item = wanted.plan.map(RestorePlan.Write::item)
+                .orElseGet(() -> new RestoreItem(wanted.key(), wanted.kind, write.seenRevision == 0 ? Outcome.CREATE : Outcome.OVERWRITE, ""));
+        listener.onItem(item);
+        if (wanted.has(Role.OBJECT) && request.mode() == Mode.WRITE) {
+            watched.add(new Written(item, revision));
+        }
     }
 
     /** One key needs no nested transaction, and works with {@code --max-txn-ops=1}, too. */
@@ -209,10 +332,14 @@ final class KeyRestorer {
 
     /** A revision of 0 means that the key is absent. */
     private static TxnRequest put(Write write) {
-        Compare unchanged = Compare.newBuilder().setKey(write.wanted.key()).setTarget(Compare.CompareTarget.MOD).setResult(Compare.CompareResult.EQUAL)
-                .setModRevision(write.seenRevision).build();
         PutRequest put = PutRequest.newBuilder().setKey(write.wanted.key()).setValue(write.wanted.value()).setLease(write.lease).build();
-        return TxnRequest.newBuilder().addCompare(unchanged).addSuccess(RequestOp.newBuilder().setRequestPut(put)).build();
+        TxnRequest.Builder txn = TxnRequest.newBuilder().addCompare(hasRevision(write.wanted.key(), write.seenRevision));
+        write.wanted.plan.flatMap(RestorePlan.Write::absentKey).ifPresent(other -> txn.addCompare(hasRevision(other, 0)));
+        return txn.addSuccess(RequestOp.newBuilder().setRequestPut(put)).build();
+    }
+
+    private static Compare hasRevision(ByteString key, long revision) {
+        return Compare.newBuilder().setKey(key).setTarget(Compare.CompareTarget.MOD).setResult(Compare.CompareResult.EQUAL).setModRevision(revision).build();
     }
 
     /** Waits for the answer of a transaction, and sends its keys again if that is necessary. */
@@ -235,9 +362,12 @@ final class KeyRestorer {
         for (int at = 0; at < batch.writes.size(); at++) {
             boolean written = batch.writes.size() == 1 ? answer.getSucceeded() : answer.getResponses(at).getResponseTxn().getSucceeded();
             if (written) {
-                count(batch.writes.get(at));
-            } else {
-                changed += compareAgain(batch.writes.get(at)) ? 1 : 0; // changed and deleted since
+                count(batch.writes.get(at), answer.getHeader().getRevision());
+            } else if (compareAgain(batch.writes.get(at))) {
+                WantedKey wanted = batch.writes.get(at).wanted;
+                wanted.plan.flatMap(RestorePlan.Write::absentKey).ifPresentOrElse(
+                        other -> keep(wanted, Outcome.CONFLICT, KeyPattern.word(other) + " was created during the restore"),
+                        () -> keep(wanted, Outcome.SKIP, CHANGED_MEANWHILE)); // and deleted it
             }
         }
     }
@@ -245,16 +375,18 @@ final class KeyRestorer {
     /** The key was changed after it had been read: by a transaction whose answer was lost, or by a client. True if it was not changed. */
     private boolean compareAgain(Write write) throws InterruptedException {
         Optional<KeyValue> now = node.read(write.wanted.key());
-        if (now.isPresent() && now.get().getValue().equals(write.wanted.value())) {
-            count(new Write(write.wanted, write.seenRevision, now.get().getLease()));
+        if (now.isPresent() && (now.get().getValue().equals(write.wanted.value()) || write.wanted.has(Role.DERIVED))) {
+            count(new Write(write.wanted, write.seenRevision, now.get().getLease()), now.get().getModRevision());
             return false;
         }
         if (now.isEmpty() && write.wanted.deletedAgain.getAsBoolean()) {
-            deletedAgain++;
+            skipDeletedAgain(write.wanted);
             return false;
         }
         boolean unchanged = now.map(KeyValue::getModRevision).orElse(0L) == write.seenRevision;
-        changed += unchanged ? 0 : 1;
+        if (!unchanged) {
+            keep(write.wanted, Outcome.SKIP, CHANGED_MEANWHILE);
+        }
         return unchanged;
     }
 
@@ -264,6 +396,7 @@ final class KeyRestorer {
         boolean lease = refusal.equals(Refusals.LEASE_NOT_FOUND);
         if (refusal.equals(Refusals.REQUEST_IS_TOO_LARGE) && batch.writes.size() == 1) {
             tooLarge++;
+            skip(batch.writes.getFirst().wanted, "it does not fit into a transaction");
             return;
         }
         if (!logIn && !lease && !PASSING.contains(refusal.code()) || System.nanoTime() - lastAnswerNanos > PATIENCE_NANOS) {

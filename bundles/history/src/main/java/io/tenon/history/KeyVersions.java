@@ -61,6 +61,7 @@ final class KeyVersions {
         addFromKeyspace();
         if (options.contains(VersionOption.RECYCLE_BIN) && droppedRevision < 0) {
             addFromBin();
+            addEarlier();
         }
         RevisionTimes.Lookup times = open.times().lookup();
         return found.descendingMap().entrySet().stream().limit(maxVersions).map(one -> new KeyVersion(one.getKey(), times.time(one.getKey()),
@@ -69,7 +70,26 @@ final class KeyVersions {
 
     private List<String> changes(long revision) {
         Optional<ByteString> before = Optional.ofNullable(found.lowerEntry(revision)).flatMap(older -> older.getValue().value);
-        return before.flatMap(old -> found.get(revision).value.map(now -> ValueChanges.between(old, now))).orElse(List.of());
+        return before.flatMap(old -> found.get(revision).value.map(now -> ValueChanges.between(readable(old), readable(now)))).orElse(List.of());
+    }
+
+    /** An object in its most readable form, and any other value as it is. */
+    private ByteString readable(ByteString value) {
+        return open.recorder().earlier().interpretation().current().get().flatMap(interpreter -> interpreter.decode(value))
+                .flatMap(decoded -> decoded.forms().stream().findFirst()).map(form -> ByteString.copyFromUtf8(form.text())).orElse(value);
+    }
+
+    private void addEarlier() {
+        EarlierVersions earlier = open.recorder().earlier();
+        try {
+            earlier.inBin((version, _) -> {
+                if (version.getKey().equals(key)) {
+                    add(version.getModRevision(), Version.of(version));
+                }
+            });
+        } catch (IOException failure) {
+            throw new UncheckedIOException("the recycle bin cannot be read", failure);
+        }
     }
 
     private void addFromKeyspace() {

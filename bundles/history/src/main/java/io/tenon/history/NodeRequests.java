@@ -22,6 +22,7 @@ import io.tenon.wire.mvccpb.KeyValue;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** Requests to the node with the rights of its owner, for threads that may block. */
@@ -69,6 +70,15 @@ final class NodeRequests {
         RangeRequest range = RangeRequest.newBuilder().setKey(KeyPrefix.first(prefix)).setRangeEnd(KeyPrefix.end(prefix))
                 .setRevision(revision).setSerializable(true).build();
         return ReplyFuture.of(reply -> services.keys.rangePages(range, NodeOwner.READER, reply));
+    }
+
+    /** Visits the keys of a range of any length. */
+    void read(RangeRequest range, Consumer<KeyValue> visitor) throws InterruptedException {
+        try (PastKeys keys = new PastKeys(ReplyFuture.<RangePages>of(reply -> services.keys.rangePages(range, NodeOwner.READER, reply)))) {
+            for (Optional<KeyValue> next = keys.next(); next.isPresent(); next = keys.next()) {
+                visitor.accept(next.get());
+            }
+        }
     }
 
     /** Ids of all leases. */

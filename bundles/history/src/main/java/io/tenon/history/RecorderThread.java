@@ -5,7 +5,6 @@ import io.tenon.api.RefusedException;
 import io.tenon.api.StatusCode;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.history.PurgeRequest;
-import io.tenon.api.kv.KeyHistory;
 import io.tenon.api.loop.LoopHost;
 import io.tenon.spi.history.HistoryKeeper.News;
 import java.io.IOException;
@@ -41,6 +40,7 @@ final class RecorderThread {
     private static final long LATEST_NEWS_SECONDS = 2;
     private static final long USUAL_QUOTA_BYTES = 2L << 30;
     private static final int BIN_PART_OF_QUOTA = 20;
+    private static final int EARLIER_PART_OF_BIN = 4;
 
     private final LoopHost host;
     private final CompletableFuture<Opened> opened = new CompletableFuture<>();
@@ -80,16 +80,22 @@ final class RecorderThread {
         });
     }
 
-    static Opened open(KeyHistory history, NodeRequests node, NodeConfig config) throws IOException {
-        Path folder = config.dataDirectory().resolve("member/tenon/history");
+    static Path folder(NodeConfig config) {
+        return config.dataDirectory().resolve("member/tenon/history");
+    }
+
+    static Opened open(Interpretation interpretation, NodeRequests node, NodeConfig config) throws IOException {
+        Path folder = folder(config);
         Files.createDirectories(folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         long quota = config.storage().quotaBytes() == Long.MAX_VALUE ? USUAL_QUOTA_BYTES : config.storage().quotaBytes();
         long asked = config.number("tenon-recycle-bin-bytes");
         Duration age = config.duration("tenon-recycle-bin-age");
-        RecycleBin bin = RecycleBin.open(folder.resolve("bin"), new RecycleBin.Limits(age.isZero() ? 0 : asked > 0 ? asked : quota / BIN_PART_OF_QUOTA, age));
+        long binBytes = age.isZero() ? 0 : asked > 0 ? asked : quota / BIN_PART_OF_QUOTA;
+        RecycleBin bin = RecycleBin.open(folder.resolve("bin"), new RecycleBin.Limits(binBytes, age));
+        var earlier = new EarlierVersions(interpretation, RecycleBin.open(folder.resolve("earlier"), new RecycleBin.Limits(binBytes / EARLIER_PART_OF_BIN, age)));
         RevisionTimes times = new RevisionTimes(folder, RevisionTimes.MOST_FILE_BYTES);
         var files = new DeletionRecorder.Files(times, GroupFile.open(folder), bin, new MissedRevisions(folder));
-        return new Opened(new DeletionRecorder(history, () -> leases(node), files), times, bin);
+        return new Opened(new DeletionRecorder(interpretation.history(), () -> leases(node), files, earlier), times, bin);
     }
 
     private static LongPredicate leases(NodeRequests node) {
@@ -176,7 +182,8 @@ final class RecorderThread {
 
     /** Removes saved values that are too old, and records without values. */
     void expire() {
-        if (opened().filter(open -> open.bin.size().sizeBytes() > 0 || !open.recorder.groups().isEmpty()).isPresent()) {
+        if (opened().filter(open -> open.bin.size().sizeBytes() + open.recorder.earlier().bin().size().sizeBytes() > 0
+                || !open.recorder.groups().isEmpty()).isPresent()) {
             add(open -> open.recorder.expire(Instant.now()));
         }
     }

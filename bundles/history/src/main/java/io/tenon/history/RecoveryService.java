@@ -6,11 +6,14 @@ import io.tenon.api.Slot;
 import io.tenon.api.StatusCode;
 import io.tenon.api.auth.Gate;
 import io.tenon.api.config.NodeConfig;
+import io.tenon.api.history.DecodedValue;
 import io.tenon.api.history.DeletedGroup;
 import io.tenon.api.history.KeyRecovery;
 import io.tenon.api.history.KeyVersion;
 import io.tenon.api.history.PurgeRequest;
 import io.tenon.api.history.PurgeResult;
+import io.tenon.api.history.RestoreListener;
+import io.tenon.api.history.RestoreOptions;
 import io.tenon.api.history.RestoreRequest;
 import io.tenon.api.history.RestoreRequest.Mode;
 import io.tenon.api.history.RestoreResult;
@@ -22,30 +25,29 @@ import io.tenon.api.metrics.MetricSink;
 import io.tenon.api.metrics.MetricSource;
 import io.tenon.api.proposal.Proposals;
 import io.tenon.history.DeletedGroups.Group;
-import io.tenon.history.KeyRestorer.Existing;
-import io.tenon.history.KeyRestorer.WantedKey;
 import io.tenon.spi.history.HistoryKeeper;
-import io.tenon.wire.mvccpb.KeyValue;
+import io.tenon.spi.history.KeyInterpreter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.time.Instant;
-import java.time.LocalDateTime;
-import java.time.ZoneId;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,6 +59,8 @@ public final class RecoveryService implements KeyRecovery, HistoryKeeper, Metric
     private final KeyHistory history;
     private final NodeRequests node;
     private final RecorderThread recorder;
+    private final Path folder;
+    private final List<KeyInterpreter> interpreters = new CopyOnWriteArrayList<>();
     /** Deleted secrets must leave the disk in time, even if no compaction comes. */
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().name("tenon-history-age").factory());
 
@@ -66,8 +70,23 @@ public final class RecoveryService implements KeyRecovery, HistoryKeeper, Metric
                            @Reference(target = Slot.TARGET) Gate gate, @Reference(target = Slot.TARGET) LoopHost host, @Reference NodeConfig config) {
         this.history = history;
         node = new NodeRequests(new NodeRequests.Services(keys, leases, proposals, gate), config);
-        recorder = new RecorderThread(host, () -> RecorderThread.open(history, node, config));
+        folder = RecorderThread.folder(config);
+        Interpretation interpretation = new Interpretation(this::interpreter, history, node::read);
+        recorder = new RecorderThread(host, () -> RecorderThread.open(interpretation, node, config));
         timer.scheduleWithFixedDelay(recorder::expire, 1, 1, TimeUnit.MINUTES);
+    }
+
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    void addInterpreter(KeyInterpreter interpreter) {
+        interpreters.add(interpreter);
+    }
+
+    void removeInterpreter(KeyInterpreter interpreter) {
+        interpreters.remove(interpreter);
+    }
+
+    private Optional<KeyInterpreter> interpreter() {
+        return interpreters.stream().findFirst();
     }
 
     @Deactivate
@@ -107,7 +126,8 @@ public final class RecoveryService implements KeyRecovery, HistoryKeeper, Metric
         long readable = history.deletedFrom();
         return open.recorder().groups().stream().sorted(Comparator.comparingLong(Group::seconds).thenComparingLong(Group::number).reversed())
                 .map(group -> new DeletedGroup(group.number(), Instant.ofEpochSecond(group.seconds()), group.keys(), group.prefix(), group.namespace(),
-                        group.first(), group.last(), group.request(), group.user(), values(group, readable, open.bin()))).toList();
+                        group.first(), group.last(), group.request(), group.user(), values(group, readable, open.bin()),
+                        group.cause().map(DeletedGroups.Cause::title).orElse(""))).toList();
     }
 
     private static DeletedGroup.Values values(Group group, long readable, RecycleBin bin) {
@@ -145,69 +165,34 @@ public final class RecoveryService implements KeyRecovery, HistoryKeeper, Metric
 
     @Override
     public RestoreResult restore(RestoreRequest request, Consumer<RestoreResult> progress) throws InterruptedException {
+        return restore(request, RestoreOptions.ALL, progress::accept);
+    }
+
+    @Override
+    public RestoreResult restore(RestoreRequest request, RestoreOptions options, RestoreListener listener) throws InterruptedException {
         RecorderThread.Opened open = recorder.await();
         if (request.mode() == Mode.WRITE) {
             node.logIn();
             node.catchUp(); // a member that is behind does not know all later deletions
         }
         try {
-            return switch (request.source()) {
-                case RestoreRequest.Deleted deleted -> undelete(deleted.number(), open, new KeyRestorer(node, request, Existing.KEEP, progress));
-                case RestoreRequest.PastTime past ->
-                        restore(past.prefix(), revision(open, past.time()), new KeyRestorer(node, request, Existing.REPLACE, progress));
-                case RestoreRequest.PastRevision past -> restore(past.prefix(), past.revision(), new KeyRestorer(node, request, Existing.REPLACE, progress));
-                case RestoreRequest.Backup backup -> restore(backup, new KeyRestorer(node, request, Existing.KEEP, progress));
-            };
+            return new Restoration(new Restoration.Member(node, open, folder), request, options, listener).run();
         } catch (IOException failure) {
             throw refusal(StatusCode.UNAVAILABLE, "cannot read the values: " + failure);
         }
     }
 
+    @Override
+    public Optional<DecodedValue> decode(ByteString value) {
+        return interpreter().flatMap(known -> known.decode(value));
+    }
+
+    @Override
+    public Optional<String> summarize(ByteString value) {
+        return interpreter().flatMap(known -> known.summarize(value));
+    }
+
     private static RuntimeException refusal(StatusCode code, String text) {
         return Refusal.of(code, text).asException();
-    }
-
-    private RestoreResult undelete(long number, RecorderThread.Opened open, KeyRestorer restorer) throws InterruptedException, IOException {
-        Group group = DeletedGroups.numbered(open.recorder().groups(), number);
-        try (UndeletedKeys keys = new UndeletedKeys(history, open.bin(), open.recorder().index(), group)) {
-            restorer.restore(keys);
-            return restorer.result(keys.gone(), List.of());
-        }
-    }
-
-    private static WantedKey wanted(KeyValue kv) {
-        return new WantedKey(kv.getKey(), kv.getValue(), kv.getLease());
-    }
-
-    private long revision(RecorderThread.Opened open, Instant time) {
-        if (!time.isBefore(Instant.now().minusSeconds(1))) {
-            return history.revision();
-        }
-        RevisionTimes.Lookup times = open.times().lookup();
-        return times.revision(time).orElseThrow(() -> {
-            String nearest = times.nearest(time).stream().map(known -> LocalDateTime.ofInstant(known, ZoneId.systemDefault()).toString())
-                    .collect(Collectors.joining(" and "));
-            return refusal(StatusCode.OUT_OF_RANGE, "this member does not know the revision of that time: it did not record them then"
-                    + (nearest.isEmpty() ? "" : "; the nearest times that it knows: " + nearest));
-        });
-    }
-
-    private RestoreResult restore(ByteString prefix, long revision, KeyRestorer restorer) throws InterruptedException, IOException {
-        if (revision < history.compactRevision()) {
-            throw refusal(StatusCode.OUT_OF_RANGE, "a compaction has removed the state of that time (revision " + revision + ", the history begins at "
-                    + history.compactRevision() + "); 'deleted' lists deletions that can still be undone");
-        }
-        try (PastKeys past = new PastKeys(node.read(prefix, revision))) {
-            restorer.restore(() -> past.next().map(RecoveryService::wanted));
-        }
-        return restorer.result(0, List.of());
-    }
-
-    private static RestoreResult restore(RestoreRequest.Backup backup, KeyRestorer restorer) throws InterruptedException, IOException {
-        try (BackupKeys keys = BackupKeys.open(backup.file(), backup.prefix())) {
-            restorer.restore(() -> keys.next().map(kv -> new WantedKey(backup.into().concat(kv.getKey().substring(backup.prefix().size())), kv.getValue(),
-                    kv.getLease())));
-            return restorer.result(0, keys.warnings());
-        }
     }
 }

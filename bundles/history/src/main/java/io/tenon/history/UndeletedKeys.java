@@ -102,7 +102,7 @@ final class UndeletedKeys implements KeyRestorer.KeySource, Closeable {
             long revision = deleted.place().revision();
             int at = Arrays.binarySearch(hashes, hash(key));
             if (at >= 0 && revisions[at] == revision) {
-                return Optional.of(new WantedKey(key, kv.getValue(), kv.getLease(), () -> deletedAgain.get(at) || isDeletedAfter(key, revision)));
+                return Optional.of(new WantedKey(kv, () -> deletedAgain.get(at) || isDeletedAfter(key, revision)));
             }
         }
         return Optional.empty();

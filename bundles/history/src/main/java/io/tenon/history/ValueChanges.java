@@ -12,8 +12,9 @@ import java.util.Optional;
 
 /** The difference between two versions of a value, as lines for people. */
 final class ValueChanges {
-    /** Comparing takes memory for the product of both. */
+    /** From the first changed line to the last. Comparing takes memory for the product of both. */
     private static final int MOST_LINES = 1000;
+    private static final int MAX_TEXT_LINES = 50_000;
     private static final int MOST_SHOWN = 40;
     private static final int MOST_COLUMNS = 100;
     /** A text takes several times its bytes while it is compared. */
@@ -26,6 +27,14 @@ final class ValueChanges {
     static List<String> between(ByteString before, ByteString after) {
         Optional<List<String>> old = lines(before);
         Optional<List<String>> now = lines(after);
+        if (old.isPresent() && now.isPresent()) {
+            int head = commonLines(old.get(), now.get());
+            List<String> oldRest = old.get().subList(head, old.get().size());
+            List<String> nowRest = now.get().subList(head, now.get().size());
+            int tail = commonLines(oldRest.reversed(), nowRest.reversed());
+            old = Optional.of(oldRest.subList(0, oldRest.size() - tail));
+            now = Optional.of(nowRest.subList(0, nowRest.size() - tail));
+        }
         if (old.isEmpty() || now.isEmpty() || old.get().size() > MOST_LINES || now.get().size() > MOST_LINES) {
             return List.of("  " + before.size() + " B became " + after.size() + " B, different from byte " + firstDifference(before, after) + " on");
         }
@@ -36,6 +45,14 @@ final class ValueChanges {
         List<String> shown = new ArrayList<>(changes.subList(0, MOST_SHOWN));
         shown.add("  and " + (changes.size() - MOST_SHOWN) + " more lines");
         return List.copyOf(shown);
+    }
+
+    private static int commonLines(List<String> one, List<String> other) {
+        int count = 0;
+        while (count < one.size() && count < other.size() && one.get(count).equals(other.get(count))) {
+            count++;
+        }
+        return count;
     }
 
     private static int firstDifference(ByteString before, ByteString after) {
@@ -57,7 +74,8 @@ final class ValueChanges {
                 return Optional.empty();
             }
             boolean json = text.startsWith("{") && text.indexOf('\n') < 0;
-            return Optional.of((json ? text.replaceAll("([,{\\[])(?=\")", "$1\n") : text).lines().limit(MOST_LINES + 1L).toList());
+            return Optional.of((json ? text.replaceAll("([,{\\[])(?=\")", "$1\n") : text).lines().limit(MAX_TEXT_LINES + 1L).toList())
+                    .filter(all -> all.size() <= MAX_TEXT_LINES);
         } catch (CharacterCodingException binary) {
             return Optional.empty();
         }

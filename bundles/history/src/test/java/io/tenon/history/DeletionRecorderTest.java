@@ -39,7 +39,7 @@ class DeletionRecorderTest {
     private DeletionRecorder recorder(RecycleBin bin) throws IOException {
         times = new RevisionTimes(folder, 1 << 20);
         return new DeletionRecorder(history, () -> lease -> lease != ENDED_LEASE,
-                new DeletionRecorder.Files(times, GroupFile.open(folder), bin, new MissedRevisions(folder)));
+                new DeletionRecorder.Files(times, GroupFile.open(folder), bin, new MissedRevisions(folder)), RecordedMember.withoutInterpreter(history, folder));
     }
 
     private RecycleBin bin() throws IOException {

@@ -12,6 +12,8 @@ import java.util.Optional;
 /** Deletions in the order of their places; those before the first readable revision are refused. */
 final class PastDeletions implements KeyHistory {
     private final List<DeletedKey> deleted = new ArrayList<>();
+    /** The puts that no compaction has removed, oldest first. */
+    final List<KeyValue> versions = new ArrayList<>();
     long readable;
     /** Pages that can be read before a compaction removes everything. */
     int pagesLeft = Integer.MAX_VALUE;
@@ -52,6 +54,11 @@ final class PastDeletions implements KeyHistory {
     @Override
     public Optional<ByteString> valueBefore(ByteString key, long revision) {
         throw new AssertionError("only deletions are read");
+    }
+
+    @Override
+    public Optional<ByteString> retainedBefore(ByteString key, long revision) {
+        return versions.reversed().stream().filter(kv -> kv.getKey().equals(key) && kv.getModRevision() < revision).findFirst().map(KeyValue::toByteString);
     }
 
     @Override

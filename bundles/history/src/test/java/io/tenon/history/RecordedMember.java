@@ -1,6 +1,7 @@
 package io.tenon.history;
 
 import com.google.protobuf.ByteString;
+import io.tenon.api.kv.KeyHistory;
 import io.tenon.api.kv.KeyHistory.Place;
 import io.tenon.spi.history.HistoryKeeper;
 import io.tenon.spi.history.HistoryKeeper.Deletion;
@@ -11,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /** A recorder with its files, and a keyspace in which a test deletes keys and compacts. */
 final class RecordedMember implements Closeable {
@@ -29,7 +31,14 @@ final class RecordedMember implements Closeable {
         RecycleBin bin = RecycleBin.open(folder.resolve("bin"), new RecycleBin.Limits(64 << 20, Duration.ofHours(1)));
         RevisionTimes times = new RevisionTimes(folder, 1 << 20);
         var files = new DeletionRecorder.Files(times, GroupFile.open(folder), bin, new MissedRevisions(folder));
-        return new RecorderThread.Opened(new DeletionRecorder(history, () -> _ -> true, files), times, bin);
+        return new RecorderThread.Opened(new DeletionRecorder(history, () -> _ -> true, files, withoutInterpreter(history, folder)), times, bin);
+    }
+
+    static EarlierVersions withoutInterpreter(KeyHistory history, Path folder) throws IOException {
+        Interpretation none = new Interpretation(Optional::empty, history, (_, _) -> {
+            throw new AssertionError("only an interpreter reads ranges");
+        });
+        return new EarlierVersions(none, RecycleBin.open(folder.resolve("earlier"), new RecycleBin.Limits(1 << 20, Duration.ofHours(1))));
     }
 
     void restart() throws IOException {

@@ -57,6 +57,16 @@ public final class MvccHistory implements KeyHistory {
     }
 
     @Override
+    public Optional<ByteString> retainedBefore(ByteString key, long revision) {
+        return reads.runNow(view -> {
+            KeyVersion version = new KeyVersion();
+            return view.index().find(key.toByteArray(), Math.min(revision - 1, view.revision()), version)
+                    ? view.rows().get(Bucket.KEY, RowKeys.put(version.main(), version.sub())).map(UnsafeByteOperations::unsafeWrap)
+                    : Optional.<ByteString>empty();
+        });
+    }
+
+    @Override
     public DeletedPage deleted(Place from, long toRevision) {
         Optional<DeletedPage> page = reads.runNow(view -> new DeletedScan(view).read(from, toRevision));
         if (from.revision() < deletedFrom()) {

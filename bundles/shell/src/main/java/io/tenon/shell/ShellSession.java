@@ -182,7 +182,7 @@ final class ShellSession implements AutoCloseable {
         interrupted = false;
         busy = true;
         try {
-            Object result = session.execute(line);
+            Object result = session.execute(KeyWords.quote(line));
             if (interrupted) {
                 // Gogo sometimes reports a cancelled command as completed.
                 out.println(INTERRUPTED);

@@ -1,8 +1,7 @@
 package io.tenon.console.http;
 
 import com.google.protobuf.ByteString;
-import java.io.ByteArrayOutputStream;
-import java.nio.charset.StandardCharsets;
+import io.tenon.api.history.KeyPattern;
 import java.util.HexFormat;
 
 /**
@@ -48,18 +47,6 @@ public final class KeyText {
 
     /** A backslash that begins no escape stands for itself, as people type it. */
     public static ByteString parse(String text) {
-        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-        var key = new ByteArrayOutputStream(bytes.length);
-        for (int at = 0; at < bytes.length;) {
-            boolean escapes = bytes[at] == '\\' && at + 1 < bytes.length;
-            if (escapes && bytes[at + 1] == 'x' && at + 3 < bytes.length && HexFormat.isHexDigit(bytes[at + 2]) && HexFormat.isHexDigit(bytes[at + 3])) {
-                key.write(HexFormat.fromHexDigit(bytes[at + 2]) << 4 | HexFormat.fromHexDigit(bytes[at + 3]));
-                at += 4;
-            } else {
-                key.write(bytes[at]);
-                at += escapes && bytes[at + 1] == '\\' ? 2 : 1;
-            }
-        }
-        return ByteString.copyFrom(key.toByteArray());
+        return KeyPattern.key(text);
     }
 }

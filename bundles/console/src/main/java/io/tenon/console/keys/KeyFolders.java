@@ -105,7 +105,7 @@ public final class KeyFolders {
     }
 
     /** The row that begins with this key, before its keys are counted. */
-    private static Row row(KeyValue kv, ByteString prefix, Depth depth) {
+    static Row row(KeyValue kv, ByteString prefix, Depth depth) {
         ByteString key = kv.getKey();
         for (int at = prefix.size(); depth == Depth.CHILDREN && at < Math.min(key.size(), MOST_KEY_BYTES); at++) {
             if (key.byteAt(at) == '/') {

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.tenon.api.Refusals;
 import io.tenon.api.RefusedException;
 import io.tenon.api.auth.Demand;
+import io.tenon.api.history.DecodedValue;
 import io.tenon.api.history.KeyRecovery;
 import io.tenon.api.history.KeyRecovery.VersionOption;
 import io.tenon.api.history.KeyVersion;
@@ -19,11 +20,13 @@ import java.util.Optional;
 import java.util.Set;
 import org.eclipse.jetty.http.HttpStatus;
 
-/** One key: its value and its earlier versions. The node sends bytes; only the browser interprets them. Thread-safe. */
+/** One key: its value and its earlier versions. Thread-safe. */
 public final class KeyReads {
     /** A larger value is loaded on request. */
     private static final int MOST_INLINE_BYTES = 64 << 10;
     private static final int MOST_VERSIONS = 50;
+    /** The text, the JSON with it, and the bytes of that. */
+    private static final int COPIES_OF_A_TEXT = 3;
 
     private final StoredKeys keys;
     private final KeyRecovery recovery;
@@ -37,6 +40,9 @@ public final class KeyReads {
 
     /** @param sizeBytes empty for a deletion */
     record Version(long revision, Optional<Instant> time, Optional<Integer> sizeBytes, Optional<String> lease) {
+    }
+
+    record Decoded(Optional<DecodedValue> object) {
     }
 
     public KeyReads(KeyValues keys, KeyRecovery recovery) {
@@ -55,11 +61,23 @@ public final class KeyReads {
 
     /** Sends the bytes of one version. */
     public void value(Exchange exchange) throws Exception {
-        ByteString key = exchange.key("key");
-        long revision = exchange.number("revision", 0);
-        ByteString value = exchange.caller().read(StoredKeys.toReadKey(key), () -> value(exchange.caller(), key, revision)).orElseThrow(KeyReads::missing);
+        ByteString value = requestedValue(exchange);
         exchange.hold(value.size());
         exchange.sendBytes(value);
+    }
+
+    /** One version as text, if a bundle knows its form. */
+    public Object decoded(Exchange exchange) throws Exception {
+        Optional<DecodedValue> decoded = recovery.decode(requestedValue(exchange));
+        decoded.ifPresent(texts -> exchange.hold(COPIES_OF_A_TEXT * (texts.forms().stream().mapToLong(form -> form.text().length()).sum()
+                + texts.manifest().map(String::length).orElse(0))));
+        return new Decoded(decoded);
+    }
+
+    private ByteString requestedValue(Exchange exchange) throws Exception {
+        ByteString key = exchange.key("key");
+        long revision = exchange.number("revision", 0);
+        return exchange.caller().read(StoredKeys.toReadKey(key), () -> value(exchange.caller(), key, revision)).orElseThrow(KeyReads::missing);
     }
 
     private Optional<ByteString> value(Caller caller, ByteString key, long revision) throws Exception {

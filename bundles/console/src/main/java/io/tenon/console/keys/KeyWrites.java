@@ -3,11 +3,6 @@ package io.tenon.console.keys;
 import com.google.protobuf.ByteString;
 import io.tenon.api.CallContext;
 import io.tenon.api.ReplyFuture;
-import io.tenon.api.history.KeyRecovery;
-import io.tenon.api.history.RestoreRequest;
-import io.tenon.api.history.RestoreRequest.Leaseless;
-import io.tenon.api.history.RestoreRequest.Mode;
-import io.tenon.api.history.RestoreResult;
 import io.tenon.api.kv.KeyPrefix;
 import io.tenon.api.kv.KeyValues;
 import io.tenon.console.http.ApiException;
@@ -20,7 +15,6 @@ import io.tenon.wire.etcdserverpb.TxnRequest;
 import io.tenon.wire.etcdserverpb.TxnResponse;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import org.eclipse.jetty.http.HttpStatus;
 
 /** Changes keys. Each change is a transaction that compares revisions, so it never replaces what the page has not shown. Thread-safe. */
@@ -29,19 +23,13 @@ public final class KeyWrites {
     private static final int COPIES_OF_A_VALUE = 2;
 
     private final KeyValues keys;
-    private final KeyRecovery recovery;
     private final int mostRequestBytes;
 
     record Written(long revision, long deleted) {
     }
 
-    /** A line of the answer to a restore; the last one is {@code done}. */
-    record RestoreProgress(boolean done, RestoreResult result) {
-    }
-
-    public KeyWrites(KeyValues keys, KeyRecovery recovery, int mostRequestBytes) {
+    public KeyWrites(KeyValues keys, int mostRequestBytes) {
         this.keys = keys;
-        this.recovery = recovery;
         this.mostRequestBytes = mostRequestBytes;
     }
 
@@ -86,18 +74,5 @@ public final class KeyWrites {
             throw new ApiException(HttpStatus.CONFLICT_409, "nothing was written: " + conflict);
         }
         return new Written(response.getHeader().getRevision(), response.getResponses(0).getResponseDeleteRange().getDeleted());
-    }
-
-    /** Restores the keys of a recorded deletion, or finds out what that would do, and sends the progress. Ends when the browser disconnects. */
-    public void undelete(Exchange exchange, Mode mode) throws IOException, InterruptedException {
-        Leaseless leaseless = exchange.text("withoutLease").equals("true") ? Leaseless.RESTORE_WITHOUT_LEASE : Leaseless.LEAVE_OUT;
-        RestoreResult result = recovery.restore(new RestoreRequest(new RestoreRequest.Deleted(exchange.number("number")), mode, leaseless), now -> {
-            try {
-                exchange.sendLine(new RestoreProgress(false, now));
-            } catch (IOException gone) {
-                throw new UncheckedIOException(gone);
-            }
-        });
-        exchange.sendLine(new RestoreProgress(true, result));
     }
 }

@@ -5,6 +5,7 @@ import io.tenon.api.Refusal;
 import io.tenon.api.Refusals;
 import io.tenon.api.auth.Admission;
 import io.tenon.api.auth.Demand;
+import io.tenon.api.history.KeyRecovery;
 import io.tenon.api.kv.KeyPrefix;
 import io.tenon.api.watch.WatchReply;
 import io.tenon.api.watch.WatchSink;
@@ -28,8 +29,9 @@ public final class LiveWatches {
     private static final int PREVIEW_BYTES = 100;
 
     private final Watches watches;
+    private final KeyRecovery recovery;
 
-    /** @param preview the beginning of the value */
+    /** @param preview the beginning of the value, or the kind and state of an object */
     record Change(Event.EventType type, ByteString key, long revision, int sizeBytes, ByteString preview) {
     }
 
@@ -37,7 +39,8 @@ public final class LiveWatches {
     record Line(List<Change> events, long next) {
     }
 
-    public LiveWatches(Watches watches) {
+    public LiveWatches(Watches watches, KeyRecovery recovery) {
+        this.recovery = recovery;
         this.watches = watches;
     }
 
@@ -68,7 +71,7 @@ public final class LiveWatches {
     }
 
     /** Sends whole revisions from one on, and returns the revision after them. */
-    private static long send(Exchange exchange, List<ByteString> events, long from) throws IOException {
+    private long send(Exchange exchange, List<ByteString> events, long from) throws IOException {
         List<Change> changes = new ArrayList<>();
         for (ByteString encoded : events) {
             if (changes.size() == MOST_EVENTS_A_LINE) {
@@ -79,7 +82,7 @@ public final class LiveWatches {
             Event event = Event.parseFrom(encoded);
             ByteString value = event.getKv().getValue();
             changes.add(new Change(event.getType(), cut(event.getKv().getKey(), KeyFolders.MOST_KEY_BYTES), event.getKv().getModRevision(), value.size(),
-                    cut(value, PREVIEW_BYTES)));
+                    cut(recovery.summarize(value).map(ByteString::copyFromUtf8).orElse(value), PREVIEW_BYTES)));
         }
         long next = changes.isEmpty() ? from : changes.getLast().revision + 1;
         exchange.sendLine(new Line(changes, next));

@@ -53,8 +53,11 @@ public final class ClusterOverview {
                            PeerCalls peers) {
     }
 
-    /** @param cluster empty while this member cannot tell */
-    record Overview(Optional<ClusterState> cluster, List<Problem> problems) {
+    /**
+     * @param cluster   empty while this member cannot tell
+     * @param differing ids of the members whose data differed in the last comparison
+     */
+    record Overview(Optional<ClusterState> cluster, List<Problem> problems, List<String> differing) {
     }
 
     /** What was read for one overview. */
@@ -79,14 +82,19 @@ public final class ClusterOverview {
         askForComparison();
         try {
             ClusterState cluster = cluster();
-            return new Overview(Optional.of(cluster), Problem.of(cluster, services.board.lacks(), comparison));
+            return new Overview(Optional.of(cluster), Problem.of(cluster, services.board.lacks(), comparison), differing());
         } catch (RefusedException | NodeTimeoutException unanswered) {
             List<Lack> lacks = services.board.lacks();
             if (lacks.isEmpty()) {
                 throw unanswered;
             }
-            return new Overview(Optional.empty(), lacks.stream().map(Problem::of).toList());
+            return new Overview(Optional.empty(), lacks.stream().map(Problem::of).toList(), List.of());
         }
+    }
+
+    private List<String> differing() {
+        return comparison.stream().flatMap(result -> result.members().stream()).filter(compared -> compared.verdict().isDifference())
+                .map(compared -> MemberIds.hex(compared.member().id())).toList();
     }
 
     /** For the next overview: the first comparison may take a while, and its bundle may be missing. */

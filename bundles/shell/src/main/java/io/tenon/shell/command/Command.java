@@ -40,6 +40,15 @@ public abstract class Command implements Function {
     public record Help(String summary, List<String> usage, String example) {
     }
 
+    /** The command has run, and has found something that a script must not overlook. The message is its whole answer. */
+    static final class FailedCheck extends IllegalStateException {
+        private static final long serialVersionUID = 1L;
+
+        FailedCheck(String answer) {
+            super(answer);
+        }
+    }
+
     /** @param options words that may follow the command's name, beside {@link #JSON} */
     protected Command(Help help, String... options) {
         this.help = help;

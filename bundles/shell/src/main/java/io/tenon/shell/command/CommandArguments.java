@@ -43,6 +43,15 @@ public final class CommandArguments {
         return Optional.of(left.remove(at));
     }
 
+    /** Like {@link #option}, for one that may be repeated. */
+    List<String> options(String name) {
+        List<String> values = new ArrayList<>();
+        for (Optional<String> value = option(name); value.isPresent(); value = option(name)) {
+            values.add(value.get());
+        }
+        return values;
+    }
+
     /** Like {@link #option}, for a number of at least 1. */
     OptionalLong number(String name) {
         Optional<String> word = option(name);

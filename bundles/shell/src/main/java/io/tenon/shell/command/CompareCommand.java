@@ -6,17 +6,24 @@ import io.tenon.api.comparison.ComparedMember;
 import io.tenon.api.comparison.ComparedMember.Difference;
 import io.tenon.api.comparison.ComparisonResult;
 import io.tenon.api.comparison.MemberComparison;
+import io.tenon.api.kv.KeyValues;
 import io.tenon.shell.text.Cell;
 import io.tenon.shell.text.Report;
 import io.tenon.shell.text.Table;
+import io.tenon.spi.transport.PeerCalls;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -25,12 +32,18 @@ import org.osgi.service.component.annotations.Reference;
 @Component(service = Command.class, immediate = true)
 @Command.Name(function = "compare")
 public final class CompareCommand extends Command {
+    static final String ALL_KEYS = "--all-keys";
+    static final String NO_KEYS = "--no-keys";
     private static final String NOW = "--now";
+    private static final Duration USUAL_KEYS_TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration ALL_KEYS_TIMEOUT = Duration.ofDays(1);
     /** Each member may take a minute for its hash. */
     private static final long PATIENCE_SECONDS = 600;
     private static final Help HELP = new Help("whether all members have the same data, and which one differs", List.of(
             "compare          the last comparison: program, revision, hash and verdict of every member",
             "compare --now    compares now; every member hashes its whole keyspace for it, one after the other",
+            "If members differ, it fails, and reads their keys for " + USUAL_KEYS_TIMEOUT.toSeconds() + " s to name those that differ; " + ALL_KEYS
+                    + " reads all, " + NO_KEYS + " none",
             "This member compares by itself every minute, and large keyspaces less often (--tenon-compare-interval)",
             "A keyspace whose hash takes more than two seconds is compared as a whole only with --now, because members of etcd apply no writes meanwhile"),
             "compare");
@@ -38,19 +51,52 @@ public final class CompareCommand extends Command {
     private static final DateTimeFormatter DAY_AND_CLOCK = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm", Locale.ROOT);
 
     private final MemberComparison comparison;
+    private final KeyValues keys;
+    private final PeerCalls peers;
 
     @Activate
-    public CompareCommand(@Reference(target = Slot.TARGET) MemberComparison comparison) {
-        super(HELP, NOW);
+    public CompareCommand(@Reference(target = Slot.TARGET) MemberComparison comparison, @Reference(target = Slot.TARGET) KeyValues keys,
+                          @Reference(target = Slot.TARGET) PeerCalls peers) {
+        super(HELP, NOW, ALL_KEYS, NO_KEYS);
+        this.keys = keys;
+        this.peers = peers;
         this.comparison = comparison;
     }
 
     @Override
     protected String run(CommandArguments arguments) throws InterruptedException {
         boolean now = arguments.flag(NOW);
+        Duration time = arguments.flag(ALL_KEYS) ? ALL_KEYS_TIMEOUT : USUAL_KEYS_TIMEOUT;
+        boolean namesKeys = !arguments.flag(NO_KEYS);
         arguments.end();
         ComparisonResult result = ReplyFuture.<ComparisonResult>begin(now ? comparison::compareNow : comparison::latest).await(PATIENCE_SECONDS);
-        return arguments.answer(report(result, ZoneId.systemDefault(), Instant.now()));
+        Report report = report(result, ZoneId.systemDefault(), Instant.now());
+        if (!result.hasDifference()) {
+            return arguments.answer(report);
+        }
+        if (namesKeys) {
+            addKeys(report, result, time, arguments);
+        }
+        throw new FailedCheck(arguments.answer(report));
+    }
+
+    /** Reads one member for each hash that is not that of this member. */
+    private void addKeys(Report report, ComparisonResult result, Duration time, CommandArguments arguments) throws InterruptedException {
+        Set<Long> hashes = result.members().stream().filter(member -> member.member().id() == result.self()).flatMap(member -> member.data().stream())
+                .map(ComparedMember.Data::hash).collect(Collectors.toCollection(HashSet::new));
+        Table table = Table.of("other member", "key", "difference");
+        List<String> notes = new ArrayList<>();
+        for (ComparedMember member : result.members()) {
+            if (member.data().isPresent() && hashes.add(member.data().get().hash())) {
+                String name = member.member().name();
+                arguments.progress("reading the keys of member " + Long.toHexString(member.member().id()));
+                KeyComparison.Outcome found = new KeyComparison(keys, peers, member.member()).run(time);
+                found.differences().forEach(one -> table.row(Cell.of(name), Cell.typedKey(one.key()), Cell.of(one.how())));
+                found.incomplete().or(() -> found.differences().isEmpty() ? Optional.of("its present keys are equal; only older versions differ") : Optional.empty())
+                        .ifPresent(text -> notes.add(name + ": " + text));
+            }
+        }
+        notes.forEach(report.table("keys", table, "").forPrograms("keyNotes", Cell.list(notes))::remark);
     }
 
     /** @param now times of another day are shown with their date */

@@ -1,7 +1,8 @@
 package io.tenon.shell.command;
 
-import com.google.protobuf.ByteString;
 import io.tenon.api.Slot;
+import io.tenon.api.history.DecodedValue;
+import io.tenon.api.history.KeyPattern;
 import io.tenon.api.history.KeyRecovery;
 import io.tenon.api.history.KeyRecovery.VersionOption;
 import io.tenon.api.history.KeyVersion;
@@ -13,6 +14,7 @@ import io.tenon.shell.text.TimeFormat;
 import java.time.Instant;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -24,6 +26,10 @@ import org.osgi.service.component.annotations.Reference;
 public final class HistoryCommand extends Command {
     private static final String DIFF = "--diff";
     private static final String LIMIT = "--limit";
+    private static final String YAML = "--yaml";
+    private static final String REVISION = "--revision";
+    /** Of the versions among which {@value #YAML} chooses. */
+    private static final int MAX_SEARCHED_VERSIONS = 10_000;
     private static final int USUAL_LIMIT = 20;
     /** Of the values in an answer with {@code --json}. A byte may become five characters there, and the answer is copied several times. */
     private static final long MAX_JSON_CHARACTERS = 8 << 20;
@@ -31,13 +37,14 @@ public final class HistoryCommand extends Command {
             "history KEY             the newest " + USUAL_LIMIT + " versions: when, revision, size, and how the value begins",
             "history KEY --diff      the same with the changes of each",
             "history KEY --limit N   the newest N",
+            "history KEY --yaml      a Kubernetes object for 'kubectl apply', also a deleted one; --revision N takes an older version",
             "Versions before a compaction are gone, except the last ones of deleted keys."), "history /any/key");
 
     private final KeyRecovery recovery;
 
     @Activate
     public HistoryCommand(@Reference(target = Slot.TARGET) KeyRecovery recovery) {
-        super(HELP, DIFF, LIMIT);
+        super(HELP, DIFF, LIMIT, YAML, REVISION);
         this.recovery = recovery;
     }
 
@@ -45,14 +52,23 @@ public final class HistoryCommand extends Command {
     protected String run(CommandArguments arguments) {
         boolean diff = arguments.flag(DIFF);
         int limit = Math.clamp(arguments.number(LIMIT).orElse(USUAL_LIMIT), 1, Integer.MAX_VALUE - 1);
+        boolean yaml = arguments.flag(YAML);
+        OptionalLong revision = arguments.number(REVISION);
         String key = arguments.next().orElseThrow(() -> arguments.complaint("needs a key"));
         arguments.end();
+        if (yaml) {
+            String manifest = manifest(key, revision);
+            return arguments.wantsJson() ? new Report().fact("yaml", Cell.of(manifest)).json() : manifest;
+        }
+        if (revision.isPresent()) {
+            throw arguments.complaint(REVISION + " needs " + YAML);
+        }
         Instant now = Instant.now();
         Table table = new Table(new Column("when", "time"), Column.of("revision"), Column.of("size"), Column.of("lease"),
                 diff ? Column.of("changes") : Column.of("value"));
         Set<VersionOption> options = diff ? EnumSet.allOf(VersionOption.class) : EnumSet.of(VersionOption.RECYCLE_BIN);
         long characters = 0;
-        for (KeyVersion version : recovery.versions(ByteString.copyFromUtf8(key), limit, options)) {
+        for (KeyVersion version : recovery.versions(KeyPattern.key(key), limit, options)) {
             Cell content = diff ? changes(version) : value(version, arguments);
             characters += content.json().toString().length();
             if (arguments.wantsJson() && characters > MAX_JSON_CHARACTERS && !table.isEmpty()) {
@@ -65,9 +81,24 @@ public final class HistoryCommand extends Command {
         return arguments.answer(new Report().table("versions", table, "no version of " + key + " is on this member"));
     }
 
+    /** Without a revision: of the newest version in which the deletion of the object had not begun, or else of the last one. */
+    private String manifest(String key, OptionalLong revision) {
+        List<KeyVersion> versions = recovery.versions(KeyPattern.key(key), MAX_SEARCHED_VERSIONS, EnumSet.of(VersionOption.RECYCLE_BIN)).stream()
+                .filter(version -> version.revision() <= revision.orElse(Long.MAX_VALUE)).dropWhile(version -> version.value().isEmpty())
+                .takeWhile(version -> version.value().isPresent()).toList();
+        if (versions.isEmpty()) {
+            throw new IllegalStateException("no such version of " + key + " is on this member; 'history " + key + "' lists those that are");
+        }
+        DecodedValue decoded = versions.stream().flatMap(version -> recovery.decode(version.value().orElseThrow()).stream())
+                .filter(one -> revision.isPresent() || !one.beingDeleted()).findFirst().or(() -> recovery.decode(versions.getFirst().value().orElseThrow()))
+                .orElseThrow(() -> new IllegalStateException("the value of " + key + " is no object of Kubernetes, or the bundle kubernetes does not run"));
+        return decoded.manifest().orElseThrow(() -> new IllegalStateException(decoded.note().orElse("") + " 'undelete' and 'restore' bring it back as it is."));
+    }
+
     /** Only programs get the whole value. */
-    private static Cell value(KeyVersion version, CommandArguments arguments) {
-        return version.value().map(value -> arguments.wantsJson() ? Cell.key(value) : Cell.beginning(value)).orElseGet(() -> Cell.none().reads("(deleted)"));
+    private Cell value(KeyVersion version, CommandArguments arguments) {
+        return version.value().map(value -> arguments.wantsJson() ? Cell.key(value) : recovery.summarize(value).map(Cell::of).orElseGet(() -> Cell.beginning(value)))
+                .orElseGet(() -> Cell.none().reads("(deleted)"));
     }
 
     private static Cell changes(KeyVersion version) {

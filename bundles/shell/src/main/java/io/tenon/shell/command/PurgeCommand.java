@@ -2,6 +2,7 @@ package io.tenon.shell.command;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.Slot;
+import io.tenon.api.history.KeyPattern;
 import io.tenon.api.history.KeyRecovery;
 import io.tenon.api.history.PurgeRequest;
 import io.tenon.api.history.PurgeResult;
@@ -51,10 +52,13 @@ public final class PurgeCommand extends Command {
     private static PurgeRequest.Target target(CommandArguments arguments) {
         boolean isPrefix = arguments.flag(PREFIX);
         OptionalLong number = arguments.number(DELETION);
-        Optional<ByteString> key = arguments.next().map(ByteString::copyFromUtf8);
+        Optional<ByteString> key = arguments.next().map(KeyPattern::key);
         arguments.end();
         if (number.isPresent() == key.isPresent() || isPrefix && key.isEmpty()) {
             throw arguments.complaint("needs one of KEY, PREFIX " + PREFIX + " and " + DELETION + " N");
+        }
+        if (isPrefix && key.get().toStringUtf8().matches("/registry/\\*/[^/]+/")) {
+            throw arguments.complaint("purges a namespace by the number that 'deleted' shows: " + DELETION + " N");
         }
         return number.isPresent() ? new PurgeRequest.Group(number.getAsLong())
                 : isPrefix ? new PurgeRequest.Prefix(key.get()) : new PurgeRequest.Key(key.get());

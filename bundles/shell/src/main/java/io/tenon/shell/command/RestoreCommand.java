@@ -2,6 +2,7 @@ package io.tenon.shell.command;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.Slot;
+import io.tenon.api.history.KeyPattern;
 import io.tenon.api.history.KeyRecovery;
 import io.tenon.api.history.RestoreRequest;
 import java.nio.file.Path;
@@ -13,10 +14,11 @@ import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
-import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -29,7 +31,9 @@ public final class RestoreCommand extends Command {
     private static final String REVISION = "--revision";
     private static final String FROM = "--from";
     private static final String INTO = "--into";
-    private static final Help HELP = new Help("restores the keys with a prefix from a past time or a backup", List.of(
+    private static final String NAMESPACE = "--namespace";
+    private static final Pattern NAMESPACE_PATTERN = Pattern.compile("/registry/\\*/([^/]+)/");
+    private static final Help HELP = new Help("restores the keys with a prefix from a past time or a backup", RestoreRun.usage(
             "restore PREFIX --at TIME              what would change; deleted keys come back, later values are replaced, new keys stay",
             "restore PREFIX --at TIME --yes        does it",
             "    TIME         02:55, 02:55:30, 2026-01-31T02:55, 10m (ago) or now, in the node's time zone",
@@ -37,44 +41,52 @@ public final class RestoreCommand extends Command {
             "restore PREFIX --from FILE [--into PREFIX2] [--yes]   copies keys of a snapshot; keys that exist are not changed",
             "    FILE         the whole path; the node reads it",
             "    --into       the keys begin with PREFIX2 instead",
-            "--without-lease  also keys whose lease has ended, without it"), "restore /app/ --at now");
+            "restore --namespace NAME --at TIME | --from FILE [--yes]   rolls one Kubernetes namespace back, across all kinds"), "restore /app/ --at now");
 
     private final KeyRecovery recovery;
 
     @Activate
     public RestoreCommand(@Reference(target = Slot.TARGET) KeyRecovery recovery) {
-        super(HELP, AT, REVISION, FROM, INTO, RestoreRun.YES, RestoreRun.WITHOUT_LEASE);
+        super(HELP, RestoreRun.options(AT, REVISION, FROM, INTO, NAMESPACE));
         this.recovery = recovery;
+    }
+
+    /** How {@code deleted} prints the keys of a namespace. As a prefix it means {@value #NAMESPACE}. */
+    static String namespacePattern(String namespace) {
+        return "/registry/*/" + namespace + "/";
     }
 
     @Override
     protected String run(CommandArguments arguments) throws InterruptedException {
-        RestoreRun restore = RestoreRun.of(arguments);
+        RestoreRun restore = new RestoreRun(arguments);
         Optional<String> time = arguments.option(AT);
         OptionalLong revision = arguments.number(REVISION);
         Optional<String> file = arguments.option(FROM);
-        Optional<String> into = arguments.option(INTO);
-        String prefix = arguments.next().orElseThrow(() -> arguments.complaint("needs a prefix, such as /app/"));
+        Optional<ByteString> into = arguments.option(INTO).map(KeyPattern::key);
+        String prefix = arguments.option(NAMESPACE).map(RestoreCommand::namespacePattern).or(arguments::next)
+                .orElseThrow(() -> arguments.complaint("needs a prefix, such as /app/, or " + NAMESPACE + " NAME"));
         arguments.end();
+        Optional<String> namespace = Optional.of(NAMESPACE_PATTERN.matcher(prefix)).filter(Matcher::matches).map(found -> found.group(1));
         if ((time.isPresent() ? 1 : 0) + (revision.isPresent() ? 1 : 0) + (file.isPresent() ? 1 : 0) != 1) {
             throw arguments.complaint("needs one of " + AT + " TIME, " + REVISION + " N and " + FROM + " FILE");
         }
-        if (into.isPresent() && file.isEmpty()) {
-            throw arguments.complaint(INTO + " needs " + FROM + " FILE");
+        if (into.isPresent() && (file.isEmpty() || namespace.isPresent())) {
+            throw arguments.complaint(INTO + " needs a prefix and " + FROM + " FILE");
         }
-        ByteString keys = ByteString.copyFromUtf8(prefix);
-        String command = "restore " + prefix;
+        ByteString keys = KeyPattern.key(prefix);
+        String command = "restore " + namespace.map(name -> NAMESPACE + " " + name).orElse(keys.isEmpty() ? "\"\"" : KeyPattern.word(keys));
         if (file.isPresent()) {
-            return restore.run(recovery, new RestoreRequest.Backup(Path.of(file.get()), keys, into.map(ByteString::copyFromUtf8).orElse(keys)),
-                    command + " " + FROM + " " + file.get() + into.map(other -> " " + INTO + " " + other).orElse(""));
+            return restore.run(recovery, new RestoreRequest.Backup(Path.of(file.get()), keys, into.orElse(keys)), namespace,
+                    command + " " + FROM + " " + file.get() + into.map(other -> " " + INTO + " " + KeyPattern.word(other)).orElse(""));
         }
         if (revision.isPresent()) {
-            return restore.run(recovery, new RestoreRequest.PastRevision(keys, revision.getAsLong()), command + " " + REVISION + " " + revision.getAsLong());
+            return restore.run(recovery, new RestoreRequest.PastRevision(keys, revision.getAsLong()), namespace,
+                    command + " " + REVISION + " " + revision.getAsLong());
         }
         ZonedDateTime now = ZonedDateTime.now(ZoneId.systemDefault()).truncatedTo(ChronoUnit.SECONDS);
         Instant at = time(arguments, time.get(), now);
         // The same time again when the next command is typed, also in the hour that comes twice when summer time ends.
-        return restore.run(recovery, new RestoreRequest.PastTime(keys, at), command + " " + AT + " " + at);
+        return restore.run(recovery, new RestoreRequest.PastTime(keys, at), namespace, command + " " + AT + " " + at);
     }
 
     /** A time of day is the last one that is past. */

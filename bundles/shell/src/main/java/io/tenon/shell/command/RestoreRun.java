@@ -1,76 +1,157 @@
 package io.tenon.shell.command;
 
 import io.tenon.api.history.KeyRecovery;
+import io.tenon.api.history.KeySelection;
+import io.tenon.api.history.RestoreItem;
+import io.tenon.api.history.RestoreItem.Outcome;
+import io.tenon.api.history.RestoreListener;
+import io.tenon.api.history.RestoreListing;
+import io.tenon.api.history.RestoreOptions;
+import io.tenon.api.history.RestoreOptions.Handling;
 import io.tenon.api.history.RestoreRequest;
 import io.tenon.api.history.RestoreRequest.Leaseless;
 import io.tenon.api.history.RestoreRequest.Mode;
 import io.tenon.api.history.RestoreResult;
 import io.tenon.shell.text.AmountFormat;
 import io.tenon.shell.text.Cell;
-import io.tenon.shell.text.Report;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** What {@code undelete} and {@code restore} have in common: their options, the progress and the answer. */
-record RestoreRun(CommandArguments arguments, Mode mode, Leaseless leaseless) {
+/** What {@code undelete} and {@code restore} have in common: their options and the progress. Used once, by one thread. */
+final class RestoreRun implements RestoreListener {
     static final String YES = "--yes";
     static final String WITHOUT_LEASE = "--without-lease";
+    static final String LIST = "--list";
+    static final String PAGE = "--page";
+    private static final String LIMIT = "--limit";
+    private static final String SHOW = "--show";
+    private static final String ONLY = "--only";
+    private static final String EXCEPT = "--except";
+    private static final String KEY = "--key";
+    private static final String RAW = "--raw";
+    private static final String WAIT = "--wait";
+    private static final String NO_WAIT = "--no-wait";
+    private static final int PREVIEW_ITEMS = 20;
+    private static final int PAGE_ITEMS = 1_000;
+    private static final long USUAL_WATCH_SECONDS = 30;
+    private static final long MAX_WATCH_SECONDS = 3_600;
 
-    static RestoreRun of(CommandArguments arguments) {
-        return new RestoreRun(arguments, arguments.flag(YES) ? Mode.WRITE : Mode.DRY_RUN,
-                arguments.flag(WITHOUT_LEASE) ? Leaseless.RESTORE_WITHOUT_LEASE : Leaseless.LEAVE_OUT);
+    private final CommandArguments arguments;
+    private final Mode mode;
+    private final Leaseless leaseless;
+    private final Handling handling;
+    private final Optional<RestoreOptions.Selection> selection;
+    private final Duration watch;
+    /** Whether the operator has asked for the list. Otherwise a dry run shows its beginning. */
+    private final boolean isListed;
+    private final long page;
+    private final long offset;
+    private final RestoreListing listing;
+    /** The options that decide what is written, as they are typed again. */
+    private final List<String> repeated = new ArrayList<>();
+    private final long startNanos = System.nanoTime();
+    /** Set when the watch begins. */
+    private Optional<Duration> took = Optional.empty();
+
+    /** Takes its options from the arguments. */
+    RestoreRun(CommandArguments arguments) {
+        this.arguments = arguments;
+        mode = arguments.flag(YES) ? Mode.WRITE : Mode.DRY_RUN;
+        selection = KeySelection.of(repeatedOptions(ONLY), repeatedOptions(EXCEPT), repeatedOptions(KEY));
+        leaseless = repeatedFlag(WITHOUT_LEASE) ? Leaseless.RESTORE_WITHOUT_LEASE : Leaseless.LEAVE_OUT;
+        handling = repeatedFlag(RAW) ? Handling.RAW : Handling.INTERPRETED;
+        long seconds = Math.min(arguments.number(WAIT).orElse(USUAL_WATCH_SECONDS), MAX_WATCH_SECONDS);
+        watch = Duration.ofSeconds(arguments.flag(NO_WAIT) ? 0 : seconds);
+        OptionalLong limit = arguments.number(LIMIT);
+        OptionalLong number = arguments.number(PAGE);
+        List<Outcome> shown = arguments.options(SHOW).stream().map(this::outcome).toList();
+        boolean listsAll = arguments.flag(LIST) || limit.isPresent() || number.isPresent();
+        isListed = listsAll || !shown.isEmpty();
+        if (limit.orElse(0) > RestoreListing.MAX_ITEMS || number.orElse(0) > Integer.MAX_VALUE) {
+            throw arguments.complaint("a page has at most " + RestoreListing.MAX_ITEMS + " keys, and there are at most " + Integer.MAX_VALUE + " pages");
+        }
+        int size = (int) limit.orElse(isListed ? PAGE_ITEMS : PREVIEW_ITEMS);
+        page = number.orElse(1);
+        offset = (page - 1) * size;
+        listing = new RestoreListing(item -> shown.isEmpty() ? listsAll || item.outcome() != Outcome.UNCHANGED : shown.contains(item.outcome()), offset, size);
+    }
+
+    /** The options of both commands, and more. */
+    static String[] options(String... more) {
+        return Stream.concat(Stream.of(more), Stream.of(YES, WITHOUT_LEASE, LIST, PAGE, LIMIT, SHOW, ONLY, EXCEPT, KEY, RAW, WAIT, NO_WAIT)).toArray(String[]::new);
+    }
+
+    /** The help of a command, with that of the common options. */
+    static List<String> usage(String... own) {
+        return Stream.concat(Stream.of(own), Stream.of(
+                "  --list             lists every key with its outcome, " + PAGE_ITEMS + " on a page; --page N and --limit N choose another page or size",
+                "  --show OUTCOME     lists only those: create, overwrite, unchanged, skip, conflict",
+                "  --only WORD        restores only a prefix or a kind of Kubernetes, such as Secret; --except WORD leaves one out",
+                "  --key KEY          restores only this key. These three options may be repeated",
+                "  --without-lease    also keys whose lease has ended, without it",
+                "  --wait SECONDS     watches restored Kubernetes objects so long, not " + USUAL_WATCH_SECONDS + " s; --no-wait does not watch",
+                "  --raw              writes the last values of Kubernetes objects unchanged and unchecked",
+                "If it is interrupted, the same command continues.")).toList();
+    }
+
+    private List<String> repeatedOptions(String name) {
+        List<String> values = arguments.options(name);
+        values.forEach(value -> repeated.add(name + " " + (value.matches("[-\\w/.:@+,*\\\\]+") ? value : '"' + value + '"')));
+        return values;
+    }
+
+    private boolean repeatedFlag(String name) {
+        return arguments.flag(name) && repeated.add(name);
+    }
+
+    private Outcome outcome(String word) {
+        return Arrays.stream(Outcome.values()).filter(outcome -> Cell.of(outcome).text().equals(word)).findFirst()
+                .orElseThrow(() -> arguments.complaint(SHOW + " takes create, overwrite, unchanged, skip or conflict, not " + word));
     }
 
     /** @param command what the operator typed, without these options */
-    String run(KeyRecovery recovery, RestoreRequest.Source source, String command) throws InterruptedException {
-        long startNanos = System.nanoTime();
-        RestoreResult result = recovery.restore(new RestoreRequest(source, mode, leaseless), now -> arguments.progress(
-                AmountFormat.count(now.total()) + " keys read, " + AmountFormat.count(now.restored()) + (mode == Mode.WRITE ? " restored" : " to restore")));
-        Duration took = Duration.ofNanos(System.nanoTime() - startNanos);
-        if (arguments.wantsJson()) {
-            return arguments.answer(report(result).fact("took", "tookMillis", Cell.number(took.toMillis())));
+    String run(KeyRecovery recovery, RestoreRequest.Source source, Optional<String> namespace, String command) throws InterruptedException {
+        RestoreRequest request = new RestoreRequest(source, mode, leaseless);
+        RestoreResult result = recovery.restore(request, new RestoreOptions(namespace, selection, handling, watch), this);
+        var times = new RestoreAnswer.Times(took.orElseGet(this::elapsed), took.map(_ -> watch));
+        RestoreAnswer answer = new RestoreAnswer(request, result, listing, times);
+        String text = arguments.wantsJson() ? answer.json() : answer.text(isListed ? Optional.of(new RestoreAnswer.Page(page, offset)) : Optional.empty(),
+                Stream.concat(Stream.of(command), repeated.stream()).collect(Collectors.joining(" ")));
+        if (listing.count(Outcome.DELETED_AGAIN) > 0 || mode == Mode.WRITE && listing.count(Outcome.CONFLICT) > 0) {
+            throw new Command.FailedCheck(text);
         }
-        List<String> lines = new ArrayList<>();
-        lines.add(result.restored() == 0 ? "there is nothing to restore" : keys(result.restored()) + ", " + AmountFormat.bytes(result.bytes())
-                + (mode == Mode.WRITE ? ": restored in " + AmountFormat.seconds(took) : " will be restored"));
-        lines.addAll(others(result));
-        if (mode == Mode.DRY_RUN && result.restored() > 0) {
-            lines.add("");
-            lines.add("nothing was changed yet; run:  " + command + (leaseless == Leaseless.RESTORE_WITHOUT_LEASE ? " " + WITHOUT_LEASE : "") + " " + YES);
-        }
-        return String.join("\n", lines);
+        return text;
     }
 
-    private List<String> others(RestoreResult result) {
-        List<String> lines = new ArrayList<>();
-        add(lines, result.withLease(), "of these with their lease");
-        add(lines, result.same(), "not changed, because they exist with this value");
-        add(lines, result.changed(), "not changed, because they exist with another value");
-        add(lines, result.deletedAgain(), "left out, because they were written and deleted again since; 'deleted' lists the later deletion");
-        add(lines, result.leaseEnded(), leaseless == Leaseless.LEAVE_OUT ? "left out, because their lease has ended; " + WITHOUT_LEASE + " restores them, too"
-                : "of these without their lease, which has ended");
-        add(lines, result.gone(), "have no value on this member any more; try the same on another one");
-        add(lines, result.tooLarge(), "left out, because they do not fit into a transaction; a larger --max-request-bytes helps");
-        result.warnings().forEach(warning -> lines.add("warning: " + warning));
-        return lines;
+    private Duration elapsed() {
+        return Duration.ofNanos(System.nanoTime() - startNanos);
     }
 
-    private static void add(List<String> lines, long count, String text) {
-        if (count > 0) {
-            lines.add("  " + AmountFormat.count(count) + " " + text);
-        }
+    @Override
+    public void onProgress(RestoreResult soFar) {
+        arguments.progress(AmountFormat.count(soFar.total()) + " keys read, " + AmountFormat.count(soFar.restored())
+                + (mode == Mode.WRITE ? " restored" : " to restore"));
     }
 
-    private static String keys(long count) {
-        return AmountFormat.count(count) + (count == 1 ? " key" : " keys");
+    @Override
+    public void onItem(RestoreItem item) {
+        listing.add(item);
     }
 
-    private Report report(RestoreResult result) {
-        return new Report().fact("mode", Cell.of(mode)).fact("restored", Cell.count(result.restored()))
-                .fact("bytes", Cell.bytes(result.bytes())).fact("with lease", Cell.count(result.withLease())).fact("same", Cell.count(result.same()))
-                .fact("changed", Cell.count(result.changed())).fact("lease ended", Cell.count(result.leaseEnded())).fact("gone", Cell.count(result.gone()))
-                .fact("too large", Cell.count(result.tooLarge())).fact("deleted again", Cell.count(result.deletedAgain()))
-                .fact("warnings", Cell.list(result.warnings()));
+    @Override
+    public void onNote(String sentence) {
+        listing.note(sentence);
+    }
+
+    @Override
+    public void onWatch(RestoreResult written, Duration time) {
+        took = Optional.of(elapsed());
+        arguments.progress("all is written; watching for " + time.toSeconds() + " s whether Kubernetes deletes an object again");
     }
 }

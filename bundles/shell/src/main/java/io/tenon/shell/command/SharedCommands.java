@@ -38,6 +38,8 @@ public final class SharedCommands implements OperatorCommands {
         var noProgress = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
         try {
             return commands.command(name).orElseThrow().run(new CommandArguments(name, all, noProgress));
+        } catch (Command.FailedCheck found) {
+            return found.getMessage();
         } catch (CommandArguments.UsageException usage) {
             throw Refusal.of(StatusCode.INVALID_ARGUMENT, usage.getMessage()).asException();
         } catch (BundleException unresolved) {
@@ -71,12 +73,12 @@ public final class SharedCommands implements OperatorCommands {
 
     @Override
     public String lastComparison() throws InterruptedException {
-        return run("compare");
+        return run("compare", CompareCommand.NO_KEYS);
     }
 
     @Override
     public String compareNow() throws InterruptedException {
-        return run("compare", "--now");
+        return run("compare", "--now", CompareCommand.NO_KEYS);
     }
 
     @Override

@@ -1,10 +1,8 @@
 package io.tenon.shell.command;
 
-import com.google.protobuf.ByteString;
 import io.tenon.api.Slot;
 import io.tenon.api.history.KeyRecovery;
 import io.tenon.api.history.RestoreRequest;
-import java.util.List;
 import java.util.Optional;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -15,30 +13,28 @@ import org.osgi.service.component.annotations.Reference;
 @Command.Name(function = "undelete")
 public final class UndeleteCommand extends Command {
     private static final int LISTED = 20;
-    private static final Help HELP = new Help("restores deleted keys", List.of(
-            "undelete                        the same as 'deleted'",
-            "undelete N                      what would be restored; changes nothing",
-            "undelete N --yes                restores the keys; those that were written since are not changed",
-            "undelete N --without-lease ...  also keys whose lease has ended, without it",
-            "If it is interrupted, the same command continues."), "undelete");
+    private static final Help HELP = new Help("restores deleted keys", RestoreRun.usage(
+            "undelete          the same as 'deleted'",
+            "undelete N        what would be restored; changes nothing",
+            "undelete N --yes  restores the keys; those that were written since are not changed"), "undelete");
 
     private final KeyRecovery recovery;
 
     @Activate
     public UndeleteCommand(@Reference(target = Slot.TARGET) KeyRecovery recovery) {
-        super(HELP, RestoreRun.YES, RestoreRun.WITHOUT_LEASE);
+        super(HELP, RestoreRun.options());
         this.recovery = recovery;
     }
 
     @Override
     protected String run(CommandArguments arguments) throws InterruptedException {
-        RestoreRun restore = RestoreRun.of(arguments);
+        RestoreRun restore = new RestoreRun(arguments);
         Optional<String> number = arguments.next();
         arguments.end();
         if (number.isEmpty()) {
-            return arguments.answer(DeletedCommand.report(recovery, ByteString.EMPTY, LISTED));
+            return arguments.answer(DeletedCommand.report(recovery, "", LISTED));
         }
-        return restore.run(recovery, new RestoreRequest.Deleted(number(arguments, number.get())), "undelete " + number.get());
+        return restore.run(recovery, new RestoreRequest.Deleted(number(arguments, number.get())), Optional.empty(), "undelete " + number.get());
     }
 
     private static long number(CommandArguments arguments, String word) {

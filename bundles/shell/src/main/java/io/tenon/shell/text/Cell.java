@@ -5,6 +5,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonPrimitive;
 import com.google.protobuf.ByteString;
+import io.tenon.api.history.KeyPattern;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
@@ -99,6 +100,11 @@ public record Cell(String text, JsonElement json, Side side) {
         String whole = word(key);
         String shown = whole.length() <= MOST_KEY_COLUMNS ? whole : whole.substring(0, MOST_KEY_COLUMNS - CUT.length()) + CUT;
         return new Cell(shown, new JsonPrimitive(whole), Side.LEFT);
+    }
+
+    /** As {@link #key} for programs. People get all of it, as a word that commands take. */
+    public static Cell typedKey(ByteString key) {
+        return key(key).reads(KeyPattern.word(key));
     }
 
     /** As {@link #key} for people, without the cost of a long value. Programs get only its beginning. */

@@ -178,9 +178,13 @@ class KeyPagesIT {
         browser.click("Delete all");
         browser.awaitText("Delete 300 keys?");
         node.put("/gone/late", "not counted");
+        assertEquals(1, browser.count("dialog button.danger:disabled"));
+        browser.type("input[name=confirm]", "/gone/");
         browser.click("Delete 300 keys");
         browser.awaitText("were written since they were counted");
         browser.click("Delete all");
+        browser.awaitText("Delete 301 keys?");
+        browser.type("input[name=confirm]", "/gone/");
         browser.click("Delete 301 keys");
         browser.awaitText("301 keys deleted.");
         node.put("/gone/1", "written since");
@@ -188,8 +192,17 @@ class KeyPagesIT {
         browser.click("Preview");
         browser.awaitText("1 not changed, because they exist with another value");
         assertTrue(node.get("/gone/2").isEmpty());
-        browser.click("Restore 300 keys");
-        browser.awaitText("300 keys restored.");
+        browser.awaitText("1 to 100 of 301");
+        browser.type("input[name=filter]", "/gone/late", Keys.ENTER);
+        browser.awaitText("1 to 1 of 1");
+        browser.find("dialog td input").click();
+        browser.click("Preview 1 key alone");
+        browser.click("Restore 1 key");
+        browser.awaitText("1 key restored.");
+        assertTrue(node.get("/gone/2").isEmpty());
+        browser.click("Preview");
+        browser.click("Restore 299 keys");
+        browser.awaitText("299 keys restored.");
         assertEquals(List.of("written since", "value 2"), List.of(node.value("/gone/1"), node.value("/gone/2")));
     }
 
@@ -231,6 +244,11 @@ class KeyPagesIT {
     void kubernetesObjectsReadAsTheApiServerShowsThem(KubernetesObject object) {
         node.put(object.key(), object.value());
         browser.go("key?key=" + object.key());
+        if (object.key().contains("/secrets/")) {
+            browser.awaitText("This is a Secret.");
+            assertEquals(0, browser.count("pre.value"));
+            browser.click("Reveal");
+        }
         JsonElement shown = yaml(shownValue());
         assertFalse(browser.text().matches(".*(by number|managedFields).*"), browser::text);
         browser.click("Managed fields");
@@ -238,6 +256,24 @@ class KeyPagesIT {
         // It is the key's revision, and not stored.
         object.json().getAsJsonObject("metadata").remove("resourceVersion");
         assertContains(object.json(), shown, object.key());
+    }
+
+    @Test
+    void kubernetesObjectsAreFoundCountedAndEditedAsYaml() throws IOException {
+        KubernetesObject.all().forEach(object -> node.put(object.key(), object.value()));
+        browser.go("keys?search=worker-1");
+        browser.awaitText("/registry/minions/worker-1");
+        browser.go("keys?prefix=/registry/");
+        browser.click("Show sizes");
+        Await.value("sizes of folders", browser::text, text -> text.matches(".*deployments/ 1 key \u00b7 [0-9.]+ K?i?B.*"));
+        browser.go("namespaces");
+        browser.click("shop");
+        browser.click("deployments");
+        browser.click("web");
+        browser.click("Edit");
+        String manifest = browser.find("dialog textarea").getDomProperty("value");
+        assertTrue(manifest.startsWith("apiVersion: apps/v1\nkind: Deployment\n") && !manifest.contains("uid:"), manifest);
+        browser.click("Cancel");
     }
 
     private static JsonElement yaml(String text) {

@@ -52,7 +52,7 @@ class SecondOpinionIT {
 
     private static String compare(MemberProcess learner) {
         CommandResult answer = new OperatorShell(learner.data()).run("compare", "--now", "--json");
-        assertEquals(0, answer.exitCode(), answer.output());
+        assertEquals(answer.output().contains("\"finding\":\"agreement\"") ? 0 : 1, answer.exitCode(), answer.output());
         return answer.output();
     }
 
@@ -72,6 +72,7 @@ class SecondOpinionIT {
             String wanted = "\"next\":\"etcdctl member remove " + Long.toHexString(mixed.cluster().id(mixed.member(0))) + "\"";
             // Its revision is one behind for good, so it has a hash to compare only while others write.
             mixed.workWhile(() -> ProcessCluster.await(wanted, () -> compare(learner).contains(wanted)));
+            assertContains(new OperatorShell(learner.data()).run("compare").output(), " " + KEY.toStringUtf8() + " ");
             assertContains(new OperatorShell(learner.data()).run("status").output(), "learner");
         }
     }

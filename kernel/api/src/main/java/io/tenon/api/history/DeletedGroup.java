@@ -15,9 +15,16 @@ import java.time.Instant;
  * @param last      in key order; cut if it is long
  * @param user      empty without authentication
  * @param values    whether their values are still there
+ * @param title     names the action that has deleted them, such as {@code namespace shop}; empty if none is known
  */
 public record DeletedGroup(long number, Instant time, long keys, ByteString prefix, String namespace, ByteString first, ByteString last,
-                           Request request, String user, Values values) {
+                           Request request, String user, Values values, String title) {
+
+    /** Without a title. */
+    public DeletedGroup(long number, Instant time, long keys, ByteString prefix, String namespace, ByteString first, ByteString last, Request request,
+                        String user, Values values) {
+        this(number, time, keys, prefix, namespace, first, last, request, user, values, "");
+    }
 
     /** How the keys were deleted. */
     public enum Request {

@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * What was deleted on this member, and its way back. Provided by the bundle {@code history}, which a node may lack: then every method but {@link #bin} refuses
- * and says how to deploy it. Callers have the rights of the node's owner. Thread-safe; methods may block on the disk, so no loop calls them.
+ * What was deleted on this member, and its way back. Provided by the bundle {@code history}, which a node may lack: then methods that cannot answer
+ * empty refuse, and say how to deploy it. Callers have the rights of the node's owner. Thread-safe; methods may block on the disk, so no loop calls them.
  */
 @ProviderType
 public interface KeyRecovery {
@@ -61,6 +61,28 @@ public interface KeyRecovery {
      * @throws InterruptedException          the calling thread was interrupted; keys that were written stay
      */
     RestoreResult restore(RestoreRequest request, Consumer<RestoreResult> progress) throws InterruptedException;
+
+    /**
+     * As {@link #restore(RestoreRequest, Consumer)}, for a part of the keys, and with the outcome of each.
+     *
+     * @throws io.tenon.api.RefusedException also if the deployed bundle is older than this method and cannot restore a part
+     */
+    default RestoreResult restore(RestoreRequest request, RestoreOptions options, RestoreListener listener) throws InterruptedException {
+        if (options.namespace().isPresent() || options.selection().isPresent()) {
+            throw Refusal.of(StatusCode.UNIMPLEMENTED, "the deployed bundle history cannot restore a part; update it").asException();
+        }
+        return restore(request, listener::onProgress);
+    }
+
+    /** Decodes a stored object. Empty if no running bundle knows the value, also without the bundle {@code history}. */
+    default Optional<DecodedValue> decode(ByteString value) {
+        return Optional.empty();
+    }
+
+    /** As {@link #decode}, but quick: a few words that name the object, without its content. */
+    default Optional<String> summarize(ByteString value) {
+        return Optional.empty();
+    }
 
     /** What a list of versions includes. */
     enum VersionOption {

@@ -28,6 +28,11 @@ public interface KeyHistory {
     /** The encoded KeyValue of a key as it was before a revision, if there was one and it is not compacted. */
     Optional<ByteString> valueBefore(ByteString key, long revision);
 
+    /** As {@link #valueBefore}, but also reads what a compaction is about to remove, and what it has kept. The revision may be in the future. */
+    default Optional<ByteString> retainedBefore(ByteString key, long revision) {
+        return valueBefore(key, Math.min(revision, revision() + 1));
+    }
+
     /**
      * Deleted keys with the values that they had before, by revision. Also reads what a compaction is about to remove, as long as it has not begun to.
      *

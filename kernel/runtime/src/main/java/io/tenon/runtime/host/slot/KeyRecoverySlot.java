@@ -3,11 +3,14 @@ package io.tenon.runtime.host.slot;
 import com.google.protobuf.ByteString;
 import io.tenon.api.Refusal;
 import io.tenon.api.StatusCode;
+import io.tenon.api.history.DecodedValue;
 import io.tenon.api.history.DeletedGroup;
 import io.tenon.api.history.KeyRecovery;
 import io.tenon.api.history.KeyVersion;
 import io.tenon.api.history.PurgeRequest;
 import io.tenon.api.history.PurgeResult;
+import io.tenon.api.history.RestoreListener;
+import io.tenon.api.history.RestoreOptions;
 import io.tenon.api.history.RestoreRequest;
 import io.tenon.api.history.RestoreResult;
 import java.util.List;
@@ -53,5 +56,20 @@ final class KeyRecoverySlot implements KeyRecovery {
     @Override
     public RestoreResult restore(RestoreRequest request, Consumer<RestoreResult> progress) throws InterruptedException {
         return present().restore(request, progress);
+    }
+
+    @Override
+    public RestoreResult restore(RestoreRequest request, RestoreOptions options, RestoreListener listener) throws InterruptedException {
+        return present().restore(request, options, listener);
+    }
+
+    @Override
+    public Optional<DecodedValue> decode(ByteString value) {
+        return slotQueue.provider().flatMap(recovery -> recovery.decode(value));
+    }
+
+    @Override
+    public Optional<String> summarize(ByteString value) {
+        return slotQueue.provider().flatMap(recovery -> recovery.summarize(value));
     }
 }

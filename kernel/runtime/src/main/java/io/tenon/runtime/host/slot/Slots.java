@@ -254,6 +254,11 @@ public final class Slots {
         }
 
         @Override
+        public Optional<ByteString> retainedBefore(ByteString key, long revision) {
+            return slotQueue.await().retainedBefore(key, revision);
+        }
+
+        @Override
         public DeletedPage deleted(Place from, long toRevision) {
             return slotQueue.await().deleted(from, toRevision);
         }

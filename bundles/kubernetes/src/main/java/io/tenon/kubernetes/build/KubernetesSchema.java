@@ -1,4 +1,4 @@
-package io.tenon.console.build;
+package io.tenon.kubernetes.build;
 
 import com.google.gson.Gson;
 import com.google.protobuf.Descriptors.Descriptor;
@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Writes the names and types of the fields of Kubernetes' own objects, by which {@code kubernetes.js} decodes them in the browser. The source is the protobuf
+ * Writes the names and types of the fields of Kubernetes' own objects, by which the bundle decodes them. The source is the protobuf
  * messages of Kubernetes' Java client. The form is {@code {"apps.v1.Deployment": {"1": ["metadata", "meta.v1.ObjectMeta", "one"]}}}.
  */
 public final class KubernetesSchema {

@@ -1,2 +1,0 @@
-/** Run by the build, and not part of the bundle. */
-package io.tenon.console.build;

@@ -1,0 +1,113 @@
+package io.tenon.console.keys;
+
+import com.google.protobuf.ByteString;
+import io.tenon.api.ReplyFuture;
+import io.tenon.api.auth.NodeOwner;
+import io.tenon.api.kv.KeyPrefix;
+import io.tenon.api.kv.KeyValues;
+import io.tenon.api.kv.RangePages;
+import io.tenon.console.http.ApiException;
+import io.tenon.console.http.Exchange;
+import io.tenon.console.http.KeyText;
+import io.tenon.wire.etcdserverpb.RangeRequest;
+import io.tenon.wire.mvccpb.KeyValue;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** Answers the questions that need every key of a prefix. One request reads a bounded part, and tells where the next one begins. Thread-safe. */
+public final class KeyScans {
+    static final int MAX_KEYS = 20_000;
+    private static final long MAX_BYTES = 64L << 20;
+    private static final int MAX_ANSWER_BYTES = 256 << 10;
+
+    private final KeyValues keys;
+
+    /** @param read the number of keys that were looked at */
+    record Found(List<KeyFolders.Row> rows, long read, Optional<ByteString> next) {
+    }
+
+    /** @param bytes of keys and values, for each key or folder directly below the prefix */
+    record Sizes(Map<String, Long> bytes, long read, Optional<ByteString> next) {
+    }
+
+    private record Part(long read, Optional<ByteString> next) {
+    }
+
+    public KeyScans(KeyValues keys) {
+        this.keys = keys;
+    }
+
+    /** The keys that contain a text, in any case. */
+    public Object find(Exchange exchange) throws Exception {
+        String text = exchange.text("text").toLowerCase(Locale.ROOT);
+        RangeRequest.Builder range = range(exchange).setKeysOnly(true);
+        return exchange.caller().read(StoredKeys.toReadPrefix(exchange.key("prefix")), () -> {
+            List<KeyFolders.Row> rows = new ArrayList<>();
+            long[] answerBytes = {0};
+            Part part = scan(range, kv -> {
+                if (kv.getKey().size() <= KeyFolders.MOST_KEY_BYTES && KeyText.of(kv.getKey()).toLowerCase(Locale.ROOT).contains(text)) {
+                    rows.add(new KeyFolders.Row(KeyFolders.Kind.KEY, kv.getKey(), 1, kv.getModRevision()));
+                    answerBytes[0] += kv.getKey().size();
+                }
+                return rows.size() < KeyFolders.MOST_ROWS && answerBytes[0] < MAX_ANSWER_BYTES;
+            });
+            return new Found(rows, part.read, part.next);
+        });
+    }
+
+    /** The sizes of the keys and folders directly below a prefix. A folder may continue in the next answer. */
+    public Object sizes(Exchange exchange) throws Exception {
+        ByteString prefix = exchange.key("prefix");
+        RangeRequest.Builder range = range(exchange);
+        return exchange.caller().read(StoredKeys.toReadPrefix(prefix), () -> {
+            Map<String, Long> bytes = new LinkedHashMap<>();
+            long[] answerBytes = {0};
+            Part part = scan(range, kv -> {
+                String child = KeyText.of(KeyFolders.row(kv, prefix, KeyFolders.Depth.CHILDREN).key());
+                answerBytes[0] += bytes.containsKey(child) ? 0 : child.length();
+                bytes.merge(child, (long) kv.getKey().size() + kv.getValue().size(), Long::sum);
+                return answerBytes[0] < MAX_ANSWER_BYTES;
+            });
+            return new Sizes(bytes, part.read, part.next);
+        });
+    }
+
+    private static RangeRequest.Builder range(Exchange exchange) {
+        ByteString prefix = exchange.key("prefix");
+        ByteString from = exchange.key("from");
+        if (!from.isEmpty() && !from.startsWith(prefix)) {
+            throw ApiException.badRequest("the parameter from begins with the prefix");
+        }
+        return RangeRequest.newBuilder().setKey(KeyPrefix.first(from.isEmpty() ? prefix : from)).setRangeEnd(KeyPrefix.end(prefix)).setLimit(MAX_KEYS + 1L)
+                .setSerializable(true);
+    }
+
+    /** @param visitor returns false when it has enough */
+    private Part scan(RangeRequest.Builder range, Predicate<KeyValue> visitor) throws InterruptedException {
+        long read = 0;
+        long bytes = 0;
+        boolean going = true;
+        try (RangePages pages = ReplyFuture.of(reply -> keys.rangePages(range.build(), NodeOwner.READER, reply))) {
+            while (true) {
+                RangePages.Page page = ReplyFuture.of(pages::next);
+                for (ByteString encoded : page.kvs()) {
+                    KeyValue kv = StoredKeys.parse(encoded);
+                    if (!going || read == MAX_KEYS || bytes >= MAX_BYTES) {
+                        return new Part(read, Optional.of(kv.getKey()));
+                    }
+                    going = visitor.test(kv);
+                    read++;
+                    bytes += encoded.size();
+                }
+                if (page instanceof RangePages.Page.End) {
+                    return new Part(read, Optional.empty());
+                }
+            }
+        }
+    }
+}

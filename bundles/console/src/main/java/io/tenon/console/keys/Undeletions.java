@@ -1,0 +1,88 @@
+package io.tenon.console.keys;
+
+import io.tenon.api.history.KeyRecovery;
+import io.tenon.api.history.KeySelection;
+import io.tenon.api.history.RestoreItem;
+import io.tenon.api.history.RestoreListener;
+import io.tenon.api.history.RestoreListing;
+import io.tenon.api.history.RestoreOptions;
+import io.tenon.api.history.RestoreRequest;
+import io.tenon.api.history.RestoreRequest.Leaseless;
+import io.tenon.api.history.RestoreRequest.Mode;
+import io.tenon.api.history.RestoreResult;
+import io.tenon.console.http.Exchange;
+import io.tenon.console.http.KeyText;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+
+/** Restores the keys of a recorded deletion, or lists what that would do. Thread-safe. */
+public final class Undeletions {
+    private static final int PAGE_ITEMS = 100;
+    private static final long USUAL_WATCH_SECONDS = 30;
+    private static final long MAX_WATCH_SECONDS = 60;
+
+    private final KeyRecovery recovery;
+
+    /** @param watchSeconds above 0 when all keys are written, and the objects among them are watched */
+    record Progress(boolean done, RestoreResult result, long watchSeconds) {
+    }
+
+    /** @param listed the number of items on all pages */
+    record End(boolean done, RestoreResult result, Map<String, Long> kinds, List<String> notes, long listed, List<RestoreItem> items,
+               List<RestoreItem> problems) {
+    }
+
+    public Undeletions(KeyRecovery recovery) {
+        this.recovery = recovery;
+    }
+
+    /** Sends lines of progress, and the result as the last one. Ends when the browser disconnects. */
+    public void run(Exchange exchange, Mode mode) throws IOException, InterruptedException {
+        Leaseless leaseless = exchange.text("withoutLease").equals("true") ? Leaseless.RESTORE_WITHOUT_LEASE : Leaseless.LEAVE_OUT;
+        String filter = exchange.text("filter").toLowerCase(Locale.ROOT);
+        RestoreListing listing = new RestoreListing(item -> filter.isEmpty()
+                || (item.outcome() + " " + item.kind() + " " + KeyText.of(item.key())).toLowerCase(Locale.ROOT).contains(filter), exchange.number("offset", 0),
+                PAGE_ITEMS);
+        var options = new RestoreOptions(Optional.empty(), KeySelection.of(lines(exchange, "only"), lines(exchange, "except"), lines(exchange, "keys")),
+                RestoreOptions.Handling.INTERPRETED, Duration.ofSeconds(Math.min(MAX_WATCH_SECONDS, exchange.number("watchSeconds", USUAL_WATCH_SECONDS))));
+        RestoreResult result = recovery.restore(new RestoreRequest(new RestoreRequest.Deleted(exchange.number("number")), mode, leaseless), options,
+                new Listener(exchange, listing));
+        exchange.sendLine(new End(true, result, listing.kinds(), listing.notes(), listing.matching(), listing.page(), listing.problems()));
+    }
+
+    private static List<String> lines(Exchange exchange, String name) {
+        return exchange.text(name).lines().toList();
+    }
+
+    private record Listener(Exchange exchange, RestoreListing listing) implements RestoreListener {
+
+        @Override
+        public void onProgress(RestoreResult soFar) {
+            onWatch(soFar, Duration.ZERO);
+        }
+
+        @Override
+        public void onItem(RestoreItem item) {
+            listing.add(item);
+        }
+
+        @Override
+        public void onNote(String sentence) {
+            listing.note(sentence);
+        }
+
+        @Override
+        public void onWatch(RestoreResult written, Duration time) {
+            try {
+                exchange.sendLine(new Progress(false, written, time.toSeconds()));
+            } catch (IOException gone) {
+                throw new UncheckedIOException(gone);
+            }
+        }
+    }
+}

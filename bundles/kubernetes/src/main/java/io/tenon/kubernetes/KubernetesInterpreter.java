@@ -1,0 +1,100 @@
+package io.tenon.kubernetes;
+
+import com.google.protobuf.ByteString;
+import io.tenon.api.history.DecodedValue;
+import io.tenon.api.kv.KeyPrefix;
+import io.tenon.kubernetes.object.MalformedObjectException;
+import io.tenon.kubernetes.object.ObjectFacts;
+import io.tenon.kubernetes.object.ObjectKey;
+import io.tenon.kubernetes.object.ObjectTexts;
+import io.tenon.kubernetes.object.StoredObject;
+import io.tenon.spi.history.KeyInterpreter;
+import io.tenon.spi.history.RestorePlan;
+import io.tenon.wire.mvccpb.KeyValue;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.osgi.service.component.annotations.Component;
+
+/** Lets the bundle {@code history} undo deletions in Kubernetes. Thread-safe. */
+@Component(service = KeyInterpreter.class)
+public final class KubernetesInterpreter implements KeyInterpreter {
+    private static final ByteString PREFIX = ByteString.copyFromUtf8(ObjectKey.PREFIX);
+    /** Most writes of a cluster go to these, and reading them again at each compaction would cost more than their clean versions are worth. In key order. */
+    private static final List<String> BUSY = List.of("endpointslices", "events", "leases", "masterleases", "minions", ObjectKey.PODS, ObjectKey.ENDPOINTS);
+
+    private final DeletionCauses causes = new DeletionCauses();
+    private final ObjectTexts texts = new ObjectTexts();
+
+    @Override
+    public ByteString prefix() {
+        return PREFIX;
+    }
+
+    @Override
+    public Optional<String> kind(KeyValue stored) {
+        return ObjectFacts.of(stored.getKey(), stored.getValue()).map(ObjectFacts::kind);
+    }
+
+    @Override
+    public Phase phase(KeyValue stored) {
+        try {
+            return StoredObject.encryption(stored.getValue()).isPresent() ? Phase.UNKNOWN
+                    : StoredObject.of(stored.getValue()).filter(StoredObject::isMarked).isPresent() ? Phase.BEING_DELETED : Phase.LIVE;
+        } catch (MalformedObjectException malformed) {
+            // Kubernetes did not write this value, and will not delete it.
+            return Phase.LIVE;
+        }
+    }
+
+    @Override
+    public List<KeyRange> slowlyDeleted(KeyReader keys) {
+        if (!isCluster(keys)) {
+            return List.of();
+        }
+        List<KeyRange> ranges = new ArrayList<>();
+        ByteString from = PREFIX;
+        for (String busy : BUSY) {
+            ranges.add(new KeyRange(from, ObjectKey.folder(busy)));
+            from = KeyPrefix.end(ObjectKey.folder(busy));
+        }
+        ranges.add(new KeyRange(from, KeyPrefix.end(PREFIX)));
+        return ranges;
+    }
+
+    /** Every cluster has this Namespace, which kube-apiserver creates and does not delete. */
+    static boolean isCluster(KeyReader keys) {
+        return keys.get(ObjectKey.clusterWide(ObjectKey.NAMESPACES, "default").bytes()).isPresent();
+    }
+
+    @Override
+    public Optional<Action> action(KeyValue deleted, KeyReader before) {
+        return causes.of(deleted, before);
+    }
+
+    @Override
+    public boolean isInNamespace(KeyValue stored, String namespace) {
+        return ObjectKey.of(stored.getKey()).filter(key -> {
+            if (key.is(ObjectKey.VOLUMES) || key.is(ObjectKey.IP_ADDRESSES)) {
+                return ObjectFacts.of(stored.getKey(), stored.getValue()).flatMap(ObjectFacts::link).filter(link -> link.key().namespace().equals(namespace))
+                        .isPresent();
+            }
+            return (key.is(ObjectKey.NAMESPACES) ? key.name() : key.namespace()).equals(namespace);
+        }).isPresent();
+    }
+
+    @Override
+    public RestorePlan plan(RestorePlan.Task task, KeyReader now) {
+        return new RestorePlanner(task, now).plan();
+    }
+
+    @Override
+    public Optional<DecodedValue> decode(ByteString value) {
+        return texts.decode(value);
+    }
+
+    @Override
+    public Optional<String> summarize(ByteString value) {
+        return ObjectTexts.summarize(value);
+    }
+}

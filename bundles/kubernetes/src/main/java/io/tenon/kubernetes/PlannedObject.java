@@ -1,0 +1,160 @@
+package io.tenon.kubernetes;
+
+import com.google.protobuf.ByteString;
+import io.tenon.api.history.RestoreItem;
+import io.tenon.api.history.RestoreItem.Outcome;
+import io.tenon.kubernetes.object.ObjectFacts;
+import io.tenon.kubernetes.object.ObjectKey;
+import io.tenon.kubernetes.object.StoredObject;
+import io.tenon.spi.history.RestorePlan;
+import io.tenon.spi.history.RestorePlan.Candidate;
+import io.tenon.spi.history.RestorePlan.Role;
+import io.tenon.spi.history.RestorePlan.Version;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** One object of a restore: the version that comes back, and what is decided about it. Owned by the thread of the restore. */
+final class PlannedObject {
+    private final Candidate candidate;
+    /** Of the last version, in which a volume is released. */
+    private final ObjectFacts last;
+    private ObjectFacts facts;
+    private Supplier<ByteString> value;
+    private String remark = "";
+    private State state = State.UNDECIDED;
+    private Outcome outcome = Outcome.CREATE;
+    private long seenRevision;
+    private Optional<ObjectKey> absentKey = Optional.empty();
+    /** The written objects that must not be committed later than this one. */
+    private final List<PlannedObject> parents = new ArrayList<>(1);
+
+    enum State {
+        UNDECIDED,
+        /** Its owners are being decided. Owners may form a cycle. */
+        DECIDING,
+        WRITTEN,
+        /** It exists, and stays as it is. */
+        KEPT,
+        OMITTED
+    }
+
+    /** Begins with the last version. */
+    PlannedObject(Candidate candidate) {
+        this.candidate = candidate;
+        value = candidate.versions().getFirst().value();
+        last = ObjectFacts.of(candidate.key(), value.get()).orElseThrow();
+        facts = last;
+    }
+
+    /** Takes the last version before the deletion began, or else removes the mark. For an object that can be read. */
+    void undoMark() {
+        if (last.isMarked() && !chooseEarlier(candidate.versions().stream().skip(1).findFirst())) {
+            Supplier<ByteString> marked = value;
+            replace(() -> StoredObject.of(marked.get()).orElseThrow().withoutMark());
+            remark = "its mark of deletion is removed; finalizers that had finished are missing";
+        }
+    }
+
+    /** Takes the version that was the newest before a revision. Returns false if this member does not have it. */
+    boolean goBackBefore(long revision) {
+        return chooseEarlier(candidate.versions().stream().filter(version -> version.revision() < revision && version.replacedRevision() >= revision).findFirst());
+    }
+
+    private boolean chooseEarlier(Optional<Version> version) {
+        Optional<Version> readable = version.filter(one -> ObjectFacts.of(candidate.key(), one.value().get()).isPresent());
+        readable.ifPresent(one -> replace(one.value()));
+        return readable.isPresent();
+    }
+
+    /** For a Namespace or CRD: the revision in which its deletion began, if that is known. An encrypted one was marked when its first object went. */
+    Optional<Long> markedRevision(long firstDeletion) {
+        List<Version> versions = candidate.versions();
+        if (last.isEncrypted()) {
+            return versions.stream().map(Version::revision).filter(revision -> revision < firstDeletion).findFirst();
+        }
+        return last.isMarked() ? Optional.of(versions.size() > 1 ? versions.get(1).replacedRevision() : Math.min(firstDeletion, versions.getFirst().revision()))
+                : Optional.empty();
+    }
+
+    void replace(Supplier<ByteString> other) {
+        value = other;
+        facts = ObjectFacts.of(candidate.key(), other.get()).orElseThrow();
+    }
+
+    ObjectFacts facts() {
+        return facts;
+    }
+
+    ObjectFacts last() {
+        return last;
+    }
+
+    ObjectKey key() {
+        return last.key();
+    }
+
+    Supplier<ByteString> value() {
+        return value;
+    }
+
+    State state() {
+        return state;
+    }
+
+    List<PlannedObject> parents() {
+        return parents;
+    }
+
+    boolean isWritten() {
+        return state == State.WRITTEN;
+    }
+
+    void beginDeciding() {
+        state = State.DECIDING;
+    }
+
+    /** Lets the object be written, unless something else was decided. */
+    void endDeciding() {
+        state = state == State.DECIDING ? State.WRITTEN : state;
+    }
+
+    /** @param modRevision of the value that is replaced */
+    void overwrite(long modRevision, String reason) {
+        outcome = Outcome.OVERWRITE;
+        seenRevision = modRevision;
+        remark = reason;
+    }
+
+    void requireAbsent(ObjectKey other) {
+        absentKey = Optional.of(other);
+    }
+
+    void keep(Outcome kept, String reason) {
+        decide(State.KEPT, kept, reason);
+    }
+
+    void leaveOut(String reason) {
+        decide(State.OMITTED, Outcome.SKIP, reason);
+    }
+
+    void conflict(String reason) {
+        decide(State.OMITTED, Outcome.CONFLICT, reason);
+    }
+
+    private void decide(State decided, Outcome reported, String reason) {
+        state = decided;
+        outcome = reported;
+        remark = reason;
+    }
+
+    RestoreItem item() {
+        return new RestoreItem(candidate.key(), candidate.kind(), outcome, remark);
+    }
+
+    RestorePlan.Write write() {
+        Role role = key().is(ObjectKey.IP_ADDRESSES) ? Role.DERIVED : facts.isMarked() ? Role.TRANSIENT : Role.OBJECT;
+        return new RestorePlan.Write(item(), value, seenRevision, absentKey.map(ObjectKey::bytes), role);
+    }
+}

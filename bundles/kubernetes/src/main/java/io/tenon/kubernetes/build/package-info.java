@@ -1,0 +1,2 @@
+/** Runs in the build, and is not in the bundle. */
+package io.tenon.kubernetes.build;

@@ -1,0 +1,64 @@
+package io.tenon.kubernetes.object;
+
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
+import com.google.gson.JsonElement;
+import com.google.protobuf.ByteString;
+import io.tenon.api.history.DecodedValue;
+import io.tenon.api.history.DecodedValue.Form;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Writes stored objects as text, for the shell and the console. Thread-safe. */
+public final class ObjectTexts {
+    private static final Gson JSON = new GsonBuilder().setPrettyPrinting().serializeNulls().disableHtmlEscaping().create();
+
+    /** Decodes one value at a time, because the largest ones take tens of megabytes. Empty for a value that is not of Kubernetes. */
+    public synchronized Optional<DecodedValue> decode(ByteString value) {
+        try {
+            return StoredObject.encryption(value)
+                    .map(provider -> unreadable("kube-apiserver has encrypted this object (" + provider + "). Only it has the key."))
+                    .or(() -> StoredObject.of(value).map(ObjectTexts::decode));
+        } catch (MalformedObjectException malformed) {
+            return Optional.of(unreadable("This value begins like an object of Kubernetes, but cannot be decoded: " + malformed.getMessage() + "."));
+        }
+    }
+
+    private static DecodedValue unreadable(String note) {
+        return new DecodedValue(List.of(), Optional.empty(), Optional.of(note), false, false);
+    }
+
+    private static DecodedValue decode(StoredObject object) {
+        StoredObject.Decoded decoded = object.decode();
+        Fields fields = decoded.fields();
+        YamlWriter.BoundedText json = new YamlWriter.BoundedText();
+        JSON.toJson(fields.json(), json);
+        // As in kubectl, YAML leaves the managed fields out.
+        Optional<JsonElement> managed = Optional.ofNullable(fields.at("metadata").object().remove("managedFields"));
+        List<Form> forms = new ArrayList<>(List.of(new Form("YAML", YamlWriter.of(fields.json())), new Form("JSON", json.toString())));
+        managed.ifPresent(tree -> forms.add(new Form("Managed fields", YamlWriter.of(tree))));
+        return new DecodedValue(forms, decoded.isKnown() ? Optional.of(Manifests.of(decoded)) : Optional.empty(), note(object, decoded),
+                object.kind().equals("Secret"), object.isMarked());
+    }
+
+    private static Optional<String> note(StoredObject object, StoredObject.Decoded decoded) {
+        if (!decoded.isKnown()) {
+            return Optional.of("Tenon does not know the fields of " + object.apiVersion() + " " + object.kind()
+                    + ". Beside the metadata they are shown by number, as text or in base64.");
+        }
+        return decoded.unknownFields().isEmpty() ? Optional.empty()
+                : Optional.of("These fields are newer than Tenon, and are shown by number: " + String.join(", ", decoded.unknownFields()) + ".");
+    }
+
+    /** The kind and the state of an object. Empty for any other value. */
+    public static Optional<String> summarize(ByteString value) {
+        try {
+            return StoredObject.encryption(value).map(provider -> "encrypted by kube-apiserver (" + provider + ")").or(() -> StoredObject.of(value)
+                    .map(object -> object.kind() + " (" + object.apiVersion() + ")" + (object.isMarked() ? ", being deleted" : "")));
+        } catch (MalformedObjectException malformed) {
+            // The caller shows the first bytes instead.
+            return Optional.empty();
+        }
+    }
+}

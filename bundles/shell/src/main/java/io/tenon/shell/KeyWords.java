@@ -1,0 +1,27 @@
+package io.tenon.shell;
+
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Lets the patterns and escaped keys that commands print be typed as they are. Gogo would take a star for names of files, and remove a backslash. */
+final class KeyWords {
+    /** A command on keys, up to the first character that Gogo has to interpret. */
+    private static final Pattern COMMAND = Pattern.compile("\\s*+(?:tenon:)?(?:deleted|undelete|restore|history|purge)\\s[^'\"|;&<>$(){}\\[\\]]*+");
+    /** The file of a backup is still completed by Gogo. */
+    private static final Pattern WORD = Pattern.compile("--from\\s++\\S++|(\\S++)");
+
+    private KeyWords() {
+    }
+
+    /** The line with quotes around such words of its first command. */
+    static String quote(String line) {
+        Matcher command = COMMAND.matcher(line);
+        if (!command.lookingAt()) {
+            return line;
+        }
+        return WORD.matcher(command.group()).replaceAll(word -> {
+            boolean isLiteral = word.group(1) != null && (word.group().contains("*") || word.group().contains("\\x")) && !word.group().endsWith("\\");
+            return Matcher.quoteReplacement(isLiteral ? "'" + word.group() + "'" : word.group());
+        }) + line.substring(command.end());
+    }
+}

@@ -1,0 +1,28 @@
+package io.tenon.api.history;
+
+import com.google.protobuf.ByteString;
+
+/**
+ * What a restore does with one key, or would do.
+ *
+ * @param kind   of the object in the value, such as {@code Secret}; empty if no bundle knows the value
+ * @param reason why, as a part of a sentence; may be empty for a key that is written
+ */
+public record RestoreItem(ByteString key, String kind, Outcome outcome, String reason) {
+
+    /** What happens to a key. */
+    public enum Outcome {
+        /** It is absent, and is written. */
+        CREATE,
+        /** Its present value is replaced. */
+        OVERWRITE,
+        /** It has this value already. */
+        UNCHANGED,
+        /** It is left out on purpose, or keeps another value. */
+        SKIP,
+        /** It is not written, because that would do harm or not last. */
+        CONFLICT,
+        /** It was written, and then deleted by the application. This is the second item of its key. */
+        DELETED_AGAIN
+    }
+}

@@ -1,0 +1,22 @@
+package io.tenon.api.history;
+
+import java.time.Duration;
+
+/** Follows a restore, on its thread. An exception ends the restore; keys that were written stay. */
+public interface RestoreListener {
+
+    /** Gets the state about twice a second. */
+    void onProgress(RestoreResult soFar);
+
+    /** Gets each selected key when its outcome is known. Two dry runs on the same state give the same order. */
+    default void onItem(RestoreItem item) {
+    }
+
+    /** Gets a sentence about the restore as a whole. */
+    default void onNote(String sentence) {
+    }
+
+    /** All keys are written, and the restore now watches the objects among them. */
+    default void onWatch(RestoreResult written, Duration time) {
+    }
+}

@@ -1,0 +1,32 @@
+package io.tenon.api.history;
+
+import com.google.protobuf.ByteString;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Which part of its source a restore takes, and how.
+ *
+ * @param namespace takes only this namespace of Kubernetes with the objects that belong to it, and replaces their values also from a backup
+ * @param selection takes only some keys
+ * @param watch     how long restored objects are watched afterwards
+ */
+public record RestoreOptions(Optional<String> namespace, Optional<Selection> selection, Handling handling, Duration watch) {
+    /** All keys, and no watch. */
+    public static final RestoreOptions ALL = new RestoreOptions(Optional.empty(), Optional.empty(), Handling.INTERPRETED, Duration.ZERO);
+
+    /** Chooses keys. Called on the thread of the restore. */
+    @FunctionalInterface
+    public interface Selection {
+        /** @param kind as in {@link RestoreItem} */
+        boolean includes(ByteString key, String kind);
+    }
+
+    /** How objects of a known application are written. */
+    public enum Handling {
+        /** In the state and order in which they stay. */
+        INTERPRETED,
+        /** Like any other key: the last value, unchanged. */
+        RAW
+    }
+}

@@ -1,0 +1,89 @@
+package io.tenon.spi.history;
+
+import com.google.protobuf.ByteString;
+import io.tenon.api.history.DecodedValue;
+import io.tenon.wire.mvccpb.KeyValue;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.osgi.annotation.versioning.ConsumerType;
+
+/**
+ * Knows the objects that one application stores, so that they come back in a state in which they stay (ADR 50). An OSGi service of any bundle, of which the
+ * bundle {@code history} uses one. Thread-safe; no loop calls it, so methods may block. Any client may have written the values.
+ */
+@ConsumerType
+public interface KeyInterpreter {
+
+    /** The prefix of all keys of the application. The methods with a key get no others. */
+    ByteString prefix();
+
+    /** The kind of an object, such as {@code Secret}. Empty if the value is none of the application's; it is then restored like any other key. */
+    Optional<String> kind(KeyValue stored);
+
+    /** Whether the deletion of an object had begun in this version. */
+    Phase phase(KeyValue stored);
+
+    /**
+     * The keys whose deletion may take longer than the time between two compactions. Each compaction reads those of them that were written since the last one,
+     * to keep the versions before their deletion.
+     */
+    List<KeyRange> slowlyDeleted(KeyReader keys);
+
+    /**
+     * The action of a user that has caused the deletion of a single key. Deletions usually come in the order of their revisions.
+     *
+     * @param before the keyspace just before the deletion
+     * @return empty for the application's routine work
+     */
+    Optional<Action> action(KeyValue deleted, KeyReader before);
+
+    /** Whether an object is a namespace, or belongs to it. */
+    boolean isInNamespace(KeyValue stored, String namespace);
+
+    /**
+     * Decides which objects are written, with which values and in which order. Changes nothing.
+     *
+     * @throws io.tenon.api.RefusedException nothing may be restored now; the message says what to do
+     */
+    RestorePlan plan(RestorePlan.Task task, KeyReader now);
+
+    /** @see io.tenon.api.history.KeyRecovery#decode */
+    Optional<DecodedValue> decode(ByteString value);
+
+    /** @see io.tenon.api.history.KeyRecovery#summarize */
+    Optional<String> summarize(ByteString value);
+
+    /** The state of an object. */
+    enum Phase {
+        LIVE,
+        /** The value tells the application to delete the object. */
+        BEING_DELETED,
+        /** The value cannot be read. */
+        UNKNOWN
+    }
+
+    /** The keys {@code [from, to)}. */
+    record KeyRange(ByteString from, ByteString to) {
+    }
+
+    /**
+     * One action of a user, which may delete many keys.
+     *
+     * @param id        equal for all deletions of this action, and never used for another one
+     * @param title     for people, such as {@code namespace shop}
+     * @param namespace in which it took place; may be empty
+     */
+    record Action(String id, String title, String namespace) {
+    }
+
+    /** Reads keys; blocks. An interrupt ends a call with a {@link java.util.concurrent.CancellationException}. */
+    interface KeyReader {
+
+        /** One key. */
+        Optional<KeyValue> get(ByteString key);
+
+        /** Visits all keys with a prefix as they are now, even if {@link #get} reads the past. */
+        void scan(ByteString prefix, Consumer<KeyValue> visitor);
+    }
+}

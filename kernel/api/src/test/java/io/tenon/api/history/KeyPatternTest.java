@@ -1,0 +1,41 @@
+package io.tenon.api.history;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class KeyPatternTest {
+
+    @ParameterizedTest
+    @CsvSource({"/registry/*/shop/, /registry/pods/shop/web, true", "/registry/*/shop/, /registry/services/specs/shop/web, true",
+        "/registry/*/shop/, /registry/pods/shop2/web, false", "/registry/*/shop/, /registry/shop/web, false", "/a/*/b/*/c, /a/1/b/2/cd, true",
+        "/a*, /ab, false", "/a*, /a*b, true", "/a/\\x2a/, /a/b/, false"})
+    void starStandsForFolders(String pattern, String key, boolean matches) {
+        assertEquals(matches, KeyPattern.parse(pattern).matches(ByteString.copyFromUtf8(key)));
+    }
+
+    @Test
+    void everyKeyCanBeTypedAsItIsPrinted() {
+        Random random = new Random(1);
+        for (int round = 0; round < 1_000; round++) {
+            byte[] key = new byte[1 + random.nextInt(8)];
+            random.nextBytes(key);
+            String word = KeyPattern.word(ByteString.copyFrom(key));
+            assertTrue(word.matches("[-\\\\A-Za-z0-9/._:@+,]+") && !word.startsWith("-"), word);
+            assertEquals(List.of(ByteString.copyFrom(key)), KeyPattern.parse(word).parts());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/r/secrets/a, Secret, true", "/r/secrets/old, Secret, false", "/exact, '', true", "/exact2, '', false", "/app/x, '', true"})
+    void selectionTakesKindsPrefixesAndKeys(String key, String kind, boolean included) {
+        var selection = KeySelection.of(List.of("secrets", "/app/"), List.of("/r/*/old"), List.of("/exact")).orElseThrow();
+        assertEquals(included, selection.includes(ByteString.copyFromUtf8(key), kind));
+    }
+}
