@@ -364,6 +364,21 @@
               </arguments>
             </configuration>
           </execution>
+          <execution>
+            <id>test-kubernetes</id>
+            <phase>pre-integration-test</phase>
+            <goals><goal>exec</goal></goals>
+            <configuration>
+              <executable>${project.basedir}/distribution/tests/programs/fetch-kubernetes</executable>
+              <arguments>
+                <argument>${test.programs}</argument>
+                <argument>${skipTests}</argument>
+                <argument>${skipITs}</argument>
+                <argument>${maven.test.skip}</argument>
+                <argument>${test.quick}</argument>
+              </arguments>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
     </plugins>
