@@ -72,14 +72,16 @@ export default class DeletedPage extends Page {
 
   restoreDialog(restore) {
     const {deletion, isWriting, done, result, watchSeconds} = restore;
-    const waiting = watchSeconds ? html`<p>All is written. Watching for ${watchSeconds} s whether Kubernetes deletes an object again…</p><progress></progress>`
+    const waiting = watchSeconds
+      ? html`<p>All is written. Watching for ${watchSeconds} s whether Kubernetes deletes an object again…</p><progress></progress>`
       : html`<p>${isWriting ? 'Restoring' : 'Reading'}…</p><progress max=${deletion.keys} value=${result?.total ?? 0}></progress>`;
     const canRestore = done && !isWriting && result.restored > 0 && !session.readOnly;
     return dialog(`Undo deletion ${deletion.number}: ${deletion.what ?? place(deletion)}`, html`
       <p class="hint">Deleted ${deletion.time ? 'at ' : ''}${when(deletion)}. In the shell: <code>undelete ${deletion.number}</code></p>
       ${!done ? waiting : isWriting ? html`<p class="notice error">${restoredText(restore)}</p>${items(restore.problems)}` : this.preview(restore)}
       ${isWriting && !done ? nothing : dialogButtons(canRestore ? this.choice(restore) : nothing, canRestore
-        ? html`<button class="primary" ?disabled=${this.ticked.size > 0} @click=${() => this.run('POST', restore)}>Restore ${format.keys(result.restored)}</button>`
+        ? html`<button class="primary" ?disabled=${this.ticked.size > 0} @click=${() => this.run('POST', restore)}>
+          Restore ${format.keys(result.restored)}</button>`
         : nothing)}`,
     () => this.set({restore: undefined}));
   }

@@ -30,7 +30,8 @@ async function inTurn(items, work) {
 
 /** Custom resources are one folder deeper, below their group. */
 async function resources() {
-  return inTurn((await below(PREFIX)).folders, async folder => folder.name.includes('.') || folder.name === 'services' ? (await below(folder.key)).folders : [folder]);
+  const isGroup = folder => folder.name.includes('.') || folder.name === 'services';
+  return inTurn((await below(PREFIX)).folders, async folder => isGroup(folder) ? (await below(folder.key)).folders : [folder]);
 }
 
 /** Each is {namespace, kind, prefix, keys}; the namespace is empty for cluster-wide objects. */

@@ -26,6 +26,8 @@ final class DeletedGroups {
     static final int MOST_SINGLE_KEYS = 100_000;
     /** Of all actions together, with up to 16 bytes each. When there are more, the oldest actions go. */
     static final int MAX_ACTION_KEYS = 500_000;
+    /** New ones in a namespace and minute. More are one command for many objects, and are grouped like other single keys. */
+    static final int MAX_ACTIONS_A_MINUTE = 50;
     private static final int MAX_TITLE_CHARACTERS = 400;
     /** Of a key that is kept for display. */
     private static final int MOST_KEY_BYTES = 128;
@@ -40,6 +42,9 @@ final class DeletedGroups {
     /** The numbers of the groups that take more keys of an action, by its id. */
     private final Map<String, Long> ofAction = new HashMap<>();
     private long actionKeys;
+    /** By the hash of a namespace, how many actions have begun there in this minute. */
+    private final Map<Integer, Integer> newActions = new HashMap<>();
+    private long newActionsMinute;
     /** When closed groups were last removed from the open ones. */
     private long sweptSeconds;
     private long nextNumber;
@@ -82,6 +87,10 @@ final class DeletedGroups {
         /** The Kubernetes namespace of keys that do not share a folder; otherwise empty. */
         String namespace() {
             return isOfSingleKeys() && prefix.startsWith(KUBERNETES) && !prefix.endsWith(family.concat(SLASH)) ? family.toStringUtf8() : "";
+        }
+
+        private boolean isRoutine() {
+            return cause.isEmpty() && isOfSingleKeys() && prefix.startsWith(KUBERNETES);
         }
 
         boolean overlaps(long from, long to) {
@@ -141,10 +150,14 @@ final class DeletedGroups {
     /** As {@link #add(long, Deletion, Request)}, for a single key that an action has deleted. */
     Group add(long seconds, Deletion deletion, Request request, Action action) {
         String id = shorten(action.id());
+        if (!ofAction.containsKey(id) && !mayBegin(seconds, action)) {
+            return add(seconds, deletion, request);
+        }
         ByteString key = cut(deletion.first());
         Group group = Optional.ofNullable(ofAction.get(id)).map(byNumber::get).filter(before -> actionKeys(before) < MAX_ACTION_KEYS / 2)
                 .map(before -> before.with(seconds, deletion))
-                .orElseGet(() -> new Group(nextNumber++, seconds, deletion.revision(), deletion.revision(), 1, request == Request.UNKNOWN ? request : Request.KEYS,
+                .orElseGet(() -> new Group(nextNumber++, seconds, deletion.revision(), deletion.revision(), 1, request == Request.UNKNOWN ? request
+                : Request.KEYS,
                         cut(ByteString.copyFromUtf8(action.namespace())), folder(key), key, key, deletion.user(),
                         Optional.of(new Cause(id, shorten(action.title()), new ActionRevisions()))));
         actionKeys -= actionKeys(group);
@@ -155,6 +168,14 @@ final class DeletedGroups {
             dropOldActions(group);
         }
         return keep(group);
+    }
+
+    private boolean mayBegin(long seconds, Action action) {
+        if (seconds / SECONDS_OF_GROUP != newActionsMinute || newActions.size() > MOST_GROUPS) {
+            newActionsMinute = seconds / SECONDS_OF_GROUP;
+            newActions.clear();
+        }
+        return newActions.merge(action.namespace().hashCode(), 1, Integer::sum) <= MAX_ACTIONS_A_MINUTE;
     }
 
     private static String shorten(String text) {
@@ -237,7 +258,7 @@ final class DeletedGroups {
     /** A busy cluster deletes single keys all the time; they must not displace an action of a user, nor the deletion of a whole prefix. */
     private void dropSmall() {
         removeAll(byNumber.values().stream()
-                .sorted(Comparator.comparingInt((Group group) -> group.keys >= LARGE_KEYS ? 2 : group.cause.isPresent() ? 1 : 0)
+                .sorted(Comparator.comparingInt((Group group) -> group.keys >= LARGE_KEYS ? 2 : group.isRoutine() ? 0 : 1)
                         .thenComparingLong(Group::number))
                 .limit(MOST_GROUPS / PART_DROPPED).toList());
     }

@@ -9,7 +9,9 @@ import io.tenon.spi.history.KeyInterpreter.Phase;
 import io.tenon.wire.etcdserverpb.RangeRequest;
 import io.tenon.wire.mvccpb.KeyValue;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -24,9 +26,11 @@ final class EarlierVersions {
     /** Of a value that cannot be read. A deletion writes an object a few times at most. */
     static final int MAX_UNREADABLE_VERSIONS = 4;
     /** Of the versions of one key that are passed over. */
-    private static final int MAX_STEPS = 1_000;
-    /** In one compaction, with about 200 bytes of the heap for each. */
-    private static final long MAX_VERSIONS = Runtime.getRuntime().maxMemory() / 2_048;
+    private static final int MAX_STEPS = 200;
+    /** Of the heap, for the objects of one compaction. */
+    private static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 16;
+    /** Of the heap for one object and its versions, beside its key. */
+    private static final int ENTRY_BYTES = 300;
 
     private final Interpretation interpretation;
     private final RecycleBin bin;
@@ -81,12 +85,13 @@ final class EarlierVersions {
         }
     }
 
-    /** Collects the versions that one compaction is about to remove. */
+    /** Saves the versions that one compaction is about to remove. It reads them after the values of deleted keys are saved, which matter more. */
     final class Saving {
         private final long fromRevision;
         private final long toRevision;
-        private final Set<Replaced> found = new TreeSet<>(Comparator.comparingLong(Replaced::revision)
-                .thenComparing(Replaced::key, ByteString.unsignedLexicographicalComparator()));
+        /** The objects whose earlier versions are wanted: each with a revision behind its last version. */
+        private final List<Replaced> wanted = new ArrayList<>();
+        private long wantedBytes;
         private long leftOut;
 
         /** @param toRevision of the compaction */
@@ -95,23 +100,61 @@ final class EarlierVersions {
             this.toRevision = toRevision;
         }
 
-        /** Adds the versions before the last one of an object. */
+        /** Notes the last version of a deleted key. Calls no interpreter, whose failure would end the saving of the other values. */
         void add(KeyValue last) {
-            inKeyspace(last, (_, replacedRevision) -> {
-                if (found.size() >= MAX_VERSIONS) {
-                    leftOut++;
-                } else if (replacedRevision >= fromRevision && replacedRevision <= toRevision) {
-                    found.add(new Replaced(replacedRevision, ByteString.copyFrom(last.getKey().toByteArray())));
-                }
-            });
-        }
-
-        /** Adds the objects whose deletion is still under way, and saves all versions. They are durable on return. */
-        void finish() throws IOException {
-            if (bin.size().limitBytes() == 0 || fromRevision > toRevision) {
+            if (last.getVersion() == 1 || interpretation.of(last.getKey()).isEmpty()) {
                 return;
             }
-            interpretation.current().get().ifPresent(this::addMarked);
+            wantedBytes += ENTRY_BYTES + last.getKey().size();
+            if (wantedBytes > MAX_BYTES) {
+                leftOut++;
+            } else {
+                wanted.add(new Replaced(last.getModRevision() + 1, ByteString.copyFrom(last.getKey().toByteArray())));
+            }
+        }
+
+        /** Adds the objects whose deletion is still under way, and saves the earlier versions of all. They are durable on return. */
+        void finish() throws IOException {
+            Optional<KeyInterpreter> interpreter = interpretation.current().get();
+            if (bin.size().limitBytes() == 0 || fromRevision > toRevision || interpreter.isEmpty()) {
+                return;
+            }
+            try {
+                addMarked(interpreter.get());
+                write(find());
+            } catch (LinkageError mismatch) {
+                throw new IOException("the bundle of the interpreter does not fit this one", mismatch);
+            }
+            if (leftOut > 0) {
+                throw new IOException("the versions before " + leftOut + " deletions were not saved, because the heap is too small");
+            }
+        }
+
+        private void addMarked(KeyInterpreter interpreter) {
+            for (KeyRange range : interpreter.slowlyDeleted(interpretation.now())) {
+                // A later compaction may have been applied already; it has not removed rows yet, and keeps the version of its own revision.
+                long revision = Math.max(toRevision, interpretation.history().compactRevision());
+                KeyInterpreter.KeyReader keys = interpretation.before(revision + 1);
+                interpretation.read(RangeRequest.newBuilder().setKey(range.from()).setRangeEnd(range.to()).setRevision(revision)
+                        .setMinModRevision(fromRevision).setKeysOnly(true),
+                        changed -> keys.get(changed.getKey()).filter(stored -> interpreter.mayBeInDeletion(stored, keys)).ifPresent(this::add));
+            }
+        }
+
+        private Set<Replaced> find() {
+            Set<Replaced> found = new TreeSet<>(Comparator.comparingLong(Replaced::revision)
+                    .thenComparing(Replaced::key, ByteString.unsignedLexicographicalComparator()));
+            for (Replaced object : wanted) {
+                interpretation.before(object.revision).get(object.key).ifPresent(last -> inKeyspace(last, (_, replacedRevision) -> {
+                    if (replacedRevision >= fromRevision && replacedRevision <= toRevision) {
+                        found.add(new Replaced(replacedRevision, object.key));
+                    }
+                }));
+            }
+            return found;
+        }
+
+        private void write(Set<Replaced> found) throws IOException {
             try (RecycleBin.Writer writer = bin.new Writer()) {
                 long sub = 0;
                 for (Replaced one : found) {
@@ -123,22 +166,6 @@ final class EarlierVersions {
                 writer.finish();
                 savedRevision = toRevision;
                 writer.checkAllKept();
-            }
-            if (leftOut > 0) {
-                throw new IOException(leftOut + " versions from before a deletion were not saved, because the heap is too small");
-            }
-        }
-
-        private void addMarked(KeyInterpreter interpreter) {
-            for (KeyRange range : interpreter.slowlyDeleted(interpretation.now())) {
-                // A later compaction may have been applied already; it has not removed rows yet, and keeps the version of its own revision.
-                long revision = Math.max(toRevision, interpretation.history().compactRevision());
-                interpretation.read(RangeRequest.newBuilder().setKey(range.from()).setRangeEnd(range.to()).setRevision(revision)
-                        .setMinModRevision(fromRevision), stored -> {
-                            if (interpreter.phase(stored) == Phase.BEING_DELETED) {
-                                add(stored);
-                            }
-                        });
             }
         }
     }

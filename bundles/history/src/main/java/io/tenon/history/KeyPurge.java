@@ -136,11 +136,18 @@ final class KeyPurge {
     /** Whether the record itself has a purged name. Its values may be gone: by their age, or by a purge that a crash has interrupted. */
     private boolean names(Group group) {
         return switch (target) {
-            case PurgeRequest.Key one -> List.of(group.first(), group.last()).contains(DeletedGroups.cut(one.key()));
+            case PurgeRequest.Key one -> List.of(group.first(), group.last()).contains(DeletedGroups.cut(one.key()))
+                    || group.cause().filter(cause -> cause.title().endsWith(" " + name(one.key()))).isPresent();
             case PurgeRequest.Prefix all ->
                     group.first().startsWith(DeletedGroups.cut(all.prefix())) || group.last().startsWith(DeletedGroups.cut(all.prefix()));
             case PurgeRequest.Group asked -> group.number() == asked.number();
         };
+    }
+
+    /** What follows the last slash. The title of a group may name an owner that is none of its keys. */
+    private static String name(ByteString key) {
+        String text = key.toStringUtf8();
+        return text.substring(text.lastIndexOf('/') + 1);
     }
 
     /** Removes the planned groups and keys from the records. */

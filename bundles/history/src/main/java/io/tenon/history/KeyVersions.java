@@ -1,12 +1,14 @@
 package io.tenon.history;
 
 import com.google.protobuf.ByteString;
+import io.tenon.api.history.DecodedValue;
 import io.tenon.api.history.KeyRecovery.VersionOption;
 import io.tenon.api.history.KeyVersion;
 import io.tenon.api.kv.KeyHistory;
 import io.tenon.api.kv.KeyHistory.KeyRevision;
 import io.tenon.api.kv.KeyHistory.Place;
 import io.tenon.history.DeletedGroups.Group;
+import io.tenon.spi.history.KeyInterpreter;
 import io.tenon.wire.mvccpb.KeyValue;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -15,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Finds the newest versions of a key: in the keyspace's history, and in the recycle bin if the key was deleted before the last compaction. Used once, by one
@@ -70,13 +73,20 @@ final class KeyVersions {
 
     private List<String> changes(long revision) {
         Optional<ByteString> before = Optional.ofNullable(found.lowerEntry(revision)).flatMap(older -> older.getValue().value);
-        return before.flatMap(old -> found.get(revision).value.map(now -> ValueChanges.between(readable(old), readable(now)))).orElse(List.of());
+        return before.flatMap(old -> found.get(revision).value.map(now -> changes(old, now))).orElse(List.of());
     }
 
-    /** An object in its most readable form, and any other value as it is. */
-    private ByteString readable(ByteString value) {
-        return open.recorder().earlier().interpretation().current().get().flatMap(interpreter -> interpreter.decode(value))
-                .flatMap(decoded -> decoded.forms().stream().findFirst()).map(form -> ByteString.copyFromUtf8(form.text())).orElse(value);
+    /** Objects are compared by their manifests, where the changes of their status do not hide the others. If those are equal, all fields are compared. */
+    private List<String> changes(ByteString old, ByteString now) {
+        Optional<KeyInterpreter> interpreter = open.recorder().earlier().interpretation().current().get();
+        List<DecodedValue> both = Stream.of(old, now).flatMap(value -> interpreter.flatMap(known -> known.decode(value)).stream())
+                .filter(decoded -> !decoded.forms().isEmpty()).toList();
+        if (both.size() < 2) {
+            return ValueChanges.between(old, now);
+        }
+        List<String> manifests = both.stream().flatMap(decoded -> decoded.manifest().stream()).distinct().toList();
+        List<String> texts = manifests.size() == 2 ? manifests : both.stream().map(decoded -> decoded.forms().getFirst().text()).toList();
+        return ValueChanges.between(ByteString.copyFromUtf8(texts.getFirst()), ByteString.copyFromUtf8(texts.getLast()));
     }
 
     private void addEarlier() {

@@ -27,6 +27,8 @@ import java.util.stream.Collectors;
 
 /** Requests to the node with the rights of its owner, for threads that may block. */
 final class NodeRequests {
+    private static final int FILTERED_PAGE_KEYS = 5_000;
+
     private final Services services;
     private final NodeConfig config;
     private volatile CallContext writer = NodeOwner.READER;
@@ -72,12 +74,31 @@ final class NodeRequests {
         return ReplyFuture.of(reply -> services.keys.rangePages(range, NodeOwner.READER, reply));
     }
 
-    /** Visits the keys of a range of any length. */
+    /** Visits the keys of a range of any length. A range with a filter on revisions is for keys only, and has a revision. */
     void read(RangeRequest range, Consumer<KeyValue> visitor) throws InterruptedException {
+        if (range.getMinModRevision() > 0) {
+            readFiltered(range, visitor);
+            return;
+        }
         try (PastKeys keys = new PastKeys(ReplyFuture.<RangePages>of(reply -> services.keys.rangePages(range, NodeOwner.READER, reply)))) {
             for (Optional<KeyValue> next = keys.next(); next.isPresent(); next = keys.next()) {
                 visitor.accept(next.get());
             }
+        }
+    }
+
+    /** A stream of pages takes no filter. The keyspace applies that to its index, and reads only the rows that pass. */
+    private void readFiltered(RangeRequest range, Consumer<KeyValue> visitor) throws InterruptedException {
+        ByteString from = range.getKey();
+        for (boolean more = true; more;) {
+            RangeRequest page = range.toBuilder().setKey(from).setLimit(FILTERED_PAGE_KEYS).build();
+            RangeResult found = ReplyFuture.of(reply -> services.keys.range(page, NodeOwner.READER, reply));
+            for (ByteString kv : found.kvs()) {
+                KeyValue next = parse(kv);
+                from = next.getKey().concat(KeyPrefix.UNBOUNDED);
+                visitor.accept(next);
+            }
+            more = found.more();
         }
     }
 

@@ -92,7 +92,8 @@ final class RecorderThread {
         Duration age = config.duration("tenon-recycle-bin-age");
         long binBytes = age.isZero() ? 0 : asked > 0 ? asked : quota / BIN_PART_OF_QUOTA;
         RecycleBin bin = RecycleBin.open(folder.resolve("bin"), new RecycleBin.Limits(binBytes, age));
-        var earlier = new EarlierVersions(interpretation, RecycleBin.open(folder.resolve("earlier"), new RecycleBin.Limits(binBytes / EARLIER_PART_OF_BIN, age)));
+        var earlier = new EarlierVersions(interpretation, RecycleBin.open(folder.resolve("earlier"),
+                new RecycleBin.Limits(binBytes / EARLIER_PART_OF_BIN, age)));
         RevisionTimes times = new RevisionTimes(folder, RevisionTimes.MOST_FILE_BYTES);
         var files = new DeletionRecorder.Files(times, GroupFile.open(folder), bin, new MissedRevisions(folder));
         return new Opened(new DeletionRecorder(interpretation.history(), () -> leases(node), files, earlier), times, bin);

@@ -41,6 +41,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -60,6 +61,7 @@ public final class RecoveryService implements KeyRecovery, HistoryKeeper, Metric
     private final NodeRequests node;
     private final RecorderThread recorder;
     private final Path folder;
+    private final ReentrantLock objectsTurn = new ReentrantLock();
     private final List<KeyInterpreter> interpreters = new CopyOnWriteArrayList<>();
     /** Deleted secrets must leave the disk in time, even if no compaction comes. */
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().name("tenon-history-age").factory());
@@ -176,7 +178,7 @@ public final class RecoveryService implements KeyRecovery, HistoryKeeper, Metric
             node.catchUp(); // a member that is behind does not know all later deletions
         }
         try {
-            return new Restoration(new Restoration.Member(node, open, folder), request, options, listener).run();
+            return new Restoration(new Restoration.Member(node, open, folder, objectsTurn), request, options, listener).run();
         } catch (IOException failure) {
             throw refusal(StatusCode.UNAVAILABLE, "cannot read the values: " + failure);
         }

@@ -26,6 +26,7 @@ import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
 
 /**
@@ -42,9 +43,13 @@ final class Restoration {
     /** The same for the whole restore, even if its bundle is updated meanwhile. */
     private final Optional<KeyInterpreter> interpreter;
     private final KeyRestorer restorer;
+    private long keysInScope;
 
-    /** @param folder for a temporary file */
-    record Member(NodeRequests node, RecorderThread.Opened records, Path folder) {
+    /**
+     * @param folder      for a temporary file
+     * @param objectsTurn held by the one restore that has objects in the heap
+     */
+    record Member(NodeRequests node, RecorderThread.Opened records, Path folder, ReentrantLock objectsTurn) {
     }
 
     Restoration(Member member, RestoreRequest request, RestoreOptions options, RestoreListener listener) throws InterruptedException {
@@ -148,10 +153,17 @@ final class Restoration {
                 restorer.countRead();
                 take(next.get(), candidates);
             }
+            if (options.namespace().isPresent() && keysInScope == 0) {
+                throw refusal(StatusCode.NOT_FOUND, "that time or snapshot has no namespace " + options.namespace().get());
+            }
             restorer.awaitAll();
             List<RestorePlan.Candidate> objects = candidates.toList();
             if (!objects.isEmpty()) {
                 write(interpreter.orElseThrow().plan(new RestorePlan.Task(purpose, options.namespace(), firstRevision, objects), interpretation.now()));
+            }
+        } finally {
+            if (member.objectsTurn.isHeldByCurrentThread()) {
+                member.objectsTurn.unlock();
             }
         }
     }
@@ -160,6 +172,7 @@ final class Restoration {
         if (!isInScope(found.kv())) {
             return;
         }
+        keysInScope++;
         String kind = interpreterOf(found.kv()).flatMap(known -> known.kind(found.kv())).orElse("");
         if (!options.selection().map(selection -> selection.includes(found.key(), kind)).orElse(true)) {
             return;
@@ -170,6 +183,9 @@ final class Restoration {
         } else if (wanted.deletedAgain().getAsBoolean() && interpretation.now().get(wanted.key()).isEmpty()) {
             restorer.skipDeletedAgain(wanted);
         } else {
+            if (!member.objectsTurn.isHeldByCurrentThread()) {
+                member.objectsTurn.lockInterruptibly();
+            }
             candidates.add(wanted.kv(), kind);
         }
     }

@@ -39,7 +39,8 @@ class DeletionRecorderTest {
     private DeletionRecorder recorder(RecycleBin bin) throws IOException {
         times = new RevisionTimes(folder, 1 << 20);
         return new DeletionRecorder(history, () -> lease -> lease != ENDED_LEASE,
-                new DeletionRecorder.Files(times, GroupFile.open(folder), bin, new MissedRevisions(folder)), RecordedMember.withoutInterpreter(history, folder));
+                new DeletionRecorder.Files(times, GroupFile.open(folder), bin, new MissedRevisions(folder)),
+                        RecordedMember.withoutInterpreter(history, folder));
     }
 
     private RecycleBin bin() throws IOException {

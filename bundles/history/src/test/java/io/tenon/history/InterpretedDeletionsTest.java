@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.history.DecodedValue;
+import io.tenon.api.history.DeletedGroup.Request;
 import io.tenon.api.history.PurgeRequest;
 import io.tenon.api.history.RestoreRequest.Mode;
 import io.tenon.api.kv.KeyHistory.Place;
@@ -57,6 +58,11 @@ class InterpretedDeletionsTest {
         @Override
         public List<KeyRange> slowlyDeleted(KeyReader keys) {
             return List.of(new KeyRange(prefix(), ByteString.copyFromUtf8("/app0")));
+        }
+
+        @Override
+        public boolean mayBeInDeletion(KeyValue stored, KeyReader keys) {
+            return phase(stored) == Phase.BEING_DELETED;
         }
 
         @Override
@@ -163,6 +169,17 @@ class InterpretedDeletionsTest {
         start();
         delete("/app/f", "live one");
         assertEquals(List.of("title one /app/a /app/d /app/f", "routine /app/b /app/e", "title two /app/c"), groups());
+    }
+
+    @Test
+    void deletionOfManyObjectsIsNotARecordForEach() {
+        DeletedGroups groups = new DeletedGroups(List.of(), 1);
+        for (int number = 1; number <= 12_000; number++) {
+            ByteString key = ByteString.copyFromUtf8("/app/" + number);
+            groups.add(0, new Deletion(number, 1, key, key, HistoryKeeper.Request.KEY, ""), Request.RANGE, new KeyInterpreter.Action("id " + number, "", ""));
+        }
+        assertEquals(DeletedGroups.MAX_ACTIONS_A_MINUTE + 1, groups.all().size());
+        assertEquals(12_000, groups.all().stream().mapToLong(Group::keys).sum());
     }
 
     @Test

@@ -7,17 +7,19 @@ import io.tenon.spi.history.KeyInterpreter.KeyReader;
 import io.tenon.wire.mvccpb.KeyValue;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * Finds the action behind the deletion of an object. Kubernetes deletes a namespace, a CRD or an owner key by key, and no request tells why. But a Namespace, a
  * CRD, and an owner that waits for its dependents are marked meanwhile. Other owners are gone before their dependents, and are remembered here. Thread-safe.
  */
 final class DeletionCauses {
-    /** With about 150 bytes each. A dependent follows its owner within minutes. */
-    private static final int MAX_REMEMBERED = 50_000;
+    /** Enough for some 20,000 objects. A dependent follows its owner within minutes. */
+    private static final long MAX_REMEMBERED_BYTES = 8 << 20;
+    private static final int ENTRY_BYTES = 150;
+    private static final int MAX_CACHED_OBJECTS = 64;
     private static final int MAX_OWNER_DEPTH = 8;
     /** After so many deletions the CRDs are read again. */
     private static final int DELETIONS_BETWEEN_READS = 1_000;
@@ -29,6 +31,9 @@ final class DeletionCauses {
 
     /** The actions that have deleted objects lately, by the uid of each, and by the key of those that others name without a uid. Oldest first. */
     private final LinkedHashMap<String, Action> remembered = new LinkedHashMap<>();
+    private long rememberedBytes;
+    /** The objects that were parsed last, by key and revision: each deletion in a namespace reads the same ones. Oldest first. */
+    private final LinkedHashMap<String, Optional<Life>> parsed = new LinkedHashMap<>();
     private OwnerKeys ownerKeys = new OwnerKeys();
     private long deletions;
 
@@ -59,19 +64,14 @@ final class DeletionCauses {
 
     private Optional<Action> cause(Life object, KeyReader before, int depth) {
         ObjectFacts facts = object.facts;
-        List<Life> containers = Stream.concat(facts.key().namespaceKey().stream(), facts.key().definitionKey().stream())
-                .flatMap(key -> read(key, before).stream()).toList();
+        List<Life> containers = facts.key().containers().flatMap(key -> read(key, before).stream()).toList();
         // The mark of an encrypted Namespace or CRD cannot be seen, so its keys are grouped by minute.
-        if (containers.stream().anyMatch(container -> container.facts.isEncrypted()) || facts.isEncrypted() && isContainer(facts.key())) {
+        if (containers.stream().anyMatch(container -> container.facts.isEncrypted()) || facts.isEncrypted() && facts.key().isContainer()) {
             return Optional.empty();
         }
         return containers.stream().filter(container -> hasDeleted(container.facts, facts)).findFirst().map(container -> ofMarked(container, before, depth))
                 .or(() -> byOwners(facts, before, depth)).or(() -> byLink(facts, before, depth))
                 .or(() -> isRoutine(facts) ? Optional.empty() : Optional.of(object.action()));
-    }
-
-    private static boolean isContainer(ObjectKey key) {
-        return key.is(ObjectKey.NAMESPACES) || key.is(ObjectKey.CRDS);
     }
 
     /** An object that was marked before its container was deleted by another action. */
@@ -132,17 +132,29 @@ final class DeletionCauses {
 
     private void remember(ObjectFacts facts, Action action) {
         if (!facts.uid().isEmpty() && !ROUTINE.contains(facts.key().resource())) {
-            remembered.putLast(facts.uid(), action);
+            remember(facts.uid(), action);
         }
         if (facts.key().is(ObjectKey.SERVICES) || facts.key().is(ObjectKey.CRDS)) {
-            remembered.putLast(facts.key().is(ObjectKey.CRDS) ? groupOf(facts.key()) : facts.key().toString(), action);
-        }
-        while (remembered.size() > MAX_REMEMBERED) {
-            remembered.pollFirstEntry();
+            remember(facts.key().is(ObjectKey.CRDS) ? groupOf(facts.key()) : facts.key().toString(), action);
         }
     }
 
-    private static Optional<Life> read(ObjectKey key, KeyReader keys) {
-        return keys.get(key.bytes()).flatMap(Life::of);
+    private void remember(String name, Action action) {
+        rememberedBytes += sizeBytes(name, action) - Optional.ofNullable(remembered.putLast(name, action)).map(old -> sizeBytes(name, old)).orElse(0L);
+        while (rememberedBytes > MAX_REMEMBERED_BYTES) {
+            Map.Entry<String, Action> oldest = remembered.pollFirstEntry();
+            rememberedBytes -= sizeBytes(oldest.getKey(), oldest.getValue());
+        }
+    }
+
+    private static long sizeBytes(String name, Action action) {
+        return ENTRY_BYTES + 2L * (name.length() + action.id().length() + action.title().length() + action.namespace().length());
+    }
+
+    private Optional<Life> read(ObjectKey key, KeyReader keys) {
+        if (parsed.size() > MAX_CACHED_OBJECTS) {
+            parsed.pollFirstEntry();
+        }
+        return keys.get(key.bytes()).flatMap(stored -> parsed.computeIfAbsent(stored.getModRevision() + " " + key, _ -> Life.of(stored)));
     }
 }

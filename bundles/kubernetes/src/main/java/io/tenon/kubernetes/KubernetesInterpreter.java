@@ -62,6 +62,17 @@ public final class KubernetesInterpreter implements KeyInterpreter {
         return ranges;
     }
 
+    /** To keep an earlier version of every encrypted object would keep every rotated Secret. */
+    @Override
+    public boolean mayBeInDeletion(KeyValue stored, KeyReader keys) {
+        return switch (phase(stored)) {
+            case LIVE -> false;
+            case BEING_DELETED -> true;
+            case UNKNOWN -> ObjectKey.of(stored.getKey()).filter(key -> key.isContainer() || key.containers()
+                    .flatMap(container -> keys.get(container.bytes()).stream()).anyMatch(container -> phase(container) == Phase.BEING_DELETED)).isPresent();
+        };
+    }
+
     /** Every cluster has this Namespace, which kube-apiserver creates and does not delete. */
     static boolean isCluster(KeyReader keys) {
         return keys.get(ObjectKey.clusterWide(ObjectKey.NAMESPACES, "default").bytes()).isPresent();

@@ -20,6 +20,9 @@ final class OwnerKeys {
     private static final Set<String> OWN_GROUPS = Set.of("admissionregistration.k8s.io", "apiextensions.k8s.io", "apiregistration.k8s.io",
             "certificates.k8s.io", "coordination.k8s.io", "discovery.k8s.io", "flowcontrol.apiserver.k8s.io", "networking.k8s.io", "node.k8s.io",
             "rbac.authorization.k8s.io", "resource.k8s.io", "scheduling.k8s.io", "storage.k8s.io");
+    /** Of a group with a kind or a resource. */
+    private static final int MAX_NAME_CHARACTERS = 320;
+    private static final int MAX_DEFINITIONS = 5_000;
 
     /** The resources of all CRDs by group and kind; empty until a kind has an irregular plural. */
     private Optional<Map<String, String>> defined = Optional.empty();
@@ -50,7 +53,11 @@ final class OwnerKeys {
         keys.scan(ObjectKey.folder(ObjectKey.CRDS), stored -> {
             try {
                 Fields spec = StoredObject.of(stored.getValue()).map(object -> object.decode().fields().at("spec")).orElse(Fields.NONE);
-                resources.put(spec.text("group") + "/" + spec.text("names.kind"), spec.text("group") + "/" + spec.text("names.plural"));
+                String kind = spec.text("group") + "/" + spec.text("names.kind");
+                String resource = spec.text("group") + "/" + spec.text("names.plural");
+                if (Math.max(kind.length(), resource.length()) <= MAX_NAME_CHARACTERS && resources.size() < MAX_DEFINITIONS) {
+                    resources.put(kind, resource);
+                }
             } catch (MalformedObjectException unreadable) {
                 // Its kind stays unknown, like that of an encrypted CRD.
             }

@@ -59,7 +59,8 @@ final class PlannedObject {
 
     /** Takes the version that was the newest before a revision. Returns false if this member does not have it. */
     boolean goBackBefore(long revision) {
-        return chooseEarlier(candidate.versions().stream().filter(version -> version.revision() < revision && version.replacedRevision() >= revision).findFirst());
+        return chooseEarlier(candidate.versions().stream().filter(version -> version.revision() < revision && version.replacedRevision() >= revision)
+                .findFirst());
     }
 
     private boolean chooseEarlier(Optional<Version> version) {

@@ -36,10 +36,11 @@ final class RestorePlanner {
             "masterleases", "kube-apiserver creates it again", "peerserverleases", "kube-apiserver creates it again");
     /** These describe the world outside of the store, which does not go back. */
     private static final Set<String> NOT_ROLLED_BACK = Set.of(ObjectKey.PODS, ObjectKey.CLAIMS, ObjectKey.VOLUMES, ObjectKey.IP_ADDRESSES, "minions", "ranges",
-            "volumeattachments", "endpointslices");
+            "volumeattachments", "endpointslices", "jobs");
     /** Nothing depends on the uid of these, so one that was created again can get its old content. */
     private static final Set<String> PLAIN_DATA = Set.of("configmaps", "secrets");
     private static final int MAX_NAMED_LABELS = 10;
+    private static final long MAX_FACTS_BYTES = Runtime.getRuntime().maxMemory() / 8;
     /** Owners beyond it are taken to exist. */
     private static final int MAX_OWNER_DEPTH = 100;
 
@@ -53,6 +54,8 @@ final class RestorePlanner {
     private final ServiceAddresses addresses;
     private final List<String> notes = new ArrayList<>();
     private final boolean isCluster;
+    /** Whether a claim of this restore is not written; empty until that is needed. */
+    private Optional<Boolean> claimIsLacking = Optional.empty();
     private int depth;
 
     RestorePlanner(RestorePlan.Task task, KeyReader keys) {
@@ -60,13 +63,25 @@ final class RestorePlanner {
         this.keys = keys;
         addresses = new ServiceAddresses(keys);
         isCluster = KubernetesInterpreter.isCluster(keys);
-        task.candidates().stream().map(PlannedObject::new).forEach(object -> objects.put(object.key(), object));
+        long factsBytes = 0;
+        for (RestorePlan.Candidate candidate : task.candidates()) {
+            PlannedObject object = new PlannedObject(candidate);
+            if (task.purpose() == Purpose.UNDO_DELETION && !object.last().isEncrypted()) {
+                object.undoMark();
+            }
+            objects.put(object.key(), object);
+            factsBytes += object.last().listBytes() + object.facts().listBytes();
+            if (factsBytes > MAX_FACTS_BYTES) {
+                throw Refusal.of(StatusCode.RESOURCE_EXHAUSTED, "more than " + objects.size() + " such objects are too many for the heap; restore them in "
+                        + "parts with --only, or start this member with a larger TENON_HEAP").asException();
+            }
+        }
     }
 
     RestorePlan plan() {
         refuseTerminatingNamespace();
         if (task.purpose() == Purpose.UNDO_DELETION) {
-            objects.values().forEach(this::chooseVersion);
+            objects.values().stream().filter(object -> object.last().isEncrypted()).forEach(this::chooseVersion);
         }
         objects.values().stream().filter(object -> !object.facts().uid().isEmpty()).forEach(object -> byUid.put(object.facts().uid(), object));
         objects.values().forEach(this::decide);
@@ -117,22 +132,15 @@ final class RestorePlanner {
 
     /** The mark of an encrypted object cannot be seen, but it is not older than that of its Namespace or CRD. */
     private void chooseVersion(PlannedObject object) {
-        if (!object.last().isEncrypted()) {
-            object.undoMark();
-            return;
-        }
-        if (object.key().is(ObjectKey.NAMESPACES) || object.key().is(ObjectKey.CRDS)) {
+        if (object.key().isContainer()) {
             if (!object.markedRevision(task.firstRevision()).map(object::goBackBefore).orElse(false) && live(object.key()).isEmpty()) {
-                object.conflict("it is encrypted, and this member has only a version that is marked for deletion; create it with kubectl, and repeat this command");
+                object.conflict("it is encrypted, and this member has only a version that is marked for deletion; "
+                        + "create it with kubectl, and repeat this command");
             }
             return;
         }
-        containers(object.key()).flatMap(key -> candidate(key).stream()).flatMap(container -> container.markedRevision(task.firstRevision()).stream())
+        object.key().containers().flatMap(key -> candidate(key).stream()).flatMap(container -> container.markedRevision(task.firstRevision()).stream())
                 .findFirst().ifPresent(object::goBackBefore);
-    }
-
-    private static Stream<ObjectKey> containers(ObjectKey key) {
-        return Stream.concat(key.namespaceKey().stream(), key.definitionKey().stream());
     }
 
     private void decide(PlannedObject object) {
@@ -175,6 +183,8 @@ final class RestorePlanner {
             object.keep(Outcome.UNCHANGED, "it exists with this value");
         } else if (present.filter(ObjectFacts::isMarked).isPresent()) {
             object.conflict("it is still being deleted" + waitsFor(present.get()) + "; repeat this command when it is gone");
+        } else if (rollsBack && object.facts().isMarked()) {
+            object.keep(Outcome.SKIP, "it was being deleted at that time, and exists now");
         } else if (isOther && object.key().is(ObjectKey.NAMESPACES)) {
             addOldLabels(object, stored.get());
         } else if (isOther && rollsBack && PLAIN_DATA.contains(object.key().resource())) {
@@ -186,7 +196,8 @@ final class RestorePlanner {
         } else if (rollsBack) {
             object.overwrite(stored.get().getModRevision(), "");
         } else {
-            object.keep(Outcome.SKIP, task.purpose() == Purpose.ROLL_BACK ? "an existing object of this kind is not rolled back" : "it exists with another value");
+            object.keep(Outcome.SKIP, task.purpose() == Purpose.ROLL_BACK ? "an existing object of this kind is not rolled back"
+                    : "it exists with another value");
         }
     }
 
@@ -234,7 +245,7 @@ final class RestorePlanner {
     }
 
     private void checkContainers(PlannedObject object) {
-        for (ObjectKey key : containers(object.key()).toList()) {
+        for (ObjectKey key : object.key().containers().toList()) {
             candidate(key).ifPresent(this::decide);
             Optional<ObjectFacts> present = liveContainer(key);
             String title = (key.is(ObjectKey.NAMESPACES) ? "its namespace " : "its CRD ") + key.name();
@@ -271,7 +282,7 @@ final class RestorePlanner {
         }
         if (!hasOwner && isCluster) {
             ObjectFacts.Owner owner = object.facts().owners().getFirst();
-            object.conflict("its owner " + owner.kind() + " " + owner.name() + " is gone or is a new object, so the garbage collector would delete it");
+            object.conflict("its owner " + owner.kind() + " " + owner.name() + " is not restored or is a new object, so the garbage collector would delete it");
         }
     }
 
@@ -280,16 +291,32 @@ final class RestorePlanner {
             object.facts().link().flatMap(link -> volumeObstacle(object, link.key())).ifPresent(object::conflict);
         } else if (object.key().is(ObjectKey.VOLUMES) && isReclaimed(object)) {
             object.conflict("Kubernetes has reclaimed its storage");
+        } else if (object.key().is(ObjectKey.VOLUMES) && object.facts().isEncrypted() && lacksClaim()) {
+            object.conflict("it is encrypted, and may belong to a claim that is not restored; Kubernetes could then delete its storage");
         } else if (object.facts().link().isPresent()) {
             ObjectFacts.Link link = object.facts().link().get();
             if (willExist(link.key(), link.uid())) {
                 follow(object, candidate(link.key()));
+                if (object.facts().volume().filter(volume -> !volume.isRetained()).isPresent()
+                        && candidate(link.key()).filter(PlannedObject::isWritten).isPresent()) {
+                    // Both are in one transaction. If a new claim takes the name first, the volume must not come back alone.
+                    object.requireAbsent(link.key());
+                }
             } else if (object.key().is(ObjectKey.IP_ADDRESSES)) {
                 object.leaveOut("its Service is not restored");
             } else if (object.facts().volume().filter(volume -> !volume.isRetained()).isPresent()) {
                 object.conflict("its claim " + link.key().path() + " is not restored, so Kubernetes would delete its storage");
             }
         }
+    }
+
+    private boolean lacksClaim() {
+        if (claimIsLacking.isEmpty()) {
+            List<PlannedObject> claims = objects.values().stream().filter(object -> object.key().is(ObjectKey.CLAIMS)).toList();
+            claims.forEach(this::decide);
+            claimIsLacking = Optional.of(claims.stream().anyMatch(claim -> !claim.isWritten() && claim.item().outcome() != Outcome.UNCHANGED));
+        }
+        return claimIsLacking.get();
     }
 
     /** For a volume that is absent now. If only its namespace was lost since a snapshot, Kubernetes has followed the reclaim policy. */
@@ -302,7 +329,7 @@ final class RestorePlanner {
         String title = "its volume " + volumeKey.name();
         Optional<ObjectFacts> present = live(volumeKey);
         if (present.isEmpty()) {
-            return candidate(volumeKey).isEmpty() ? Optional.of(title + " does not exist; restore it first")
+            return candidate(volumeKey).isEmpty() ? Optional.of(title + " does not exist, and is not in this restore")
                     : candidate(volumeKey).filter(this::isReclaimed).map(_ -> "Kubernetes has reclaimed the storage of " + title);
         }
         ObjectFacts volume = present.get();
@@ -310,7 +337,7 @@ final class RestorePlanner {
             return Optional.of(title + " is being deleted");
         }
         if (volume.link().filter(link -> !link.key().equals(claim.key()) || !claim.facts().mayHaveUid(link.uid())).isPresent()) {
-            return Optional.of(title + " belongs to another claim now, " + volume.link().get().key().path());
+            return Optional.of(title + " belongs to a newer claim now, " + volume.link().get().key().path());
         }
         return Optional.empty();
     }
@@ -323,10 +350,15 @@ final class RestorePlanner {
         }
         long deletable = written.stream().flatMap(object -> object.facts().volume().stream()).filter(volume -> !volume.isRetained()).count();
         if (deletable > 0) {
-            notes.add("The reclaim policy of " + count(deletable, "restored PersistentVolume") + " is not Retain. If Kubernetes itself deleted one, its data is gone.");
+            notes.add("The reclaim policy of " + count(deletable, "restored PersistentVolume")
+                    + " is not Retain. If Kubernetes itself deleted one, its data is gone.");
         }
-        if (objects.values().stream().anyMatch(object -> object.key().is(ObjectKey.CLAIMS) && object.item().outcome() == Outcome.CONFLICT)) {
+        if (written.stream().anyMatch(object -> object.key().is("statefulsets"))
+                && objects.values().stream().anyMatch(object -> object.key().is(ObjectKey.CLAIMS) && object.item().outcome() == Outcome.CONFLICT)) {
             notes.add("A StatefulSet creates a new, empty claim in the place of one that is not restored.");
+        }
+        if (written.stream().anyMatch(object -> object.key().is("jobs") || object.key().is("cronjobs"))) {
+            notes.add("A Job that had not finished runs again, and a CronJob may start a missed run at once.");
         }
         Map<String, Long> leftOut = objects.values().stream().filter(object -> object.state() == State.OMITTED && object.item().outcome() == Outcome.SKIP)
                 .collect(Collectors.groupingBy(object -> object.facts().kind(), TreeMap::new, Collectors.counting()));
@@ -336,8 +368,10 @@ final class RestorePlanner {
         Map<String, Long> encrypted = written.stream().map(PlannedObject::facts).filter(ObjectFacts::isEncrypted)
                 .collect(Collectors.groupingBy(ObjectFacts::kind, TreeMap::new, Collectors.counting()));
         if (!encrypted.isEmpty()) {
-            notes.add("Encrypted by kube-apiserver, and restored unchanged: " + counts(encrypted) + ". Their owners, finalizers and marks of deletion cannot be "
-                    + "read" + (encrypted.containsKey("Service") || encrypted.containsKey("PersistentVolumeClaim") ? ", nor their IPs, ports and volumes." : "."));
+            notes.add("Encrypted by kube-apiserver, and restored unchanged: " + counts(encrypted)
+                    + ". Their owners, finalizers and marks of deletion cannot be "
+                    + "read" + (encrypted.containsKey("Service") || encrypted.containsKey("PersistentVolumeClaim") ? ", nor their IPs, ports and volumes."
+                    : "."));
         }
     }
 

@@ -44,7 +44,8 @@ final class ServiceAddresses {
             ObjectKey record = ObjectKey.clusterWide(ObjectKey.IP_ADDRESSES, address);
             Optional<KeyValue> recorded = isPort ? Optional.empty() : keys.get(record.bytes());
             Optional<ObjectKey> other = Optional.ofNullable(holders().get(address))
-                    .or(() -> recorded.flatMap(stored -> ObjectFacts.of(stored.getKey(), stored.getValue())).flatMap(ObjectFacts::link).map(ObjectFacts.Link::key))
+                    .or(() -> recorded.flatMap(stored -> ObjectFacts.of(stored.getKey(), stored.getValue())).flatMap(ObjectFacts::link)
+                    .map(ObjectFacts.Link::key))
                     .filter(holder -> !holder.equals(service.key()));
             if (other.isPresent()) {
                 service.conflict((isPort ? "its node port " : "its cluster IP ") + address + " belongs to Service " + other.get().path() + " now");

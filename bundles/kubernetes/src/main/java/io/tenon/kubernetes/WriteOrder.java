@@ -39,8 +39,8 @@ final class WriteOrder {
     /** Encrypted objects of these resources are not held back: they seldom have owners, and workloads need them first. */
     private static final Set<String> SELDOM_OWNED = Set.of(ObjectKey.NAMESPACES, ObjectKey.CRDS, ObjectKey.CLAIMS, "deployments", "statefulsets",
             "daemonsets", "cronjobs", ObjectKey.SERVICES);
-    /** A controller creates these if they are missing, so they are first in a unit that is too large for one transaction. */
-    private static final Set<String> RECREATED = Set.of("replicasets", "controllerrevisions", "jobs", ObjectKey.CLAIMS, ObjectKey.ENDPOINTS);
+    /** A controller replaces or releases these if they come late, so they are first in a unit that is too large for one transaction. */
+    private static final Set<String> RECREATED = Set.of("replicasets", "controllerrevisions", "jobs", ObjectKey.CLAIMS, ObjectKey.VOLUMES, ObjectKey.ENDPOINTS);
 
     private final Map<ObjectKey, PlannedObject> objects;
     private final Map<PlannedObject, Integer> stages = new HashMap<>();
@@ -62,7 +62,8 @@ final class WriteOrder {
         for (var stage : units.entrySet()) {
             all.add(new RestorePlan.Stage(stage.getKey() == LAST ? PAUSE_BEFORE_ENCRYPTED : pause,
                     stage.getValue().entrySet().stream().map(unit -> writes(unit.getKey(), unit.getValue())).toList()));
-            pause = stage.getValue().values().stream().flatMap(List::stream).anyMatch(object -> object.key().is(ObjectKey.CRDS)) ? PAUSE_AFTER_DEFINITION : PAUSE;
+            pause = stage.getValue().values().stream().flatMap(List::stream).anyMatch(object -> object.key().is(ObjectKey.CRDS)) ? PAUSE_AFTER_DEFINITION
+                    : PAUSE;
         }
         return all;
     }
@@ -79,13 +80,15 @@ final class WriteOrder {
             return Optional.empty();
         }
         PlannedObject parent = object.parents().getFirst();
+        if (object.key().is(ObjectKey.VOLUMES) && parent.key().is(ObjectKey.CLAIMS)) {
+            return Optional.of(head(parent, depth + 1).orElse(parent));
+        }
         boolean hasContainers = containers(object).allMatch(container -> container.equals(parent) || stage(container, depth + 1) < stage(parent, depth + 1));
         return parent.parents().isEmpty() && hasContainers ? Optional.of(parent) : Optional.empty();
     }
 
     private Stream<PlannedObject> containers(PlannedObject object) {
-        return Stream.concat(object.key().namespaceKey().stream(), object.key().definitionKey().stream())
-                .flatMap(key -> Stream.ofNullable(objects.get(key))).filter(PlannedObject::isWritten);
+        return object.key().containers().flatMap(key -> Stream.ofNullable(objects.get(key))).filter(PlannedObject::isWritten);
     }
 
     private int stage(PlannedObject object, int depth) {
@@ -106,6 +109,6 @@ final class WriteOrder {
         if (object.facts().isEncrypted() && !isCustom && !SELDOM_OWNED.contains(key.resource())) {
             return LAST;
         }
-        return key.is(ObjectKey.NAMESPACES) || key.is(ObjectKey.CRDS) ? CONTAINERS : isCustom || ACTIVE.contains(key.resource()) ? WORKLOADS : CONFIGURATION;
+        return key.isContainer() ? CONTAINERS : isCustom || ACTIVE.contains(key.resource()) ? WORKLOADS : CONFIGURATION;
     }
 }

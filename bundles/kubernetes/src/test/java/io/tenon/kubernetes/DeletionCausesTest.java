@@ -40,7 +40,8 @@ class DeletionCausesTest {
         assertEquals(first, delete("secrets/shop/db", "k8s:enc:aescbc:v1:key:x"));
         assertEquals(first, delete("persistentvolumeclaims/shop/data", object("PersistentVolumeClaim", "c", "", "")));
         assertEquals(first, delete("namespaces/shop"));
-        assertEquals(first, delete("ipaddresses/10.0.0.7", object("IPAddress", "i", "", "'spec':{'parentRef':{'resource':'services','namespace':'shop','name':'web'}}")));
+        assertEquals(first, delete("ipaddresses/10.0.0.7", object("IPAddress", "i", "",
+                "'spec':{'parentRef':{'resource':'services','namespace':'shop','name':'web'}}")));
         assertEquals(first, delete("persistentvolumes/v", object("PersistentVolume", "v", "",
                 "'spec':{'persistentVolumeReclaimPolicy':'Delete','claimRef':{'namespace':'shop','name':'data','uid':'c'}}")));
     }

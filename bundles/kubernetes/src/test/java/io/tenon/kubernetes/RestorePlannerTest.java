@@ -33,7 +33,8 @@ class RestorePlannerTest {
     private void deleted(String path, String... values) {
         List<Version> versions = IntStream.range(0, values.length)
                 .mapToObj(age -> new Version(30 - 10L * age, age == 0 ? Long.MAX_VALUE : 40 - 10L * age, () -> ByteString.copyFromUtf8(values[age]))).toList();
-        candidates.add(new Candidate(FakeCluster.key(path), ObjectFacts.of(FakeCluster.key(path), versions.getFirst().value().get()).orElseThrow().kind(), versions));
+        candidates.add(new Candidate(FakeCluster.key(path), ObjectFacts.of(FakeCluster.key(path), versions.getFirst().value().get()).orElseThrow().kind(),
+                versions));
     }
 
     private RestorePlan plan(Purpose purpose) {
@@ -64,7 +65,8 @@ class RestorePlannerTest {
     }
 
     private static String volume(String policy, String phase, String claimUid) {
-        return object("PersistentVolume", "v", "", "'spec':{'persistentVolumeReclaimPolicy':'" + policy + "','claimRef':{'namespace':'shop','name':'data','uid':'"
+        return object("PersistentVolume", "v", "", "'spec':{'persistentVolumeReclaimPolicy':'" + policy
+                + "','claimRef':{'namespace':'shop','name':'data','uid':'"
                 + claimUid + "'}},'status':{'phase':'" + phase + "'}");
     }
 
@@ -133,7 +135,7 @@ class RestorePlannerTest {
         cluster.put("deployments/shop/d", object("Deployment", "new", "", ""));
         deleted("replicasets/shop/r", object("ReplicaSet", "r", ownedBy("apps/v1", "Deployment", "d", "old"), ""));
         deleted("deployments/shop/d", object("Deployment", "old", "", ""));
-        assertEquals(List.of("CONFLICT ReplicaSet: its owner Deployment d is gone or is a new object, so the garbage collector would delete it",
+        assertEquals(List.of("CONFLICT ReplicaSet: its owner Deployment d is not restored or is a new object, so the garbage collector would delete it",
                 "SKIP Deployment: it was created again, and the new object stays"), unwritten(undo()));
     }
 
@@ -169,7 +171,7 @@ class RestorePlannerTest {
         cluster.put("persistentvolumes/v", volume("Retain", "Released", "c"));
         assertEquals(List.of("PersistentVolume v will be bound again."), undo().notes());
         cluster.put("persistentvolumes/v", volume("Retain", "Bound", "other"));
-        assertEquals(List.of("CONFLICT PersistentVolumeClaim: its volume v belongs to another claim now, shop/data"), unwritten(undo()));
+        assertEquals(List.of("CONFLICT PersistentVolumeClaim: its volume v belongs to a newer claim now, shop/data"), unwritten(undo()));
     }
 
     @Test
@@ -189,6 +191,25 @@ class RestorePlannerTest {
         RestorePlan plan = plan(Purpose.ROLL_BACK);
         assertEquals(object("ConfigMap", "new", "", "'data':{'x':'good'}"), value(plan, "configmaps/shop/a"));
         assertEquals(List.of("SKIP PersistentVolumeClaim: an existing object of this kind is not rolled back"), unwritten(plan));
+    }
+
+    @Test
+    void rollbackDoesNotMarkALiveObject() {
+        cluster.put("namespaces/shop", object("Namespace", "n", "", ""));
+        deleted("namespaces/shop", object("Namespace", "n", MARK, ""));
+        assertEquals(List.of("SKIP Namespace: it was being deleted at that time, and exists now"), unwritten(plan(Purpose.ROLL_BACK)));
+    }
+
+    @Test
+    void volumeIsWrittenOnlyTogetherWithItsClaim() {
+        namespaceExists();
+        deleted("statefulsets/shop/db", object("StatefulSet", "s", "", ""));
+        deleted("persistentvolumeclaims/shop/data", object("PersistentVolumeClaim", "c", ownedBy("apps/v1", "StatefulSet", "db", "s"),
+                "'spec':{'volumeName':'v'}"));
+        deleted("persistentvolumes/v", volume("Delete", "Bound", "c"));
+        RestorePlan plan = plan(Purpose.RECREATE);
+        assertEquals(List.of("StatefulSet+PersistentVolumeClaim+PersistentVolume"), order(plan));
+        assertEquals(Optional.of(FakeCluster.key("persistentvolumeclaims/shop/data")), plan.stages().getFirst().units().getFirst().getLast().absentKey());
     }
 
     @Test

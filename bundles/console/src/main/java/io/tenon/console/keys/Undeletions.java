@@ -48,7 +48,8 @@ public final class Undeletions {
         RestoreListing listing = new RestoreListing(item -> filter.isEmpty()
                 || (item.outcome() + " " + item.kind() + " " + KeyText.of(item.key())).toLowerCase(Locale.ROOT).contains(filter), exchange.number("offset", 0),
                 PAGE_ITEMS);
-        var options = new RestoreOptions(Optional.empty(), KeySelection.of(lines(exchange, "only"), lines(exchange, "except"), lines(exchange, "keys")),
+        Optional<KeySelection> selection = KeySelection.of(lines(exchange, "only"), lines(exchange, "except"), lines(exchange, "keys"));
+        var options = new RestoreOptions(Optional.empty(), selection.map(RestoreOptions.Selection.class::cast),
                 RestoreOptions.Handling.INTERPRETED, Duration.ofSeconds(Math.min(MAX_WATCH_SECONDS, exchange.number("watchSeconds", USUAL_WATCH_SECONDS))));
         RestoreResult result = recovery.restore(new RestoreRequest(new RestoreRequest.Deleted(exchange.number("number")), mode, leaseless), options,
                 new Listener(exchange, listing));

@@ -3,7 +3,10 @@ package io.tenon.kubernetes.object;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
+import com.google.gson.Strictness;
+import com.google.gson.stream.JsonReader;
 import com.google.protobuf.ByteString;
+import java.io.StringReader;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -52,7 +55,10 @@ final class JsonSpans {
             StoredObject.checkSize(values, depth);
         }
         try {
-            return JsonParser.parseString(json.toStringUtf8());
+            // A lenient reader takes other separators and quotes than were counted.
+            JsonReader reader = new JsonReader(new StringReader(json.toStringUtf8()));
+            reader.setStrictness(Strictness.STRICT);
+            return JsonParser.parseReader(reader);
         } catch (JsonParseException malformed) {
             throw new MalformedObjectException("it is not valid JSON");
         }

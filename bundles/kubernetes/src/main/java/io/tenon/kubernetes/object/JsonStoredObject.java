@@ -52,14 +52,16 @@ record JsonStoredObject(ByteString value, String apiVersion, String kind) implem
 
     @Override
     public ByteString withoutMark() {
-        ByteString live = JsonSpans.edit(value, METADATA, fields -> JsonSpans.without(JsonSpans.without(fields, "deletionTimestamp"), "deletionGracePeriodSeconds"));
+        ByteString live = JsonSpans.edit(value, METADATA, fields -> JsonSpans.without(JsonSpans.without(fields, "deletionTimestamp"),
+                "deletionGracePeriodSeconds"));
         if (kind.equals("CustomResourceDefinition") && apiVersion.startsWith("apiextensions.k8s.io/")) {
             return JsonSpans.edit(live, "status", status -> JsonSpans.edit(status, "conditions",
                     conditions -> JsonSpans.withoutElement(conditions, condition -> text(condition, "type").equals("Terminating"))));
         }
         if (kind.equals("Namespace") && apiVersion.equals("v1")) {
             ByteString active = JsonSpans.edit(live, "status", status -> JsonSpans.edit(status, "phase", _ -> quote("Active")));
-            return JsonSpans.edit(active, "spec", spec -> spec.toStringUtf8().equals("{}") ? ByteString.copyFromUtf8("{\"finalizers\":[\"kubernetes\"]}") : spec);
+            return JsonSpans.edit(active, "spec", spec -> spec.toStringUtf8().equals("{}") ? ByteString.copyFromUtf8("{\"finalizers\":[\"kubernetes\"]}")
+                    : spec);
         }
         return live;
     }

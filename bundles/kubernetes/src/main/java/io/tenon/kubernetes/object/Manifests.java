@@ -39,6 +39,7 @@ final class Manifests {
         switch (object.text("apiVersion") + " " + object.text("kind")) {
             case "apiextensions.k8s.io/v1beta1 CustomResourceDefinition" -> convertDefinition(object);
             case "batch/v1 Job" -> removeGeneratedSelector(object);
+            case "v1 PersistentVolumeClaim" -> lines.add("# Prefer undelete: a new claim binds to the old volume only when that has no spec.claimRef.uid.");
             case "v1 PersistentVolume" -> List.of("uid", "resourceVersion").forEach(object.at("spec.claimRef").object()::remove);
             default -> { }
         }

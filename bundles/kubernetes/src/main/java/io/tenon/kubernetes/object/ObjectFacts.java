@@ -20,6 +20,7 @@ public record ObjectFacts(ObjectKey key, String kind, boolean isEncrypted, Strin
     private static final int MAX_ENTRIES = 16;
     private static final int MAX_ADDRESSES = 256;
     private static final int MAX_CHARACTERS = 320;
+    private static final int STRING_BYTES = 40;
 
     /** An entry of {@code ownerReferences}. */
     public record Owner(String apiVersion, String kind, String name, String uid, boolean isController) {
@@ -113,6 +114,13 @@ public record ObjectFacts(ObjectKey key, String kind, boolean isEncrypted, Strin
         return Stream.of(Stream.of(whole.at("spec.clusterIP")), whole.list("spec.clusterIPs").stream(),
                         whole.list("spec.ports").stream().map(port -> port.at("nodePort")), Stream.of(whole.at("spec.healthCheckNodePort")))
                 .flatMap(fields -> fields).map(Fields::text).filter(one -> one.matches("[0-9a-f.:]{2,45}")).distinct().limit(MAX_ADDRESSES).toList();
+    }
+
+    /** About the heap that the lists take. */
+    public long listBytes() {
+        return Stream.of(owners.stream().flatMap(owner -> Stream.of(owner.apiVersion, owner.kind, owner.name, owner.uid)), finalizers.stream(),
+                addresses.stream())
+                .flatMap(texts -> texts).mapToLong(text -> STRING_BYTES + 2L * text.length()).sum();
     }
 
     public boolean isMarked() {

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The key of an object: {@code /registry/<resource>/[<namespace>/]<name>}.
@@ -95,5 +96,15 @@ public record ObjectKey(String resource, String namespace, String name) {
         int slash = resource.indexOf('/');
         return slash < 0 || is(CRDS) || is(API_SERVICES) || resource.startsWith("services/") ? Optional.empty()
                 : Optional.of(clusterWide(CRDS, resource.substring(slash + 1) + "." + resource.substring(0, slash)));
+    }
+
+    /** Whether the deletion of this object deletes all objects in it: it is a Namespace or a CRD. */
+    public boolean isContainer() {
+        return is(NAMESPACES) || is(CRDS);
+    }
+
+    /** The keys of its Namespace and its CRD. */
+    public Stream<ObjectKey> containers() {
+        return Stream.concat(namespaceKey().stream(), definitionKey().stream());
     }
 }

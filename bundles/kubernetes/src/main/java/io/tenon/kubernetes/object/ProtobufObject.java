@@ -66,12 +66,14 @@ record ProtobufObject(ByteString value) implements StoredObject {
     @Override
     public ByteString withoutMark() {
         return editRaw(raw -> {
-            ByteString live = WireFields.edit(raw, METADATA, fields -> WireFields.without(WireFields.without(fields, DELETION_TIMESTAMP), DELETION_GRACE_PERIOD));
+            ByteString live = WireFields.edit(raw, METADATA, fields -> WireFields.without(WireFields.without(fields, DELETION_TIMESTAMP),
+                    DELETION_GRACE_PERIOD));
             if (!kind().equals("Namespace")) {
                 return live;
             }
             ByteString active = WireFields.edit(live, STATUS, status -> WireFields.edit(status, NAMESPACE_PHASE, _ -> ByteString.copyFromUtf8("Active")));
-            return WireFields.edit(active, SPEC, spec -> spec.isEmpty() ? WireFields.encode(NAMESPACE_FINALIZERS, ByteString.copyFromUtf8("kubernetes")) : spec);
+            return WireFields.edit(active, SPEC, spec -> spec.isEmpty() ? WireFields.encode(NAMESPACE_FINALIZERS, ByteString.copyFromUtf8("kubernetes"))
+                    : spec);
         });
     }
 

@@ -33,7 +33,8 @@ final class SchemaDecoder {
     private static final long MAX_SECONDS = 253_402_300_799L;
     /** Messages whose fields are those of their parent in JSON, by their type or by the name of the field. */
     private static final Set<String> INLINE = Set.of("core.v1.VolumeSource", "core.v1.PersistentVolumeSource", "core.v1.ProbeHandler",
-            "core.v1.EphemeralContainerCommon", "admissionregistration.v1.Rule", "networking.v1.IngressRuleValue", "localObjectReference", "ruleWithOperations");
+            "core.v1.EphemeralContainerCommon", "admissionregistration.v1.Rule", "networking.v1.IngressRuleValue", "localObjectReference",
+            "ruleWithOperations");
     /** Texts that are stored only if they are set, and of which an empty one does not mean the default. */
     private static final Set<String> MEANT_WHEN_EMPTY = Set.of("storageClassName", "volumeAttributesClassName", "ingressClassName", "runtimeClassName");
     private static final Map<Integer, List<String>> ANY_OBJECT = Map.of(1, List.of("metadata", OBJECT_META, "one"));

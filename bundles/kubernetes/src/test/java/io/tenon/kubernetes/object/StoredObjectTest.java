@@ -25,7 +25,8 @@ class StoredObjectTest {
     }
 
     private static ByteString stored(String kind, ByteString... fields) {
-        return ByteString.copyFrom(ByteString.copyFrom(List.of(ProtobufObject.MAGIC, message(1, field(1, "v1"), field(2, kind)), message(2, fields), field(3, "")))
+        return ByteString.copyFrom(ByteString.copyFrom(List.of(ProtobufObject.MAGIC, message(1, field(1, "v1"), field(2, kind)), message(2, fields),
+                field(3, "")))
                 .toByteArray());
     }
 
@@ -90,7 +91,8 @@ class StoredObjectTest {
     void damagedValuesAreDescribedAndNeverFail() {
         Random random = new Random(1);
         ByteString key = ByteString.copyFromUtf8("/registry/services/specs/shop/web");
-        ByteString json = ByteString.copyFromUtf8("{\"apiVersion\":\"v1\",\"kind\":\"Service\",\"metadata\":{\"labels\":{\"a\":\"b\"}},\"spec\":{\"ports\":[{}]}}");
+        ByteString json = ByteString.copyFromUtf8("{\"apiVersion\":\"v1\",\"kind\":\"Service\",\"metadata\":{\"labels\":{\"a\":\"b\"}},"
+                + "\"spec\":{\"ports\":[{}]}}");
         int described = 0;
         for (int round = 0; round < 20_000; round++) {
             byte[] bytes = (round % 2 == 0 ? namespace(MARK, field(1, "kubernetes"), "Active") : json).toByteArray();

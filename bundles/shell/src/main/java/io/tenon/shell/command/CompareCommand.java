@@ -92,7 +92,8 @@ public final class CompareCommand extends Command {
                 arguments.progress("reading the keys of member " + Long.toHexString(member.member().id()));
                 KeyComparison.Outcome found = new KeyComparison(keys, peers, member.member()).run(time);
                 found.differences().forEach(one -> table.row(Cell.of(name), Cell.typedKey(one.key()), Cell.of(one.how())));
-                found.incomplete().or(() -> found.differences().isEmpty() ? Optional.of("its present keys are equal; only older versions differ") : Optional.empty())
+                found.incomplete().or(() -> found.differences().isEmpty() ? Optional.of("its present keys are equal; only older versions differ")
+                        : Optional.empty())
                         .ifPresent(text -> notes.add(name + ": " + text));
             }
         }

@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -47,7 +48,7 @@ public final class DeletedCommand extends Command {
     @Override
     protected String run(CommandArguments arguments) {
         boolean all = arguments.flag(ALL);
-        String filter = arguments.next().orElse("");
+        String filter = Stream.generate(arguments::next).takeWhile(Optional::isPresent).flatMap(Optional::stream).collect(Collectors.joining(" "));
         arguments.end();
         return arguments.answer(report(recovery, filter, all ? Integer.MAX_VALUE : USUAL_LIMIT));
     }

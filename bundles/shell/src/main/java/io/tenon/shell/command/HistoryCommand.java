@@ -87,7 +87,8 @@ public final class HistoryCommand extends Command {
                 .filter(version -> version.revision() <= revision.orElse(Long.MAX_VALUE)).dropWhile(version -> version.value().isEmpty())
                 .takeWhile(version -> version.value().isPresent()).toList();
         if (versions.isEmpty()) {
-            throw new IllegalStateException("no such version of " + key + " is on this member; 'history " + key + "' lists those that are");
+            throw new IllegalStateException(revision.isPresent() ? "that version is not on this member; 'history " + key + "' lists those that are"
+                    : "no version of " + key + " is on this member; Services are below /registry/services/specs/, and custom resources below their group");
         }
         DecodedValue decoded = versions.stream().flatMap(version -> recovery.decode(version.value().orElseThrow()).stream())
                 .filter(one -> revision.isPresent() || !one.beingDeleted()).findFirst().or(() -> recovery.decode(versions.getFirst().value().orElseThrow()))
@@ -97,7 +98,8 @@ public final class HistoryCommand extends Command {
 
     /** Only programs get the whole value. */
     private Cell value(KeyVersion version, CommandArguments arguments) {
-        return version.value().map(value -> arguments.wantsJson() ? Cell.key(value) : recovery.summarize(value).map(Cell::of).orElseGet(() -> Cell.beginning(value)))
+        return version.value().map(value -> arguments.wantsJson() ? Cell.key(value)
+                : recovery.summarize(value).map(Cell::of).orElseGet(() -> Cell.beginning(value)))
                 .orElseGet(() -> Cell.none().reads("(deleted)"));
     }
 

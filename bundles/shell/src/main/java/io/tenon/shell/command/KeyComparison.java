@@ -35,10 +35,8 @@ import java.util.Optional;
  */
 final class KeyComparison {
     static final int MAX_DIFFERENCES = 50;
-    /** A page is read whole, so the next one has fewer keys after large values. */
-    private static final int ENOUGH_PAGE_BYTES = 1 << 20;
-    private static final int MAX_PAGE_KEYS = 256;
-    private static final int FIRST_PAGE_KEYS = 8;
+    /** A page is read whole, and copied several times. Any key may have a value of 1.5 MiB. */
+    private static final int PAGE_KEYS = Math.clamp(Runtime.getRuntime().maxMemory() >> 25, 4, 30);
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
     private static final int OK = 200;
     private static final int MAX_ERROR_BYTES = 200;
@@ -117,7 +115,6 @@ final class KeyComparison {
         private final long revision;
         private final Deque<KeyValue> page = new ArrayDeque<>();
         private Optional<ByteString> from = Optional.of(KeyPrefix.UNBOUNDED);
-        private int limit = FIRST_PAGE_KEYS;
 
         Cursor(Pages pages, long revision) {
             this.pages = pages;
@@ -126,11 +123,9 @@ final class KeyComparison {
 
         Optional<KeyValue> peek() throws IOException, InterruptedException {
             if (page.isEmpty() && from.isPresent()) {
-                Page next = pages.read(from.get(), limit, revision);
+                Page next = pages.read(from.get(), PAGE_KEYS, revision);
                 page.addAll(next.kvs);
                 from = next.more && !page.isEmpty() ? Optional.of(page.getLast().getKey().concat(KeyPrefix.UNBOUNDED)) : Optional.empty();
-                long largestBytes = next.kvs.stream().mapToLong(KeyValue::getSerializedSize).max().orElse(0) + 1;
-                limit = Math.clamp(ENOUGH_PAGE_BYTES / largestBytes, 1, Math.min(MAX_PAGE_KEYS, 2 * limit));
             }
             return Optional.ofNullable(page.peek());
         }
@@ -169,7 +164,8 @@ final class KeyComparison {
 
     private Page parse(PeerAnswer answer) throws IOException {
         if (answer.status() != OK) {
-            throw new IOException("status " + answer.status() + " " + answer.body().substring(0, Math.min(answer.body().size(), MAX_ERROR_BYTES)).toStringUtf8().strip());
+            throw new IOException("status " + answer.status() + " "
+                    + answer.body().substring(0, Math.min(answer.body().size(), MAX_ERROR_BYTES)).toStringUtf8().strip());
         }
         // A member that advertises localhost is not the one that answers there.
         if (!(JsonParser.parseString(answer.body().toStringUtf8()) instanceof JsonObject page && page.get("header") instanceof JsonObject header)

@@ -74,7 +74,8 @@ record RestoreAnswer(RestoreRequest request, RestoreResult result, RestoreListin
     private Optional<String> more(Optional<Page> page) {
         long end = page.map(Page::offset).orElse(0L) + listing.page().size();
         if (page.isEmpty()) {
-            return end < listing.matching() ? Optional.of("and " + AmountFormat.count(listing.matching() - end) + " more; " + RestoreRun.LIST + " shows every key")
+            return end < listing.matching() ? Optional.of("and " + AmountFormat.count(listing.matching() - end) + " more; " + RestoreRun.LIST
+                    + " shows every key")
                     : Optional.empty();
         }
         if (listing.page().isEmpty()) {
@@ -111,7 +112,8 @@ record RestoreAnswer(RestoreRequest request, RestoreResult result, RestoreListin
         add(lines, result.changed(), "not changed, because they exist with another value");
         add(lines, result.deletedAgain(), "left out, because they were written and deleted again since; 'deleted' lists the later deletion");
         add(lines, result.leaseEnded(), request.leaseless() == Leaseless.LEAVE_OUT
-                ? "left out, because their lease has ended; " + RestoreRun.WITHOUT_LEASE + " restores them, too" : "of these without their lease, which has ended");
+                ? "left out, because their lease has ended; " + RestoreRun.WITHOUT_LEASE + " restores them, too"
+                : "of these without their lease, which has ended");
         add(lines, result.gone(), "have no value on this member any more; try the same on another one");
         add(lines, result.tooLarge(), "left out, because they do not fit into a transaction; a larger --max-request-bytes helps");
         result.warnings().forEach(warning -> lines.add("warning: " + warning));

@@ -46,7 +46,7 @@ final class RestoreRun implements RestoreListener {
     private final Mode mode;
     private final Leaseless leaseless;
     private final Handling handling;
-    private final Optional<RestoreOptions.Selection> selection;
+    private final Optional<KeySelection> selection;
     private final Duration watch;
     /** Whether the operator has asked for the list. Otherwise a dry run shows its beginning. */
     private final boolean isListed;
@@ -84,7 +84,8 @@ final class RestoreRun implements RestoreListener {
 
     /** The options of both commands, and more. */
     static String[] options(String... more) {
-        return Stream.concat(Stream.of(more), Stream.of(YES, WITHOUT_LEASE, LIST, PAGE, LIMIT, SHOW, ONLY, EXCEPT, KEY, RAW, WAIT, NO_WAIT)).toArray(String[]::new);
+        return Stream.concat(Stream.of(more), Stream.of(YES, WITHOUT_LEASE, LIST, PAGE, LIMIT, SHOW, ONLY, EXCEPT, KEY, RAW, WAIT, NO_WAIT))
+                .toArray(String[]::new);
     }
 
     /** The help of a command, with that of the common options. */
@@ -118,7 +119,15 @@ final class RestoreRun implements RestoreListener {
     /** @param command what the operator typed, without these options */
     String run(KeyRecovery recovery, RestoreRequest.Source source, Optional<String> namespace, String command) throws InterruptedException {
         RestoreRequest request = new RestoreRequest(source, mode, leaseless);
-        RestoreResult result = recovery.restore(request, new RestoreOptions(namespace, selection, handling, watch), this);
+        RestoreOptions options = new RestoreOptions(namespace, selection.map(RestoreOptions.Selection.class::cast), handling, watch);
+        if (selection.isPresent() && mode == Mode.WRITE) {
+            // A mistyped word must be found before anything is written.
+            recovery.restore(new RestoreRequest(source, Mode.DRY_RUN, leaseless), options,
+                    soFar -> arguments.progress(AmountFormat.count(soFar.total()) + " keys read"));
+            refuseUnmatched();
+        }
+        RestoreResult result = recovery.restore(request, options, this);
+        refuseUnmatched();
         var times = new RestoreAnswer.Times(took.orElseGet(this::elapsed), took.map(_ -> watch));
         RestoreAnswer answer = new RestoreAnswer(request, result, listing, times);
         String text = arguments.wantsJson() ? answer.json() : answer.text(isListed ? Optional.of(new RestoreAnswer.Page(page, offset)) : Optional.empty(),
@@ -127,6 +136,13 @@ final class RestoreRun implements RestoreListener {
             throw new Command.FailedCheck(text);
         }
         return text;
+    }
+
+    private void refuseUnmatched() {
+        List<String> words = selection.map(KeySelection::unmatched).orElse(List.of());
+        if (!words.isEmpty()) {
+            throw arguments.complaint("no key of this restore matches " + String.join(" or ", words) + "; " + LIST + " alone shows their kinds and names");
+        }
     }
 
     private Duration elapsed() {

@@ -31,6 +31,13 @@ public interface KeyInterpreter {
     List<KeyRange> slowlyDeleted(KeyReader keys);
 
     /**
+     * Whether the deletion of an object that still exists has begun, or may have. Asked for the keys of {@link #slowlyDeleted}.
+     *
+     * @param keys the keyspace at the revision of the compaction
+     */
+    boolean mayBeInDeletion(KeyValue stored, KeyReader keys);
+
+    /**
      * The action of a user that has caused the deletion of a single key. Deletions usually come in the order of their revisions.
      *
      * @param before the keyspace just before the deletion

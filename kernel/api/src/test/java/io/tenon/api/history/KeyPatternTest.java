@@ -32,6 +32,14 @@ class KeyPatternTest {
         }
     }
 
+    @Test
+    void mistypedWordsAreKnown() {
+        KeySelection selection = KeySelection.of(List.of("/r/*/shop/", "mice"), List.of("sts"), List.of("/absent")).orElseThrow();
+        assertTrue(selection.includes(ByteString.copyFromUtf8("/r/namespaces/shop"), "Namespace"));
+        assertTrue(selection.includes(ByteString.copyFromUtf8("/r/example.org/mice/office/grey"), "Mouse"));
+        assertEquals(List.of("sts", "/absent"), selection.unmatched());
+    }
+
     @ParameterizedTest
     @CsvSource({"/r/secrets/a, Secret, true", "/r/secrets/old, Secret, false", "/exact, '', true", "/exact2, '', false", "/app/x, '', true"})
     void selectionTakesKindsPrefixesAndKeys(String key, String kind, boolean included) {

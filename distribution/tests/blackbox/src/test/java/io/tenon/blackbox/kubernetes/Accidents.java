@@ -118,7 +118,8 @@ final class Accidents {
         long revision = JsonParser.parseString(shell("storage --json").ok()).getAsJsonObject().get("revision").getAsLong();
         Await.until("a compaction", () -> {
             TimeUnit.SECONDS.sleep(1);
-            return JsonParser.parseString(shell("storage --json").ok()).getAsJsonObject().get("compacted").getAsLong() > revision;
+            JsonElement compacted = JsonParser.parseString(shell("storage --json").ok()).getAsJsonObject().get("compactRevision");
+            return !compacted.isJsonNull() && compacted.getAsLong() > revision;
         });
     }
 
@@ -142,7 +143,9 @@ final class Accidents {
         assertManifestsAreAccepted();
         String preview = shell("undelete " + number("namespace shop")).ok();
         assertTrue(preview.contains("PersistentVolume shop-data will be bound again") && preview.contains("2 Pods"), preview);
-        assertFalse(shell("undelete " + number("namespace shop") + " --list").ok().contains("mark of deletion is removed"));
+        String list = shell("undelete " + number("namespace shop") + " --list").ok();
+        assertFalse(list.contains("mark of deletion is removed"), list);
+        assertFalse(tenon.log().contains("could not be recorded"), tenon::log);
         shell("undelete " + number("CRD mice.example.org") + " --yes --no-wait").ok();
         shell("undelete " + number("Deployment office/mail") + " --yes --no-wait").ok();
         String answer = shell("undelete " + number("namespace shop") + " --yes").ok();

@@ -78,7 +78,8 @@ final class ControlPlane implements AutoCloseable {
     }
 
     CommandResult kubectl(String input, List<String> arguments) {
-        List<String> words = new ArrayList<>(List.of(program("kubectl"), "--kubeconfig=" + folder.resolve("kubeconfig"), "--cache-dir=" + folder.resolve("cache")));
+        List<String> words = new ArrayList<>(List.of(program("kubectl"), "--kubeconfig=" + folder.resolve("kubeconfig"), "--cache-dir="
+                + folder.resolve("cache")));
         words.addAll(arguments);
         return CommandResult.of(words, Map.of(), input);
     }
