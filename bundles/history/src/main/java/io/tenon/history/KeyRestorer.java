@@ -225,8 +225,7 @@ final class KeyRestorer {
         listener.onItem(new RestoreItem(wanted.key(), wanted.kind, Outcome.SKIP, reason));
     }
 
-    /** Reports a key that stays absent, because a later deletion has it. */
-    void skipDeletedAgain(WantedKey wanted) {
+    private void skipDeletedAgain(WantedKey wanted) {
         deletedAgain++;
         skip(wanted, "it was written and deleted again since");
     }

@@ -180,9 +180,8 @@ final class Restoration {
         WantedKey wanted = new WantedKey(found.kv(), found.deletedAgain(), kind, Optional.empty());
         if (kind.isEmpty() || options.handling() == RestoreOptions.Handling.RAW) {
             restorer.add(wanted);
-        } else if (wanted.deletedAgain().getAsBoolean() && interpretation.now().get(wanted.key()).isEmpty()) {
-            restorer.skipDeletedAgain(wanted);
         } else {
+            // A later deletion of the key does not count: controllers create and delete objects of the same names after an accident.
             if (!member.objectsTurn.isHeldByCurrentThread()) {
                 member.objectsTurn.lockInterruptibly();
             }

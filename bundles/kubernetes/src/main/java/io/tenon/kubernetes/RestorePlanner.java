@@ -270,7 +270,7 @@ final class RestorePlanner {
         boolean hasOwner = object.facts().owners().isEmpty();
         for (ObjectFacts.Owner owner : object.facts().owners()) {
             List<ObjectKey> possible = Optional.ofNullable(byUid.get(owner.uid())).map(planned -> List.of(planned.key()))
-                    .orElseGet(() -> ownerKeys.of(object.key(), owner, keys));
+                    .orElseGet(() -> ownerKeys.of(object.key(), owner, new WithCandidates()));
             // The garbage collector leaves an object alone if it does not know the kind of an owner.
             hasOwner |= possible.isEmpty();
             for (ObjectKey key : possible) {
@@ -283,6 +283,25 @@ final class RestorePlanner {
         if (!hasOwner && isCluster) {
             ObjectFacts.Owner owner = object.facts().owners().getFirst();
             object.conflict("its owner " + owner.kind() + " " + owner.name() + " is not restored or is a new object, so the garbage collector would delete it");
+        }
+    }
+
+    /** The keyspace with the objects of this restore. The key of an encrypted owner follows from its CRD, which may be among them. */
+    private final class WithCandidates implements KeyReader {
+
+        @Override
+        public Optional<KeyValue> get(ByteString key) {
+            return keys.get(key).or(() -> ObjectKey.of(key).flatMap(RestorePlanner.this::candidate).map(this::stored));
+        }
+
+        @Override
+        public void scan(ByteString prefix, Consumer<KeyValue> visitor) {
+            keys.scan(prefix, visitor);
+            objects.values().stream().filter(object -> object.key().bytes().startsWith(prefix)).map(this::stored).forEach(visitor);
+        }
+
+        private KeyValue stored(PlannedObject object) {
+            return KeyValue.newBuilder().setKey(object.key().bytes()).setValue(object.value().get()).build();
         }
     }
 

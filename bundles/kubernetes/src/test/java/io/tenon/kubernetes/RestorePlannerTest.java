@@ -116,6 +116,16 @@ class RestorePlannerTest {
     }
 
     @Test
+    void encryptedOwnerIsFoundByARestoredDefinition() {
+        namespaceExists();
+        deleted("configmaps/shop/a", object("ConfigMap", "a", ownedBy("example.org/v1", "Mouse", "grey", "m"), ""));
+        deleted("example.org/mice/shop/grey", "k8s:enc:aescbc:v1:key:x");
+        deleted("apiextensions.k8s.io/customresourcedefinitions/mice.example.org",
+                object("CustomResourceDefinition", "crd", "", "'spec':{'group':'example.org','names':{'kind':'Mouse','plural':'mice'}}"));
+        assertEquals(List.of("CustomResourceDefinition", "mice+ConfigMap"), order(plan(Purpose.RECREATE)));
+    }
+
+    @Test
     void terminatingNamespaceIsRefused() {
         cluster.put("namespaces/shop", object("Namespace", "n", MARK, ""));
         deleted("secrets/shop/a", object("Secret", "a", "", ""));

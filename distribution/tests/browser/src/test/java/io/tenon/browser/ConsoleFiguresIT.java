@@ -186,8 +186,8 @@ class ConsoleFiguresIT {
     }
 
     private static void takeScreenshots(Browser browser, String suffix) throws IOException {
-        for (String page : List.of("cluster", "keys?prefix=/registry/", "key?key=" + DEPLOYMENT, "watch", "deleted", "leases", "users", "slow", "compare",
-                "storage", "bundles")) {
+        for (String page : List.of("cluster", "keys?prefix=/registry/", "key?key=" + DEPLOYMENT, "namespaces", "watch", "deleted", "leases", "users", "slow",
+                "compare", "storage", "bundles")) {
             browser.go(page);
             switch (page.split("\\?")[0]) {
                 case "key" -> {

@@ -14,9 +14,13 @@ import io.tenon.servers.CommandResult;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -27,10 +31,13 @@ final class Accidents {
     private static final String NAMESPACED = "deployments,replicasets,services,configmaps,secrets,serviceaccounts,pvc,widgets,mice";
     /** They need several transactions, and their keys come before that of their owner. */
     private static final int OWNED = 60;
+    private static final int PARTS = 10;
 
     private final ControlPlane plane;
     private final TenonServer tenon;
     private final Map<String, JsonObject> before;
+    /** After a range deletion, controllers create these objects again if their caches still have the namespace. */
+    private Predicate<String> mayBeNew = _ -> false;
 
     /** Starts the control plane and fills it. */
     Accidents(ControlPlane plane, TenonServer tenon) throws IOException {
@@ -81,7 +88,7 @@ final class Accidents {
     void assertAllAreBack() {
         Map<String, JsonObject> now = inventory();
         assertEquals(before.keySet(), now.keySet());
-        before.forEach((name, object) -> assertEquals(object, now.get(name), name));
+        before.keySet().stream().filter(mayBeNew.negate()).forEach(name -> assertEquals(before.get(name), now.get(name), name));
         awaitPods();
         String ip = now.get("Service shop/web").getAsJsonObject("spec").get("clusterIP").getAsString();
         for (String address : List.of("clusterip dup --tcp=80 --clusterip=" + ip, "nodeport dup --tcp=80 --node-port=30080")) {
@@ -165,10 +172,33 @@ final class Accidents {
     /** Every key goes in one request, past kube-apiserver. */
     void deleteAndRestoreAllKeys(String endpoint) {
         Etcdctl.ok(endpoint, "del", "--prefix", "/registry/");
+        mayBeNew = name -> name.endsWith("/default") || name.endsWith("/kube-root-ca.crt");
         awaitCompaction();
         String answer = shell("undelete " + number(deletion -> deletion.get("request").getAsString().equals("range")) + " --yes").ok();
         assertTrue(answer.endsWith("30 s later all of them are still there"), answer);
         assertAllAreBack();
+    }
+
+    /** Returns how long the restore of a namespace with so many objects takes, without the watch. */
+    Duration deleteAndRestoreMany(int count) {
+        plane.ok("create", "namespace", "many");
+        // Each kubectl limits its rate, and its output for one part fits into a pipe.
+        try (ExecutorService threads = Executors.newFixedThreadPool(PARTS)) {
+            IntStream.range(0, PARTS).mapToObj(part -> CompletableFuture.runAsync(() -> createConfigMaps(part, count / PARTS), threads)).toList()
+                    .forEach(CompletableFuture::join);
+        }
+        Map<String, JsonObject> created = plane.objects("-n", "many", "configmaps");
+        plane.ok("delete", "namespace", "many", "--timeout=100s");
+        awaitCompaction();
+        JsonObject answer = JsonParser.parseString(shell("undelete " + number("namespace many") + " --yes --json").ok()).getAsJsonObject();
+        assertEquals(created, plane.objects("-n", "many", "configmaps"));
+        return Duration.ofMillis(answer.get("tookMillis").getAsLong());
+    }
+
+    private void createConfigMaps(int part, int count) {
+        String yaml = IntStream.range(0, count).mapToObj(number -> "---\n{apiVersion: v1, kind: ConfigMap, metadata: {name: c" + part + "-" + number
+                + "}, data: {x: " + "a".repeat(2_000) + "}}\n").collect(Collectors.joining());
+        plane.kubectl(yaml, List.of("-n", "many", "create", "--validate=false", "-f", "-")).ok();
     }
 
     /** A bad change and a deletion are undone from a snapshot, in one namespace alone. */
