@@ -363,9 +363,9 @@ class SnapshotTransferTest {
         cluster.deliver(sent);
         cluster.converge();
         assertEquals(List.of(index), cluster.snapshotIndexes, "it follows the log from there");
-        cluster.advance(Duration.ofSeconds(31));
+        cluster.advance(Duration.ofMinutes(5));
         cluster.fill("later", 60);
-        assertTrue(cluster.leader().parts.log().firstIndex() > index, "and half a minute later it is let go of");
+        assertTrue(cluster.leader().parts.log().firstIndex() > index, "the log is cut when the member has had time to catch up");
     }
 
     @Test

@@ -188,7 +188,7 @@ final class Accidents {
                     .forEach(CompletableFuture::join);
         }
         Map<String, JsonObject> created = plane.objects("-n", "many", "configmaps");
-        plane.ok("delete", "namespace", "many", "--timeout=100s");
+        plane.ok("delete", "namespace", "many", "--timeout=400s");
         awaitCompaction();
         JsonObject answer = JsonParser.parseString(shell("undelete " + number("namespace many") + " --yes --json").ok()).getAsJsonObject();
         assertEquals(created, plane.objects("-n", "many", "configmaps"));

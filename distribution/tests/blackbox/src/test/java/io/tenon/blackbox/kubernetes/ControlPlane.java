@@ -102,7 +102,7 @@ final class ControlPlane implements AutoCloseable {
 
     /** The objects that a {@code get} finds, by kind, namespace and name. What controllers write anew is removed. */
     Map<String, JsonObject> objects(String... arguments) {
-        List<String> words = new ArrayList<>(List.of("get", "-o", "json"));
+        List<String> words = new ArrayList<>(List.of("get", "--chunk-size=0", "-o", "json"));
         words.addAll(List.of(arguments));
         Map<String, JsonObject> objects = new TreeMap<>();
         for (JsonElement item : JsonParser.parseString(kubectl("", words).ok()).getAsJsonObject().getAsJsonArray("items")) {

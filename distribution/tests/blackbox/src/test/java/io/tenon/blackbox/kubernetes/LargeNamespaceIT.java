@@ -22,7 +22,7 @@ class LargeNamespaceIT {
     void largeNamespaceComesBackAndStays() throws Exception {
         ControlPlane.assumePrograms();
         try (TenonServer tenon = TenonServer.start(folder.resolve("data"));
-                ControlPlane plane = new ControlPlane(folder.resolve("plane"), tenon.endpoint(), List.of())) {
+                ControlPlane plane = new ControlPlane(folder.resolve("plane"), tenon.endpoint(), List.of("--delete-collection-workers=32"))) {
             System.out.println(OBJECTS + " objects were restored in " + new Accidents(plane, tenon).deleteAndRestoreMany(OBJECTS).toMillis() + " ms");
         }
     }
