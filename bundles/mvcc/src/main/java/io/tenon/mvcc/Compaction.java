@@ -41,6 +41,11 @@ final class Compaction {
     private final PriorityQueue<Waiter> waiters = new PriorityQueue<>((a, b) -> Long.compare(a.revision, b.revision));
     /** The key where the next slice of the index begins; empty after the last slice. */
     private Optional<byte[]> cursor;
+    /**
+     * The compaction that the current pass carries out. A later one waits for the next pass: compactions that come faster than a pass
+     * would otherwise never reach the last keys, and never answer their callers.
+     */
+    private long passRevision;
     private final CompactedRows forgotten = new CompactedRows();
     /** The index waits until the gathered rows are removed. */
     private boolean removing;
@@ -82,6 +87,7 @@ final class Compaction {
         this.results = results;
         this.pace = pace;
         cursor = isFinished() ? Optional.empty() : Optional.of(START);
+        passRevision = keyspace.compactRevision();
     }
 
     /** No rows are left to be removed. */
@@ -99,8 +105,16 @@ final class Compaction {
         }
         // A hash is comparable between members only when the compaction before it was done; so it is in etcd.
         hash = isFinished() ? new HashStep.Wanted(revision, keyspace.compactRevision()) : withoutWanted();
+        boolean isPassRunning = !isFinished() && cursor.filter(next -> next.length == 0).isEmpty();
         keyspace.compacted(revision);
         context.put(Bucket.META, Restore.SCHEDULED, RowKeys.first(revision));
+        if (!isPassRunning) {
+            beginPass();
+        }
+    }
+
+    private void beginPass() {
+        passRevision = keyspace.compactRevision();
         cursor = Optional.of(START);
         startNanos = System.nanoTime();
     }
@@ -179,7 +193,7 @@ final class Compaction {
             results.counts.rowsRemoved(rows.size(), System.nanoTime() - sliceNanos);
         } else {
             List<byte[]> rows = new ArrayList<>();
-            cursor = keyspace.index().compact(cursor.orElseThrow(), keyspace.compactRevision(), pace.sliceRevisions, (main, sub, tombstone) ->
+            cursor = keyspace.index().compact(cursor.orElseThrow(), passRevision, pace.sliceRevisions, (main, sub, tombstone) ->
                     rows.add(tombstone ? RowKeys.tombstone(main, sub) : RowKeys.put(main, sub)));
             forgotten.add(rows);
             results.counts.indexCompacted(System.nanoTime() - sliceNanos);
@@ -195,7 +209,7 @@ final class Compaction {
     }
 
     private void finish(ApplyContext context) {
-        long revision = keyspace.compactRevision();
+        long revision = passRevision;
         hash = new HashStep.None();
         keyspace.compactionFinished(revision);
         context.put(Bucket.META, Restore.FINISHED, RowKeys.first(revision));
@@ -205,6 +219,9 @@ final class Compaction {
         while (!waiters.isEmpty() && waiters.peek().revision <= revision) {
             Waiter waiter = waiters.poll();
             waiter.reply.accept(waiter.answer);
+        }
+        if (!isFinished()) {
+            beginPass();
         }
     }
 

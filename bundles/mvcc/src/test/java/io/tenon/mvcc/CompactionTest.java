@@ -84,6 +84,21 @@ class CompactionTest {
         assertTrue(node.compact(at(17).toBuilder().setPhysical(true).build()).done() || settled(node));
     }
 
+    @Test
+    void frequentCompactionsDoNotStarveAnEarlierOne() {
+        MvccNode node = withHistory();
+        RecordedReply<CompactionResponse> reply = node.compact(at(16).toBuilder().setPhysical(true).build());
+        for (int tick = 0; tick < 100 && !reply.done(); tick++) {
+            node.workers.runAll();
+            node.state.tick(MvccNode.TICK_NANOS);
+            node.put("a", "again");
+            node.compact(at(node.mvcc.revision())).answer();
+        }
+        assertTrue(reply.done());
+        node.settle();
+        assertEquals(3, node.state.saved().count(Bucket.KEY));
+    }
+
     private static boolean settled(MvccNode node) {
         node.settle();
         return true;
