@@ -98,6 +98,7 @@
     <pax.exam.version>4.14.0</pax.exam.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <jline.version>3.30.6</jline.version>
+    <aws-sdk.version>2.59.7</aws-sdk.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>
     <errorprone.version>2.53.0</errorprone.version>
   </properties>
@@ -124,6 +125,8 @@
       <dependency><groupId>io.tenon</groupId><artifactId>tenon-watch</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tenon</groupId><artifactId>tenon-cluster</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tenon</groupId><artifactId>tenon-listener</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.tenon</groupId><artifactId>tenon-backup</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.tenon</groupId><artifactId>tenon-backup-directory</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-grpc</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-bolt</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-tls</artifactId><version>${project.version}</version></dependency>
@@ -184,6 +187,23 @@
       <dependency>
         <groupId>io.opentelemetry</groupId><artifactId>opentelemetry-bom</artifactId><version>${opentelemetry.version}</version><type>pom</type><scope>import</scope>
       </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId><version>${aws-sdk.version}</version>
+        <exclusions>
+          <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>netty-nio-client</artifactId></exclusion>
+          <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>apache-client</artifactId></exclusion>
+          <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>apache5-client</artifactId></exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId><artifactId>sts</artifactId><version>${aws-sdk.version}</version>
+        <exclusions>
+          <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>netty-nio-client</artifactId></exclusion>
+          <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>apache-client</artifactId></exclusion>
+          <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>apache5-client</artifactId></exclusion>
+        </exclusions>
+      </dependency>
+      <dependency><groupId>software.amazon.awssdk</groupId><artifactId>url-connection-client</artifactId><version>${aws-sdk.version}</version></dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>${netty.version}</version><type>pom</type><scope>import</scope></dependency>
 
       <!-- Tests -->
@@ -370,6 +390,21 @@
             <goals><goal>exec</goal></goals>
             <configuration>
               <executable>${project.basedir}/distribution/tests/programs/fetch-kubernetes</executable>
+              <arguments>
+                <argument>${test.programs}</argument>
+                <argument>${skipTests}</argument>
+                <argument>${skipITs}</argument>
+                <argument>${maven.test.skip}</argument>
+                <argument>${test.quick}</argument>
+              </arguments>
+            </configuration>
+          </execution>
+          <execution>
+            <id>test-s3</id>
+            <phase>pre-integration-test</phase>
+            <goals><goal>exec</goal></goals>
+            <configuration>
+              <executable>${project.basedir}/distribution/tests/programs/fetch-s3</executable>
               <arguments>
                 <argument>${test.programs}</argument>
                 <argument>${skipTests}</argument>

@@ -53,6 +53,8 @@
     <module>metrics</module>
     <module>tracing</module>
     <module>backup</module>
+    <module>backup-directory</module>
+    <module>backup-s3</module>
     <module>history</module>
     <module>kubernetes</module>
     <module>shell</module>

@@ -12,7 +12,7 @@
 
   <artifactId>tenon-backup</artifactId>
   <name>Tenon bundle: backup</name>
-  <description>Saves snapshots on a schedule, verifies them, and removes the oldest.</description>
+  <description>Scheduled snapshots, and the continuous backup with its format and its recovery.</description>
 
   <properties>
     <bundle.name>io.tenon.backup</bundle.name>
@@ -21,5 +21,7 @@
 
   <dependencies>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-bolt</artifactId></dependency>
+    <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId></dependency>
+    <dependency><groupId>io.tenon</groupId><artifactId>tenon-backup-directory</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

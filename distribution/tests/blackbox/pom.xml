@@ -44,6 +44,11 @@
       </exclusions>
     </dependency>
     <dependency>
+      <!-- Recovers in the test's own JVM, where a hundred recoveries take seconds. -->
+      <groupId>io.tenon</groupId><artifactId>tenon-backup</artifactId><scope>test</scope>
+    </dependency>
+    <dependency><groupId>io.tenon</groupId><artifactId>tenon-backup-s3</artifactId><version>${project.version}</version><scope>test</scope></dependency>
+    <dependency>
       <groupId>io.tenon</groupId>
       <artifactId>tenon-wire</artifactId>
       <scope>test</scope>

@@ -13,6 +13,7 @@ const PAGES = [
   {name: 'leases', title: 'Leases', forRoot: true},
   {name: 'users', title: 'Users'},
   {name: 'slow', title: 'Slow requests', forRoot: true},
+  {name: 'backups', title: 'Backups', forRoot: true},
   {name: 'compare', title: 'Comparison', forRoot: true},
   {name: 'storage', title: 'Storage', forRoot: true},
   {name: 'bundles', title: 'Bundles', forRoot: true},

@@ -6,7 +6,7 @@ const MOST_ROWS = 500;
 const PAGE_ITEMS = 100;
 /** The chosen keys are part of an address. */
 const MAX_CHOSEN_CHARACTERS = 4000;
-const VALUES = {history: ['in the history', 'good'], bin: ['in the recycle bin', 'good'], gone: ['gone', 'error']};
+const VALUES = {history: ['in the history', 'good'], bin: ['in the recycle bin', 'good'], backup: ['in the backup', 'good'], gone: ['gone', 'error']};
 const REQUESTS = {keys: 'single keys', range: 'one range', transaction: 'one transaction', unknown: 'unknown'};
 const OUTCOMES = {'create': 'good', 'overwrite': 'warning', 'conflict': 'error', 'deleted again': 'error'};
 

@@ -58,6 +58,10 @@ final class SnapshotFolder {
         this.cancelled = cancelled;
     }
 
+    Path path() {
+        return folder;
+    }
+
     /** This member's snapshots, the newest first. */
     List<Saved> list() throws IOException {
         if (Files.notExists(folder)) {

@@ -5,12 +5,14 @@ import io.tenon.api.RefusedException;
 import io.tenon.api.ReplyFuture;
 import io.tenon.api.Slot;
 import io.tenon.api.auth.NodeOwner;
+import io.tenon.api.backup.BackupStatus;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.maintenance.DatabaseSnapshot;
 import io.tenon.api.maintenance.Maintenance;
 import io.tenon.api.metrics.MetricSink;
 import io.tenon.api.metrics.MetricSource;
 import io.tenon.backup.SnapshotFolder.Saved;
+import io.tenon.backup.archive.FailureText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +20,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -31,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * Saves a snapshot whenever the newest one in the folder is older than the interval, so a restart neither skips one nor adds one. A snapshot makes
  * way only for one that was verified. The thread {@code tenon-backup} does all of it, and is never interrupted: that would close the engine's file.
  */
-@Component(service = MetricSource.class, immediate = true)
+@Component(service = {MetricSource.class, SnapshotSchedule.class}, immediate = true)
 public final class SnapshotSchedule implements MetricSource {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotSchedule.class);
     /** Doubles with each failure, up to the interval: an attempt reads the whole state. */
@@ -41,12 +46,18 @@ public final class SnapshotSchedule implements MetricSource {
 
     private final Maintenance maintenance;
     private final Duration interval;
+    /** False beside a continuous backup without a schedule, where the alert on the age of snapshots would fire. */
+    private final boolean hasMetrics;
     private final long keptCount;
     private final SnapshotFolder folder;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final Thread thread = Thread.ofPlatform().name("tenon-backup").daemon().unstarted(this::run);
     @Reference
     private volatile List<ClientAddresses> openPorts = List.of();
+    private final SharedRequest<Path> requests = new SharedRequest<>();
+    /** Released by a request and by the stop. */
+    private final Semaphore wakeUps = new Semaphore(0);
+    private volatile Optional<String> problem = Optional.empty();
     private volatile long newestEpochSeconds;
     private volatile long failures;
 
@@ -54,6 +65,7 @@ public final class SnapshotSchedule implements MetricSource {
     public SnapshotSchedule(@Reference NodeConfig config, @Reference(target = Slot.TARGET) Maintenance maintenance) {
         this.maintenance = maintenance;
         interval = config.duration("tenon-snapshot-every");
+        hasMetrics = interval.isPositive() || config.text("tenon-backup-url").isEmpty();
         keptCount = config.number("tenon-snapshot-keep");
         String named = config.text("tenon-snapshot-dir");
         folder = new SnapshotFolder(named.isEmpty() ? config.dataDirectory().resolve("snapshots") : Path.of(named), config.name(), this::isStopped);
@@ -73,7 +85,7 @@ public final class SnapshotSchedule implements MetricSource {
             awaitServing();
             pause = pause.minusNanos(System.nanoTime() - listedNanos);
             Duration retryPause = FIRST_RETRY_PAUSE;
-            while (!stopped.await(pause.toNanos(), TimeUnit.NANOSECONDS)) {
+            while (awaitTurn(pause)) {
                 long beginNanos = System.nanoTime();
                 if (attempt()) {
                     pause = nextPause(interval, Duration.ofNanos(System.nanoTime() - beginNanos));
@@ -85,6 +97,40 @@ public final class SnapshotSchedule implements MetricSource {
             }
         } catch (InterruptedException stop) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Waits until the pause has passed or a snapshot is asked for. False after the stop. */
+    private boolean awaitTurn(Duration pause) throws InterruptedException {
+        long endNanos = System.nanoTime() + pause.toNanos();
+        boolean isWoken = true;
+        while (isWoken && !isStopped() && !requests.isAsked()) {
+            isWoken = wakeUps.tryAcquire(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+        }
+        return !isStopped();
+    }
+
+    /** Empty without a schedule. The next snapshot of the schedule comes one interval after this one. */
+    Optional<CompletionStage<Path>> saveNow() {
+        if (!interval.isPositive()) {
+            return Optional.empty();
+        }
+        CompletionStage<Path> saved = requests.ask();
+        wakeUps.release();
+        return Optional.of(saved);
+    }
+
+    /** Empty without a schedule. */
+    Optional<BackupStatus.Schedule> status() {
+        if (!interval.isPositive()) {
+            return Optional.empty();
+        }
+        try {
+            // A file that was removed since the listing has the length 0.
+            return Optional.of(new BackupStatus.Schedule(folder.path(), interval, folder.list().stream()
+                    .map(saved -> new BackupStatus.Snapshot(saved.file(), saved.time(), saved.file().toFile().length())).toList(), problem));
+        } catch (IOException unreadable) {
+            return Optional.of(new BackupStatus.Schedule(folder.path(), interval, List.of(), Optional.of(FailureText.of(unreadable))));
         }
     }
 
@@ -118,19 +164,27 @@ public final class SnapshotSchedule implements MetricSource {
     }
 
     private boolean attempt() throws InterruptedException {
+        // The schedule is one more caller, so that an operator who has asked by now gets this snapshot.
+        CompletableFuture<Path> saved = requests.ask().toCompletableFuture();
+        requests.serve(this::save);
+        return !saved.isCompletedExceptionally();
+    }
+
+    private Path save() throws IOException, InterruptedException {
         Instant time = Instant.now();
         // An operator who lowers the number to free the disk cannot wait for a new snapshot.
         removeOldest(time);
         try (DatabaseSnapshot snapshot = open()) {
             Saved saved = folder.save(snapshot, time);
             newestEpochSeconds = time.getEpochSecond();
+            problem = Optional.empty();
             LOG.atInfo().addKeyValue("path", saved.file().toString()).addKeyValue("bytes", Files.size(saved.file()))
                     .addKeyValue("took-ms", Duration.between(time, Instant.now()).toMillis()).log("saved and verified a scheduled snapshot");
             removeOldest(time);
-            return true;
+            return saved.file();
         } catch (IOException | RuntimeException failure) {
             fail(failure);
-            return false;
+            throw failure;
         }
     }
 
@@ -161,7 +215,8 @@ public final class SnapshotSchedule implements MetricSource {
         if (!isStopped()) {
             failures++;
             boolean isExplained = failure.getClass() == IOException.class || failure instanceof RefusedException;
-            LOG.atWarn().addKeyValue("error", isExplained ? failure.getMessage() : failure.toString()).log("cannot save a scheduled snapshot");
+            problem = Optional.of(isExplained ? failure.getMessage() : failure.toString());
+            LOG.atWarn().addKeyValue("error", problem.get()).log("cannot save a scheduled snapshot");
         }
     }
 
@@ -171,6 +226,9 @@ public final class SnapshotSchedule implements MetricSource {
 
     @Override
     public void report(MetricSink sink) {
+        if (!hasMetrics) {
+            return;
+        }
         sink.gauge("tenon_backup_last_success_timestamp_seconds", "Time of the newest scheduled snapshot; 0 if there is none.", newestEpochSeconds);
         sink.counter("tenon_backup_failures_total", "Scheduled snapshots that could not be saved, verified or removed.", failures);
     }
@@ -178,6 +236,8 @@ public final class SnapshotSchedule implements MetricSource {
     @Deactivate
     void stop() throws InterruptedException {
         stopped.countDown();
+        wakeUps.release();
+        requests.close();
         if (thread.isAlive() && !thread.join(LONGEST_STOP)) {
             LOG.info("a scheduled snapshot is still being cancelled");
         }

@@ -12,6 +12,8 @@ import io.tenon.spi.history.KeyInterpreter;
 import io.tenon.wire.mvccpb.KeyValue;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -61,13 +63,24 @@ final class KeyVersions {
 
     /** Newest first. */
     List<KeyVersion> list(Set<VersionOption> options) {
+        return list(options, List.of());
+    }
+
+    /** @param archived versions from the continuous backup */
+    List<KeyVersion> list(Set<VersionOption> options, List<KeyVersion> archived) {
         addFromKeyspace();
         if (options.contains(VersionOption.RECYCLE_BIN) && droppedRevision < 0) {
             addFromBin();
             addEarlier();
         }
+        Map<Long, Instant> archivedTimes = new HashMap<>();
+        for (KeyVersion version : archived) {
+            add(version.revision(), new Version(version.value(), version.lease()));
+            version.time().ifPresent(time -> archivedTimes.put(version.revision(), time));
+        }
         RevisionTimes.Lookup times = open.times().lookup();
-        return found.descendingMap().entrySet().stream().limit(maxVersions).map(one -> new KeyVersion(one.getKey(), times.time(one.getKey()),
+        return found.descendingMap().entrySet().stream().limit(maxVersions).map(one -> new KeyVersion(one.getKey(),
+                times.time(one.getKey()).or(() -> Optional.ofNullable(archivedTimes.get(one.getKey()))),
                 one.getValue().value, one.getValue().lease, options.contains(VersionOption.CHANGES) ? changes(one.getKey()) : List.of())).toList();
     }
 

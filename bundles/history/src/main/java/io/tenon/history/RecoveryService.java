@@ -25,6 +25,7 @@ import io.tenon.api.metrics.MetricSink;
 import io.tenon.api.metrics.MetricSource;
 import io.tenon.api.proposal.Proposals;
 import io.tenon.history.DeletedGroups.Group;
+import io.tenon.spi.history.HistoryArchive;
 import io.tenon.spi.history.HistoryKeeper;
 import io.tenon.spi.history.KeyInterpreter;
 import java.io.IOException;
@@ -63,6 +64,7 @@ public final class RecoveryService implements KeyRecovery, HistoryKeeper, Metric
     private final Path folder;
     private final ReentrantLock objectsTurn = new ReentrantLock();
     private final List<KeyInterpreter> interpreters = new CopyOnWriteArrayList<>();
+    private final List<HistoryArchive> archives = new CopyOnWriteArrayList<>();
     /** Deleted secrets must leave the disk in time, even if no compaction comes. */
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().name("tenon-history-age").factory());
 
@@ -85,6 +87,19 @@ public final class RecoveryService implements KeyRecovery, HistoryKeeper, Metric
 
     void removeInterpreter(KeyInterpreter interpreter) {
         interpreters.remove(interpreter);
+    }
+
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    void addArchive(HistoryArchive archive) {
+        archives.add(archive);
+    }
+
+    void removeArchive(HistoryArchive archive) {
+        archives.remove(archive);
+    }
+
+    private Optional<HistoryArchive> archive() {
+        return archives.stream().filter(HistoryArchive::isConfigured).findFirst();
     }
 
     private Optional<KeyInterpreter> interpreter() {
@@ -126,18 +141,23 @@ public final class RecoveryService implements KeyRecovery, HistoryKeeper, Metric
     public List<DeletedGroup> deleted() {
         RecorderThread.Opened open = recorder.await();
         long readable = history.deletedFrom();
+        Optional<HistoryArchive> archive = archive();
         return open.recorder().groups().stream().sorted(Comparator.comparingLong(Group::seconds).thenComparingLong(Group::number).reversed())
                 .map(group -> new DeletedGroup(group.number(), Instant.ofEpochSecond(group.seconds()), group.keys(), group.prefix(), group.namespace(),
-                        group.first(), group.last(), group.request(), group.user(), values(group, readable, open.bin()),
+                        group.first(), group.last(), group.request(), group.user(), values(group, readable, open.bin(), archive),
                         group.cause().map(DeletedGroups.Cause::title).orElse(""))).toList();
     }
 
-    private static DeletedGroup.Values values(Group group, long readable, RecycleBin bin) {
+    private static DeletedGroup.Values values(Group group, long readable, RecycleBin bin, Optional<HistoryArchive> archive) {
         if (group.firstRevision() >= readable) {
             return DeletedGroup.Values.HISTORY;
         }
-        return bin.has(group.firstRevision(), Math.min(group.lastRevision(), readable - 1)) ? DeletedGroup.Values.BIN
-                : group.lastRevision() >= readable ? DeletedGroup.Values.HISTORY : DeletedGroup.Values.GONE;
+        if (bin.has(group.firstRevision(), Math.min(group.lastRevision(), readable - 1))) {
+            return DeletedGroup.Values.BIN;
+        }
+        return group.lastRevision() >= readable ? DeletedGroup.Values.HISTORY
+                : archive.filter(backup -> backup.covers(group.firstRevision() - 1, group.lastRevision())).isPresent() ? DeletedGroup.Values.BACKUP
+                : DeletedGroup.Values.GONE;
     }
 
     @Override
@@ -148,6 +168,21 @@ public final class RecoveryService implements KeyRecovery, HistoryKeeper, Metric
     @Override
     public List<KeyVersion> versions(ByteString key, int most, Set<VersionOption> options) {
         return new KeyVersions(history, recorder.await(), key, most).list(options);
+    }
+
+    @Override
+    public boolean hasBackup() {
+        return archive().isPresent();
+    }
+
+    @Override
+    public List<KeyVersion> versionsWithBackup(ByteString key, int maxVersions, Set<VersionOption> options, Consumer<String> progress)
+            throws InterruptedException {
+        HistoryArchive archive = archive()
+                .orElseThrow(() -> refusal(StatusCode.FAILED_PRECONDITION, "this member has no continuous backup: start it with --tenon-backup-url"));
+        // One more, to tell what the last one changed.
+        List<KeyVersion> archived = ArchivedKeys.read(() -> archive.versions(key, Math.min(maxVersions, Integer.MAX_VALUE - 1) + 1, progress));
+        return new KeyVersions(history, recorder.await(), key, maxVersions).list(options, archived);
     }
 
     @Override
@@ -178,7 +213,7 @@ public final class RecoveryService implements KeyRecovery, HistoryKeeper, Metric
             node.catchUp(); // a member that is behind does not know all later deletions
         }
         try {
-            return new Restoration(new Restoration.Member(node, open, folder, objectsTurn), request, options, listener).run();
+            return new Restoration(new Restoration.Member(node, open, folder, objectsTurn, archive()), request, options, listener).run();
         } catch (IOException failure) {
             throw refusal(StatusCode.UNAVAILABLE, "cannot read the values: " + failure);
         }

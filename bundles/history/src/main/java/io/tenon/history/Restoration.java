@@ -14,6 +14,7 @@ import io.tenon.history.DeletedGroups.Group;
 import io.tenon.history.KeyRestorer.Existing;
 import io.tenon.history.KeyRestorer.KeySource;
 import io.tenon.history.KeyRestorer.WantedKey;
+import io.tenon.spi.history.HistoryArchive;
 import io.tenon.spi.history.KeyInterpreter;
 import io.tenon.spi.history.RestorePlan;
 import io.tenon.spi.history.RestorePlan.Purpose;
@@ -34,6 +35,8 @@ import java.util.stream.Collectors;
  * collected first, and written by its plan. Used once, by one thread; blocks.
  */
 final class Restoration {
+    private static final String FROM_BACKUP = "The values come from the continuous backup.";
+
     private final Member member;
     private final RestoreRequest request;
     private final RestoreOptions options;
@@ -48,8 +51,9 @@ final class Restoration {
     /**
      * @param folder      for a temporary file
      * @param objectsTurn held by the one restore that has objects in the heap
+     * @param archive     the continuous backup, if the member has one
      */
-    record Member(NodeRequests node, RecorderThread.Opened records, Path folder, ReentrantLock objectsTurn) {
+    record Member(NodeRequests node, RecorderThread.Opened records, Path folder, ReentrantLock objectsTurn, Optional<HistoryArchive> archive) {
     }
 
     Restoration(Member member, RestoreRequest request, RestoreOptions options, RestoreListener listener) throws InterruptedException {
@@ -77,7 +81,7 @@ final class Restoration {
         }
         RestoreResult result = switch (request.source()) {
             case RestoreRequest.Deleted deleted -> undelete(DeletedGroups.numbered(member.records.recorder().groups(), deleted.number()));
-            case RestoreRequest.PastTime past -> restore(past.prefix(), revision(past.time()));
+            case RestoreRequest.PastTime past -> restore(past.prefix(), past.time());
             case RestoreRequest.PastRevision past -> restore(past.prefix(), past.revision());
             case RestoreRequest.Backup backup -> restore(backup);
         };
@@ -95,8 +99,37 @@ final class Restoration {
 
     private RestoreResult undelete(Group group) throws InterruptedException, IOException {
         try (UndeletedKeys keys = new UndeletedKeys(history, member.records.bin(), member.records.recorder().index(), group)) {
-            restore(keys, group.isOfSingleKeys() ? Purpose.UNDO_DELETION : Purpose.RECREATE, group.firstRevision());
+            Purpose purpose = group.isOfSingleKeys() ? Purpose.UNDO_DELETION : Purpose.RECREATE;
+            if (keys.gone() > 0 && member.archive.filter(archive -> archive.covers(group.firstRevision() - 1, group.lastRevision())).isPresent()) {
+                return undeleteFromBackup(group, purpose);
+            }
+            restore(keys, purpose, group.firstRevision());
             return restorer.result(keys.gone(), List.of());
+        }
+    }
+
+    private RestoreResult undeleteFromBackup(Group group, Purpose purpose) throws InterruptedException, IOException {
+        GroupIndex index = member.records.recorder().index();
+        var deletion = new HistoryArchive.Deletion(group.firstRevision(), group.lastRevision(), (revision, key) -> index.contains(group, revision, key));
+        try (ArchivedKeys keys = new ArchivedKeys(() -> member.archive.orElseThrow().deleted(deletion, listener::onReading),
+                key -> history.revisions(key).stream().anyMatch(later -> later.deleted() && later.revision() > group.lastRevision()))) {
+            listener.onNote(FROM_BACKUP);
+            restore(keys, purpose, group.firstRevision());
+            return restorer.result(Math.max(0, group.keys() - keys.count()), keys.warnings());
+        }
+    }
+
+    private RestoreResult restore(ByteString prefix, Instant time) throws InterruptedException, IOException {
+        boolean isKnown = !time.isBefore(Instant.now().minusSeconds(1)) || member.records.times().lookup().revision(time).isPresent();
+        return isKnown || member.archive.isEmpty() ? restore(prefix, revision(time))
+                : restoreFromBackup(() -> member.archive.get().keysAt(time, scope(prefix), listener::onReading));
+    }
+
+    private RestoreResult restoreFromBackup(ArchivedKeys.Reading<HistoryArchive.Keys> opening) throws InterruptedException, IOException {
+        try (ArchivedKeys keys = new ArchivedKeys(opening, _ -> false)) {
+            listener.onNote(FROM_BACKUP);
+            restore(keys, Purpose.ROLL_BACK, 0);
+            return restorer.result(0, keys.warnings());
         }
     }
 
@@ -119,6 +152,9 @@ final class Restoration {
     }
 
     private RestoreResult restore(ByteString prefix, long revision) throws InterruptedException, IOException {
+        if (revision < history.compactRevision() && member.archive.isPresent()) {
+            return restoreFromBackup(() -> member.archive.get().keysAt(revision, scope(prefix), listener::onReading));
+        }
         if (revision < history.compactRevision()) {
             throw refusal(StatusCode.OUT_OF_RANGE, "a compaction has removed the state of that time (revision " + revision + ", the history begins at "
                     + history.compactRevision() + "); 'deleted' lists deletions that can still be undone, and --from takes a snapshot");

@@ -9,7 +9,8 @@ import picocli.CommandLine.Command;
         subcommands = {PutCommand.class, RangeCommand.class, TxnPutCommand.class, TxnMixedCommand.class, StmCommand.class, WatchCommand.class,
             KeepAliveCommand.class, EchoCommand.class, CompareServersCommand.class, FootprintCommand.class, EnginesCommand.class, CompareClustersCommand.class,
             FailoverCommand.class, CatchUpCommand.class, StartTimeCommand.class, ColdCommand.class, OrdinaryCommand.class, KubernetesCommand.class,
-            ControlPlaneCommand.class, CostsCommand.class, UpdatesCommand.class, RollingCommand.class, ScrapeCommand.class, ReportCommand.class})
+            ControlPlaneCommand.class, CostsCommand.class, UpdatesCommand.class, RollingCommand.class, BackupCostCommand.class, RecoveryCommand.class,
+            ScrapeCommand.class, ReportCommand.class})
 public final class Bench {
 
     /** @param args as on the command line */

@@ -6,25 +6,31 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-@Command(name = "backup", sortOptions = false, description = {
-    "Copies the data directory of a stopped member to a new one, whose member is the first of another cluster. Keys of the v2 API are not copied. "
-        + "For a running member use \"snapshot save\"."})
+@Command(name = "backup", sortOptions = false, synopsisSubcommandLabel = "[COMMAND]", description = {
+    "Lists, verifies or restores a continuous backup, with one of the commands below.",
+    "Without a command, copies the data directory of a stopped member to a new one, whose member is the first of another cluster. Keys of the v2 API are "
+        + "not copied. For a running member use \"snapshot save\"."},
+        subcommands = {RecoveryCommands.ListTimelines.class, RecoveryCommands.RestorePoint.class, RecoveryCommands.VerifyTimeline.class})
 final class BackupCommand implements Callable<Integer> {
     @Spec
     private CommandSpec command;
 
-    @Mixin
-    private MemberFolder.DirectoryOptions directory;
+    /** This and the next one are required only without a command. */
+    @Option(names = "--data-dir", paramLabel = "DIR", description = "Data directory of a stopped member.")
+    private Optional<Path> root = Optional.empty();
 
-    @Option(names = "--backup-dir", required = true, paramLabel = "DIR", description = "The data directory to make; it must not exist, or be empty.")
-    private Path backup;
+    @Option(names = "--backup-dir", paramLabel = "DIR", description = "The data directory to make; it must not exist, or be empty.")
+    private Optional<Path> backup = Optional.empty();
 
-    @Option(names = "--backup-wal-dir", paramLabel = "DIR", description = "Directory for its write-ahead log (default: inside --backup-dir).")
+    @Option(names = "--wal-dir", paramLabel = "DIR", description = "The member's write-ahead log, if it is not in --data-dir.")
+    private Optional<Path> wal = Optional.empty();
+
+    @Option(names = "--backup-wal-dir", paramLabel = "DIR", description = "Directory for the new write-ahead log (default: inside --backup-dir).")
     private Optional<Path> backupWal;
 
     /** Without them nothing would be left to copy. */
@@ -33,15 +39,19 @@ final class BackupCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        if (root.isEmpty() || backup.isEmpty()) {
+            throw new ParameterException(command.commandLine(), "backup needs --data-dir and --backup-dir, or one of the commands list, restore and verify");
+        }
+        MemberFolder folder = new MemberFolder(root.get(), wal);
         if (!withV3) {
             throw new CommandException("--with-v3=false is not available in this version of Tenon: only keys of the v3 API are copied");
         }
         String url = "http://localhost:2380";
         ProgressLine progress = ProgressLine.onTerminal();
-        Restoration restoration = new Restoration(new MemberFolder(backup, backupWal), Map.of("name", "default", "initial-cluster", "default=" + url,
+        Restoration restoration = new Restoration(new MemberFolder(backup.get(), backupWal), Map.of("name", "default", "initial-cluster", "default=" + url,
                 "initial-cluster-token", "etcd-cluster", "initial-advertise-peer-urls", url), progress);
-        try (MemberStore store = MemberStore.open(directory.folder())) {
-            restoration.run(Restoration.Content.of(directory.folder().root().toString(), store, progress), 0, Optional.empty());
+        try (MemberStore store = MemberStore.open(folder)) {
+            restoration.run(Restoration.Content.of(folder.root().toString(), store, progress), 0, Optional.empty());
             SnapshotCommand.warnOfEntriesBehind(store, command.commandLine().getErr());
         }
         return 0;

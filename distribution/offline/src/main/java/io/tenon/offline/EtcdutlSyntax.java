@@ -79,6 +79,8 @@ final class EtcdutlSyntax {
             } else if (!others.isEmpty() && rest.stream().anyMatch(command.getSubcommands()::containsKey)) {
                 // The word may be the value of a misspelled option, which the error should name.
                 others.add(word);
+            } else if (COMMANDS_IGNORING_PARAMETERS.contains(command.getCommandName()) && arguments.stream().anyMatch(one -> one.startsWith("--data-dir"))) {
+                others.add(word);
             } else {
                 throw new CommandLine.UnmatchedArgumentException(command, List.of(word));
             }

@@ -32,7 +32,7 @@ import picocli.CommandLine.Spec;
         synopsisSubcommandLabel = "COMMAND", subcommands = {SnapshotCommand.class, HashKvCommand.class, DefragCommand.class,
         MigrateCommand.class, ConvertCommand.class, MigrateV2Command.class, BackupCommand.class, RescueCommand.class,
         CheckCommand.class, Util.VersionCommand.class, CompletionCommand.class, Util.HelpCommand.class},
-        description = "Works on snapshots, and on data directories of stopped members of Tenon or etcd.")
+        description = "Works on snapshots, on continuous backups, and on data directories of stopped members of Tenon or etcd.")
 public final class Util extends CommandGroup {
     private static final int WIDTH = 100;
     private static final long RETRY_MILLIS = 100;

@@ -27,6 +27,7 @@ public final class HistoryCommand extends Command {
     private static final String DIFF = "--diff";
     private static final String LIMIT = "--limit";
     private static final String YAML = "--yaml";
+    private static final String BACKUP = "--backup";
     private static final String REVISION = "--revision";
     /** Of the versions among which {@value #YAML} chooses. */
     private static final int MAX_SEARCHED_VERSIONS = 10_000;
@@ -38,26 +39,28 @@ public final class HistoryCommand extends Command {
             "history KEY --diff      the same with the changes of each",
             "history KEY --limit N   the newest N",
             "history KEY --yaml      a Kubernetes object for 'kubectl apply', also a deleted one; --revision N takes an older version",
-            "Versions before a compaction are gone, except the last ones of deleted keys."), "history /any/key");
+            "history KEY --backup    also the versions in the continuous backup, which may take minutes; the default if the member has none",
+            "Without a backup, versions before a compaction are gone, except the last ones of deleted keys."), "history /any/key");
 
     private final KeyRecovery recovery;
 
     @Activate
     public HistoryCommand(@Reference(target = Slot.TARGET) KeyRecovery recovery) {
-        super(HELP, DIFF, LIMIT, YAML, REVISION);
+        super(HELP, DIFF, LIMIT, YAML, REVISION, BACKUP);
         this.recovery = recovery;
     }
 
     @Override
-    protected String run(CommandArguments arguments) {
+    protected String run(CommandArguments arguments) throws InterruptedException {
         boolean diff = arguments.flag(DIFF);
         int limit = Math.clamp(arguments.number(LIMIT).orElse(USUAL_LIMIT), 1, Integer.MAX_VALUE - 1);
         boolean yaml = arguments.flag(YAML);
         OptionalLong revision = arguments.number(REVISION);
+        Search search = new Search(arguments, revision.orElse(Long.MAX_VALUE));
         String key = arguments.next().orElseThrow(() -> arguments.complaint("needs a key"));
         arguments.end();
         if (yaml) {
-            String manifest = manifest(key, revision);
+            String manifest = manifest(key, revision, search);
             return arguments.wantsJson() ? new Report().fact("yaml", Cell.of(manifest)).json() : manifest;
         }
         if (revision.isPresent()) {
@@ -68,7 +71,7 @@ public final class HistoryCommand extends Command {
                 diff ? Column.of("changes") : Column.of("value"));
         Set<VersionOption> options = diff ? EnumSet.allOf(VersionOption.class) : EnumSet.of(VersionOption.RECYCLE_BIN);
         long characters = 0;
-        for (KeyVersion version : recovery.versions(KeyPattern.key(key), limit, options)) {
+        for (KeyVersion version : search.versions(key, limit, options)) {
             Cell content = diff ? changes(version) : value(version, arguments);
             characters += content.json().toString().length();
             if (arguments.wantsJson() && characters > MAX_JSON_CHARACTERS && !table.isEmpty()) {
@@ -78,17 +81,43 @@ public final class HistoryCommand extends Command {
                     version.value().map(value -> Cell.bytes(value.size())).orElseGet(Cell::none),
                     version.lease() == 0 ? Cell.none() : Cell.lease(version.lease()), content);
         }
-        return arguments.answer(new Report().table("versions", table, "no version of " + key + " is on this member"));
+        Report report = new Report().table("versions", table, "no version of " + key + " is " + search.place());
+        return arguments.answer(recovery.hasBackup() && !search.readsBackup ? report.remark(BACKUP + " adds older versions from the backup") : report);
+    }
+
+    /** Looks for versions on the member, and in its backup if that was asked for or the member has none. */
+    private final class Search {
+        private final CommandArguments arguments;
+        private final long maxRevision;
+        private boolean readsBackup;
+
+        Search(CommandArguments arguments, long maxRevision) {
+            this.arguments = arguments;
+            readsBackup = arguments.flag(BACKUP);
+            this.maxRevision = maxRevision;
+        }
+
+        List<KeyVersion> versions(String key, int limit, Set<VersionOption> options) throws InterruptedException {
+            List<KeyVersion> own = recovery.versions(KeyPattern.key(key), limit, options);
+            readsBackup |= recovery.hasBackup() && own.size() < limit
+                    && own.stream().noneMatch(version -> version.revision() <= maxRevision && version.value().isPresent());
+            return readsBackup ? recovery.versionsWithBackup(KeyPattern.key(key), limit, options, arguments::progress) : own;
+        }
+
+        String place() {
+            return readsBackup ? "on this member or in its backup" : "on this member";
+        }
     }
 
     /** Without a revision: of the newest version in which the deletion of the object had not begun, or else of the last one. */
-    private String manifest(String key, OptionalLong revision) {
-        List<KeyVersion> versions = recovery.versions(KeyPattern.key(key), MAX_SEARCHED_VERSIONS, EnumSet.of(VersionOption.RECYCLE_BIN)).stream()
+    private String manifest(String key, OptionalLong revision, Search search) throws InterruptedException {
+        List<KeyVersion> versions = search.versions(key, MAX_SEARCHED_VERSIONS, EnumSet.of(VersionOption.RECYCLE_BIN)).stream()
                 .filter(version -> version.revision() <= revision.orElse(Long.MAX_VALUE)).dropWhile(version -> version.value().isEmpty())
                 .takeWhile(version -> version.value().isPresent()).toList();
         if (versions.isEmpty()) {
-            throw new IllegalStateException(revision.isPresent() ? "that version is not on this member; 'history " + key + "' lists those that are"
-                    : "no version of " + key + " is on this member; Services are below /registry/services/specs/, and custom resources below their group");
+            throw new IllegalStateException(revision.isPresent() ? "that version is not " + search.place() + "; 'history " + key + "' lists those that are"
+                    : "no version of " + key + " is " + search.place()
+                            + "; Services are below /registry/services/specs/, and custom resources below their group");
         }
         DecodedValue decoded = versions.stream().flatMap(version -> recovery.decode(version.value().orElseThrow()).stream())
                 .filter(one -> revision.isPresent() || !one.beingDeleted()).findFirst().or(() -> recovery.decode(versions.getFirst().value().orElseThrow()))

@@ -4,17 +4,13 @@ import com.google.protobuf.ByteString;
 import io.tenon.api.Slot;
 import io.tenon.api.history.KeyPattern;
 import io.tenon.api.history.KeyRecovery;
+import io.tenon.api.history.PastTimes;
 import io.tenon.api.history.RestoreRequest;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
-import java.time.LocalDateTime;
-import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
-import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.regex.Matcher;
@@ -36,7 +32,8 @@ public final class RestoreCommand extends Command {
     private static final Help HELP = new Help("restores the keys with a prefix from a past time or a backup", RestoreRun.usage(
             "restore PREFIX --at TIME              what would change; deleted keys come back, later values are replaced, new keys stay",
             "restore PREFIX --at TIME --yes        does it",
-            "    TIME         02:55, 02:55:30, 2026-01-31T02:55, 10m (ago) or now, in the node's time zone",
+            "    TIME         " + PastTimes.EXAMPLES + "; in the node's time zone",
+            "                 a time before the last compaction is read from the continuous backup, if this member has one",
             "    --revision N in the place of --at",
             "restore PREFIX --from FILE [--into PREFIX2] [--yes]   copies keys of a snapshot; keys that exist are not changed",
             "    FILE         the whole path; the node reads it",
@@ -91,20 +88,6 @@ public final class RestoreCommand extends Command {
 
     /** A time of day is the last one that is past. */
     static Instant time(CommandArguments arguments, String word, ZonedDateTime now) {
-        try {
-            if (word.equals("now")) {
-                return now.toInstant();
-            }
-            if (word.matches("(\\d+h)?(\\d+m)?(\\d+s)?") && !word.isEmpty()) {
-                return now.toInstant().minus(Duration.parse("PT" + word.toUpperCase(Locale.ROOT)));
-            }
-            if (word.indexOf('T') > 0) {
-                return word.endsWith("Z") ? Instant.parse(word) : LocalDateTime.parse(word).atZone(now.getZone()).toInstant();
-            }
-            ZonedDateTime today = now.with(LocalTime.parse(word));
-            return (today.isAfter(now) ? today.minusDays(1) : today).toInstant();
-        } catch (DateTimeParseException noTime) {
-            throw arguments.complaint("does not know the time " + word + "; 02:55, 2026-01-31T02:55 and 10m are times");
-        }
+        return PastTimes.parse(word, now).orElseThrow(() -> arguments.complaint("does not know the time " + word + "; a time is " + PastTimes.EXAMPLES));
     }
 }

@@ -156,6 +156,11 @@ final class RestoreRun implements RestoreListener {
     }
 
     @Override
+    public void onReading(String progress) {
+        arguments.progress(progress);
+    }
+
+    @Override
     public void onItem(RestoreItem item) {
         listing.add(item);
     }

@@ -23,6 +23,7 @@ public final class SharedCommands implements OperatorCommands {
 
     @Activate
     public SharedCommands(@Reference(target = "(osgi.command.function=bundles)") Command bundles,
+                          @Reference(target = "(osgi.command.function=backup)") Command backup,
                           @Reference(target = "(osgi.command.function=compare)") Command compare,
                           @Reference(target = "(osgi.command.function=deleted)") Command deleted,
                           @Reference(target = "(osgi.command.function=leases)") Command leases,
@@ -30,7 +31,7 @@ public final class SharedCommands implements OperatorCommands {
                           @Reference(target = "(osgi.command.function=start)") Command start,
                           @Reference(target = "(osgi.command.function=stop)") Command stop,
                           @Reference(target = "(osgi.command.function=storage)") Command storage) {
-        commands = new CommandRegistry(() -> List.of(bundles, compare, deleted, leases, slow, start, stop, storage));
+        commands = new CommandRegistry(() -> List.of(bundles, backup, compare, deleted, leases, slow, start, stop, storage));
     }
 
     private String run(String name, String... words) throws InterruptedException {
@@ -89,6 +90,21 @@ public final class SharedCommands implements OperatorCommands {
     @Override
     public String bundles() throws InterruptedException {
         return run("bundles");
+    }
+
+    @Override
+    public String backups() throws InterruptedException {
+        return run("backup");
+    }
+
+    @Override
+    public String saveBackup() throws InterruptedException {
+        return run("backup", "save");
+    }
+
+    @Override
+    public String verifyBackup() throws InterruptedException {
+        return run("backup", "verify");
     }
 
     @Override

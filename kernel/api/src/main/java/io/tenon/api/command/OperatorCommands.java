@@ -1,5 +1,7 @@
 package io.tenon.api.command;
 
+import io.tenon.api.Refusal;
+import io.tenon.api.StatusCode;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
@@ -38,6 +40,25 @@ public interface OperatorCommands {
 
     /** Lists Tenon's bundles and the files in the folder {@code deploy}, as {@code bundles}. */
     String bundles() throws InterruptedException;
+
+    /** Shows what the backups can recover, as {@code backup}. */
+    default String backups() throws InterruptedException {
+        throw tooOld();
+    }
+
+    /** Saves a base or a snapshot, as {@code backup save}. This can take minutes. */
+    default String saveBackup() throws InterruptedException {
+        throw tooOld();
+    }
+
+    /** Verifies the continuous backup, as {@code backup verify}. This can take minutes. */
+    default String verifyBackup() throws InterruptedException {
+        throw tooOld();
+    }
+
+    private static RuntimeException tooOld() {
+        return Refusal.of(StatusCode.UNIMPLEMENTED, "the deployed bundle shell does not know backups; update it").asException();
+    }
 
     /** Starts a bundle, as {@code start ID}. Refuses an unknown id. */
     String startBundle(long id) throws InterruptedException;

@@ -272,6 +272,12 @@ public final class FlagTable {
         served(Group.TENON, "tenon-snapshot-every", DURATION, "0s", "how often this member saves a snapshot that etcd can restore (0s: never)");
         served(Group.TENON, "tenon-snapshot-keep", UINT, "24", "how many of these snapshots are kept (0: all)");
         served(Group.TENON, "tenon-snapshot-dir", TEXT, "", "directory of these snapshots (default: snapshots in the data directory)");
+        served(Group.TENON, "tenon-backup-url", TEXT, "", "target of the continuous backup: s3://bucket/prefix, or a directory");
+        served(Group.TENON, "tenon-backup-keep", TEXT, "7d", "how far back the continuous backup can recover (0s: nothing is removed)");
+        served(Group.TENON, "tenon-backup-base-every", TEXT, "6h", "how often it saves the whole store, if that has changed (0s: only after a gap)");
+        served(Group.TENON, "tenon-backup-verify-every", TEXT, "24h", "how often it is read back and compared with this member (0s: never)");
+        served(Group.TENON, "tenon-backup-key-file", TEXT, "", "file with a key of 32 bytes that encrypts it (default: no encryption)");
+        served(Group.TENON, "tenon-backup-buffer-bytes", INT, "0", "memory for changes that are not uploaded (0: an eighth of the heap, at most 256 MiB)");
         served(Group.TENON, "tenon-console-url", TEXT, "", "URL at which the web console is open for etcd's users; https unless the address is loopback");
         served(Group.TENON, "tenon-console-cert-file", TEXT, "", "TLS certificate of the web console (default: that of --cert-file)");
         served(Group.TENON, "tenon-console-key-file", TEXT, "", "TLS key of the web console (default: that of --key-file)");

@@ -19,6 +19,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * From flags to a {@link NodeConfig}. Pure: reads nothing but its argument and the size of the heap, and touches nothing. Reading the
@@ -67,6 +69,7 @@ public final class Flags {
         ConsoleChoice.of(all);
         TracingChoice.of(all);
         requireSnapshotInterval(values.duration("tenon-snapshot-every"));
+        BackupFlagCheck.check(values);
         String walDirectory = values.text("wal-dir");
         return new NodeConfig(name, path("data-dir", dataDirectory), walDirectory.isEmpty() ? Optional.empty() : Optional.of(path("wal-dir", walDirectory)),
                 urls, bootstrap(values, cluster), timing, limits(values), storage(values), compaction, leases,
@@ -110,6 +113,21 @@ public final class Flags {
         } catch (FlagKind.Malformed malformed) {
             throw BadFlagException.refused("\"" + text + "\" is no duration");
         }
+    }
+
+    /**
+     * As {@link #duration}, but in any case, and it may begin with weeks and days: {@code 2w}, {@code 1d12h}.
+     *
+     * @throws BadFlagException the text is no duration
+     */
+    public static Duration durationWithDays(String text) {
+        Matcher parts = Pattern.compile("(?:(\\d{1,4})w(?:eeks?)?)?(?:(\\d{1,5})d(?:ays?)?)?(.*)", Pattern.DOTALL)
+                .matcher(text.replace(" ", "").toLowerCase(Locale.ROOT));
+        if (!parts.matches() || parts.group(1) == null && parts.group(2) == null) {
+            return duration(text.strip().toLowerCase(Locale.ROOT));
+        }
+        long days = (parts.group(1) == null ? 0 : 7 * Long.parseLong(parts.group(1))) + (parts.group(2) == null ? 0 : Long.parseLong(parts.group(2)));
+        return Duration.ofDays(days).plus(parts.group(3).isEmpty() ? Duration.ZERO : duration(parts.group(3)));
     }
 
     /** The value of {@code --tenon-compat}, which decides the defaults of other flags. */

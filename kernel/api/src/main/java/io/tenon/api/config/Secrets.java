@@ -1,5 +1,6 @@
 package io.tenon.api.config;
 
+import io.tenon.api.backup.BackupUrl;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -20,7 +21,7 @@ public final class Secrets {
 
     /** The value as it may be shown. */
     public static String shown(String flag, String value) {
-        return FLAGS.contains(flag) && !value.isEmpty() ? HIDDEN : value;
+        return FLAGS.contains(flag) && !value.isEmpty() || flag.equals("tenon-backup-url") && BackupUrl.hasCredentials(value) ? HIDDEN : value;
     }
 
     /** The value of an environment variable that sets no flag, as it may be shown: its name alone tells whether it is a password. */

@@ -44,7 +44,9 @@ public record DeletedGroup(long number, Instant time, long keys, ByteString pref
         HISTORY,
         /** In the recycle bin, all or some of them. */
         BIN,
-        /** Nowhere on this member. */
-        GONE
+        /** Neither on this member nor in its backup. */
+        GONE,
+        /** Only in the continuous backup. */
+        BACKUP
     }
 }

@@ -41,6 +41,22 @@ public interface KeyRecovery {
         return versions(key, most);
     }
 
+    /** Whether this member has a continuous backup, which has versions that the member no longer has. */
+    default boolean hasBackup() {
+        return false;
+    }
+
+    /**
+     * As {@link #versions(ByteString, int, Set)}, together with those in the continuous backup. Reading the backup may take minutes.
+     *
+     * @param progress gets a line about twice a second, on the calling thread
+     * @throws io.tenon.api.RefusedException there is no backup, or it cannot be read; the message says why
+     */
+    default List<KeyVersion> versionsWithBackup(ByteString key, int maxVersions, Set<VersionOption> options, Consumer<String> progress)
+            throws InterruptedException {
+        throw Refusal.of(StatusCode.UNIMPLEMENTED, "the deployed bundle history cannot read a backup; update it").asException();
+    }
+
     /**
      * Removes deleted keys from this member's recycle bin and records, or only finds out what that would do. The removal is durable on return. After a failure
      * or a crash the same call removes the rest. The keyspace is not changed.

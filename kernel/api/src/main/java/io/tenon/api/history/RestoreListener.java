@@ -8,6 +8,10 @@ public interface RestoreListener {
     /** Gets the state about twice a second. */
     void onProgress(RestoreResult soFar);
 
+    /** Gets a line about twice a second while a backup is read, before the first key. */
+    default void onReading(String progress) {
+    }
+
     /** Gets each selected key when its outcome is known. Two dry runs on the same state give the same order. */
     default void onItem(RestoreItem item) {
     }

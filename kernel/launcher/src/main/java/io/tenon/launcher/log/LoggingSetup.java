@@ -50,6 +50,9 @@ public final class LoggingSetup {
     private static final Set<String> CLIENT_ERRORS = Set.of("io.grpc.netty.NettyServerHandler", "io.grpc.netty.NettyServerStream",
             "org.eclipse.jetty.http.HttpParser", "org.eclipse.jetty.util.HostPort");
 
+    /** At lower levels than error, these write the headers of requests to S3, which have credentials. No command lowers their level. */
+    static final Set<String> WITH_CREDENTIALS = Set.of("software.amazon", "sun.net.www");
+
     private LoggingSetup() {
     }
 
@@ -191,6 +194,7 @@ public final class LoggingSetup {
         Logger root = logback.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
         root.setLevel(level);
         QUIET.forEach((name, quiet) -> logback.getLogger(name).setLevel(quiet.isGreaterOrEqual(level) ? quiet : level));
+        WITH_CREDENTIALS.forEach(name -> logback.getLogger(name).setLevel(Level.ERROR));
         CLIENT_ERRORS.forEach(name -> logback.getLogger(name).setLevel(chosen == LogChoice.Level.DEBUG ? Level.WARN : Level.ERROR));
         root.iteratorForAppenders().forEachRemaining(Appender::clearAllFilters);
         if (chosen.compareTo(LogChoice.Level.ERROR) > 0) {

@@ -28,6 +28,9 @@ public final class RuntimeLogLevels implements BiFunction<String, String, Map<St
 
     private static boolean set(LoggerContext logback, String name, String level) {
         boolean root = name.equalsIgnoreCase(ROOT);
+        if (LoggingSetup.WITH_CREDENTIALS.stream().anyMatch(name::startsWith)) {
+            return level.equals(INHERIT) || chosen(level).isPresent();
+        }
         if (level.equals(INHERIT) && !root) {
             logback.getLogger(name).setLevel(null);
             return true;

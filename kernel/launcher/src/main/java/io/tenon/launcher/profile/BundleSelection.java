@@ -1,5 +1,6 @@
 package io.tenon.launcher.profile;
 
+import io.tenon.api.backup.BackupUrl;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.deploy.BundleName;
 import io.tenon.launcher.profile.BundleSelection.ProfileException;
@@ -14,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -36,7 +38,9 @@ public final class BundleSelection {
      * Bundles that refuse what etcd accepts, or do nothing without their flags. They run if a flag or a profile names them, or if they are in the folder
      * {@code deploy}; {@value #ANY} does not match them.
      */
-    private static final Set<String> ONLY_BY_NAME = Set.of("delete-limit", "tracing", "backup");
+    private static final Set<String> ONLY_BY_NAME = Set.of("delete-limit", "tracing", "backup", "backup-directory", "backup-s3");
+    /** By the scheme of their URLs. */
+    private static final Map<String, String> BACKUP_TARGETS = Map.of("file", "backup-directory", "s3", "backup-s3");
     /** Callers are told so while no bundle provides these. Profiles that were written for an older image do not name the bundles. */
     private static final Set<String> DISPENSABLE = Set.of("the service io.tenon.api.comparison.MemberComparison",
             "the service io.tenon.api.history.KeyRecovery", "the service io.tenon.api.command.OperatorCommands");
@@ -95,6 +99,11 @@ public final class BundleSelection {
         }
         if (config.duration("tenon-snapshot-every").isPositive()) {
             bundles.add("backup");
+        }
+        if (!config.text("tenon-backup-url").isEmpty()) {
+            bundles.add("backup");
+            // The bundle of any other target is in the folder deploy.
+            Optional.ofNullable(BACKUP_TARGETS.get(BackupUrl.parse(config.text("tenon-backup-url")).getScheme())).ifPresent(bundles::add);
         }
         return bundles;
     }

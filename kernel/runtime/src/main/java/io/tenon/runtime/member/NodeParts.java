@@ -22,6 +22,7 @@ import io.tenon.runtime.member.proposal.RequestCodec;
 import io.tenon.runtime.member.proposal.RequestIds;
 import io.tenon.runtime.member.proposal.TimeoutCause;
 import io.tenon.runtime.member.snapshot.Snapshots;
+import io.tenon.runtime.member.storage.ChangeBuffer;
 import io.tenon.runtime.member.storage.EngineGenerations;
 import io.tenon.runtime.member.storage.StorageCoordinator;
 import io.tenon.spi.log.LogSession;
@@ -76,7 +77,8 @@ public final class NodeParts {
         long requestTimeoutNanos = config.timing().requestTimeout().toNanos();
         NodeConfig.Storage options = config.storage();
         storage = new StorageCoordinator(host, new StorageCoordinator.BatchLimits(options.batchInterval().toNanos(), options.batchLimit(), BATCH_BYTES,
-                Math.min(heapBytes / TAIL_SHARE_OF_HEAP, MAX_TAIL_BYTES)), this::runOnApplyLoop);
+                Math.min(heapBytes / TAIL_SHARE_OF_HEAP, MAX_TAIL_BYTES)), this::runOnApplyLoop,
+                new ChangeBuffer(identity, backupBufferBytes(config, heapBytes), environment.wallMillis()));
         messageRouter = new MessageRouter(this::sendSnapshot, this::peerUnreachable);
         // The rows count against the quota, not the space that the engine will reuse.
         QuotaGate quota = new QuotaGate(options.quotaBytes(), () -> storage.size().uncompressed().inUseBytes(),
@@ -92,9 +94,22 @@ public final class NodeParts {
         applyLoop = new ApplyLoop(machines, storage, pipeline, new ApplyLoop.Environment(session.applied(), requestTimeoutNanos, host, headers::of,
                 members -> peerAddresses.applied(members.members(), members.removed()), this::installSnapshot));
         applyLoop.onTick(_ -> quota.look());
+        applyLoop.onTick(storage.changes()::tick);
         storage.attach(session);
         snapshots = new Snapshots(new Snapshots.Dependencies(host, log, storage, machines, applyLoop, messageRouter, pipeline.consensus(),
                 environment.databaseFiles(), generations, onFailure));
+    }
+
+    /** 0 without a continuous backup. A flag may give it half of the heap at most. */
+    private static long backupBufferBytes(NodeConfig config, long heapBytes) {
+        if (config.text("tenon-backup-url").isEmpty()) {
+            return 0;
+        }
+        long asked = config.number("tenon-backup-buffer-bytes");
+        if (asked > heapBytes / 2) {
+            LOG.warn("--tenon-backup-buffer-bytes is limited to half of the heap bytes={} hint=\"raise TENON_HEAP\"", heapBytes / 2);
+        }
+        return asked > 0 ? Math.min(asked, heapBytes / 2) : Math.min(heapBytes / TAIL_SHARE_OF_HEAP, MAX_TAIL_BYTES);
     }
 
     private void runOnApplyLoop(Runnable work) {

@@ -49,6 +49,17 @@ final class KeyRecoverySlot implements KeyRecovery {
     }
 
     @Override
+    public boolean hasBackup() {
+        return slotQueue.provider().filter(KeyRecovery::hasBackup).isPresent();
+    }
+
+    @Override
+    public List<KeyVersion> versionsWithBackup(ByteString key, int maxVersions, Set<VersionOption> options, Consumer<String> progress)
+            throws InterruptedException {
+        return present().versionsWithBackup(key, maxVersions, options, progress);
+    }
+
+    @Override
     public PurgeResult purge(PurgeRequest request) throws InterruptedException {
         return present().purge(request);
     }

@@ -95,6 +95,21 @@ final class OperatorCommandsSlot implements OperatorCommands {
     }
 
     @Override
+    public String backups() throws InterruptedException {
+        return call(OperatorCommands::backups);
+    }
+
+    @Override
+    public String saveBackup() throws InterruptedException {
+        return call(OperatorCommands::saveBackup);
+    }
+
+    @Override
+    public String verifyBackup() throws InterruptedException {
+        return call(OperatorCommands::verifyBackup);
+    }
+
+    @Override
     public String bundles() throws InterruptedException {
         return call(OperatorCommands::bundles);
     }

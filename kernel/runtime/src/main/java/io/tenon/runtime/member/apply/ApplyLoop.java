@@ -306,6 +306,7 @@ public final class ApplyLoop implements Loop, CommitSink {
         applied = by;
         replacing = false;
         stale = true;
+        storage.beginChanges(by, () -> machines.keyspace().revision(), nowNanos);
         if (!paused) {
             tellLeadership();
         }
@@ -427,6 +428,9 @@ public final class ApplyLoop implements Loop, CommitSink {
         done += tasks.drain(Runnable::run, TASKS_A_STEP);
         int applying = 0;
         if (!stopped()) {
+            if (storage.changes().needsOrigin() && storage.attached()) {
+                storage.beginChanges(applied, () -> machines.keyspace().revision(), nowNanos);
+            }
             done += precheck.isIdle() ? 0 : precheck.step(request -> applier.refusalOfUser(applied, nowNanos, request));
             applying = applyCommitted();
             storage.sealIfDue(applied, nowNanos);
@@ -483,6 +487,7 @@ public final class ApplyLoop implements Loop, CommitSink {
             }
             applied = mark;
             appliedBytes += entry.data().size();
+            storage.changes().applied(mark);
         }
         return done;
     }

@@ -1,5 +1,6 @@
 package io.tenon.runtime.member.storage;
 
+import io.tenon.api.backup.ChangeFeed.StoreView;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.api.loop.LoopHost;
 import io.tenon.spi.state.Rows;
@@ -12,8 +13,10 @@ import io.tenon.spi.storage.EngineView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
  * Passes rows from the apply loop to the engine: collects them in an open batch, seals it when it is due, gives it to the engine's loop, and
@@ -28,7 +31,12 @@ public final class StorageCoordinator {
     /** Deletions that seal a batch. Fewer than other changes: new rows share pages, but each deletion may touch a page of its own. */
     private static final int MOST_DELETIONS = 1_000;
 
+    /** Limits of a batch that waits for the continuous backup: see {@link #awaitsBackup}. */
+    private static final long BACKUP_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final int MAX_WAITING_OPERATIONS = 100_000;
+
     private final LoopHost loops;
+    private final ChangeBuffer changes;
     private final StorageTimes times = new StorageTimes();
     private final BatchLimits limits;
     private final Consumer<Runnable> onApplyLoop;
@@ -44,6 +52,8 @@ public final class StorageCoordinator {
     private volatile EngineSize lastSize = new EngineSize(0, 0);
     private final AtomicLong sealedBytes = new AtomicLong();
     private long openSinceNanos;
+    /** When the open batch last did not wait for the continuous backup. */
+    private long freeAtNanos;
     private LogMark saved = LogMark.ZERO;
     /** Some rows of the entry at the applied mark are still missing. */
     private boolean incomplete;
@@ -60,6 +70,12 @@ public final class StorageCoordinator {
 
     /** @param onApplyLoop runs work of the engine's loop on the apply loop; never refuses */
     public StorageCoordinator(LoopHost loops, BatchLimits limits, Consumer<Runnable> onApplyLoop) {
+        this(loops, limits, onApplyLoop, ChangeBuffer.off());
+    }
+
+    /** @param changes gets every row, too */
+    public StorageCoordinator(LoopHost loops, BatchLimits limits, Consumer<Runnable> onApplyLoop, ChangeBuffer changes) {
+        this.changes = changes;
         this.loops = loops;
         this.limits = limits;
         this.onApplyLoop = onApplyLoop;
@@ -67,10 +83,25 @@ public final class StorageCoordinator {
 
     public void put(Bucket bucket, byte[] key, byte[] value) {
         open().put(bucket, key, value);
+        changes.put(bucket, key, value);
     }
 
     public void delete(Bucket bucket, byte[] key) {
         open().delete(bucket, key);
+        changes.delete(bucket, key);
+    }
+
+    /** The rows that a continuous backup has not released. Thread-safe. */
+    public ChangeBuffer changes() {
+        return changes;
+    }
+
+    /** The state was read from the engine, and nothing was applied since: the changes for a continuous backup begin here. */
+    public void beginChanges(LogMark applied, LongSupplier revision, long nowNanos) {
+        if (changes.isOn()) {
+            changes.begin(applied, revision.getAsLong(), openView(), nowNanos);
+            freeAtNanos = nowNanos;
+        }
     }
 
     /** All rows as they are now. */
@@ -147,6 +178,11 @@ public final class StorageCoordinator {
         MemTable open = open();
         if (open.isEmpty()) {
             openSinceNanos = nowNanos;
+            freeAtNanos = nowNanos;
+            return;
+        }
+        if (awaitsBackup(open, nowNanos)) {
+            openSinceNanos = nowNanos;
             return;
         }
         boolean due = nowNanos - openSinceNanos >= limits.batchNanos() || open.operations() >= limits.batchOps()
@@ -154,6 +190,19 @@ public final class StorageCoordinator {
         if (due && engine.isPresent() && engine.get().hasRoom()) {
             seal(applied, nowNanos);
         }
+    }
+
+    /**
+     * A compaction stays unsaved until the backup has the revisions that it removes: after a crash the log then brings them again. Entries are applied and
+     * answered meanwhile. The limits are for a target that does not answer.
+     */
+    private boolean awaitsBackup(MemTable open, long nowNanos) {
+        if (!changes.isBehindCompaction()) {
+            freeAtNanos = nowNanos;
+            return false;
+        }
+        return nowNanos - freeAtNanos < BACKUP_TIMEOUT_NANOS && open.operations() < MAX_WAITING_OPERATIONS
+                && open.sizeBytes() < Math.min(limits.batchBytes(), limits.mostTailBytes() / 2);
     }
 
     /** When {@link #sealIfDue} is due next if no rows come and the engine's queue does not change. */
@@ -243,6 +292,7 @@ public final class StorageCoordinator {
         engine.orElseThrow().submit(new EngineLoop.Task.Commit(open));
         segments.add(new MemTable());
         openSinceNanos = nowNanos;
+        freeAtNanos = nowNanos;
     }
 
     /** A view of what is saved, for restoring state; the caller closes it. */
@@ -310,6 +360,7 @@ public final class StorageCoordinator {
     public Optional<Detached> detach() {
         Optional<Detached> detached = engine.map(Detached::new);
         engine = Optional.empty();
+        changes.takeOrigin().ifPresent(StoreView::close);
         releaseSuperseded();
         view.ifPresent(SharedView::release);
         view = Optional.empty();

@@ -1,0 +1,2 @@
+/** A directory as the target of a continuous backup. */
+package io.tenon.backup.directory;

@@ -1,0 +1,28 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>io.tenon</groupId>
+    <artifactId>tenon-bundles</artifactId>
+    <version>0.1.0</version>
+    <relativePath>../pom.xml</relativePath>
+  </parent>
+
+  <artifactId>tenon-backup-s3</artifactId>
+  <name>Tenon bundle: backup-s3</name>
+  <description>Stores the objects of a continuous backup in S3 or a compatible server, with the SDK of AWS.</description>
+
+  <properties>
+    <!-- Not among the tools, so that it stops after the bundle backup, which uploads its last changes. -->
+    <bundle.name>io.tenon.backup.s3</bundle.name>
+  </properties>
+
+  <dependencies>
+    <!-- Embedded by bnd.bnd. STS is for the roles of Kubernetes service accounts and of profiles. -->
+    <dependency><groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>software.amazon.awssdk</groupId><artifactId>sts</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>software.amazon.awssdk</groupId><artifactId>url-connection-client</artifactId><scope>provided</scope></dependency>
+  </dependencies>
+</project>

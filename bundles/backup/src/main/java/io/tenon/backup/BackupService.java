@@ -1,0 +1,218 @@
+package io.tenon.backup;
+
+import com.google.protobuf.ByteString;
+import io.tenon.api.Slot;
+import io.tenon.api.backup.BackupStatus;
+import io.tenon.api.backup.Backups;
+import io.tenon.api.backup.ChangeFeed;
+import io.tenon.api.config.NodeConfig;
+import io.tenon.api.history.KeyVersion;
+import io.tenon.api.kv.KeyValues;
+import io.tenon.api.metrics.MetricSink;
+import io.tenon.api.metrics.MetricSource;
+import io.tenon.api.proposal.Proposals;
+import io.tenon.backup.archive.RecoveredState;
+import io.tenon.backup.archive.Recovery;
+import io.tenon.backup.archive.RecoveryPoint;
+import io.tenon.spi.backup.BackupTargetProvider;
+import io.tenon.spi.history.HistoryArchive;
+import io.tenon.spi.history.HistoryKeeper;
+import io.tenon.wire.mvccpb.KeyValue;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Instant;
+import java.util.Hashtable;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceRegistration;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferencePolicyOption;
+
+/** Runs the continuous backup, and offers it and the scheduled snapshots to the shell, the console and {@code history}. Thread-safe. */
+@Component(service = {Backups.class, HistoryArchive.class, MetricSource.class}, immediate = true)
+public final class BackupService implements Backups, HistoryArchive, HistoryKeeper, MetricSource {
+    private static final String NOT_CONFIGURED = "this member has no continuous backup: start it with --tenon-backup-url";
+
+    private final SnapshotSchedule schedule;
+    private final Optional<ContinuousBackup> continuous;
+    /** A recovery takes about 50 MiB of the heap, so those of operators take turns. */
+    private final Semaphore recoveries = new Semaphore(1, true);
+    private Optional<ServiceRegistration<HistoryKeeper>> keeper = Optional.empty();
+    @Reference(policyOption = ReferencePolicyOption.GREEDY)
+    private volatile List<BackupTargetProvider> providers = List.of();
+
+    @Activate
+    public BackupService(@Reference NodeConfig config, @Reference SnapshotSchedule schedule, @Reference(target = Slot.TARGET) ChangeFeed feed,
+                         @Reference(target = Slot.TARGET) Proposals proposals, @Reference(target = Slot.TARGET) KeyValues keys) {
+        this.schedule = schedule;
+        continuous = BackupSettings.of(config).map(settings -> new ContinuousBackup(settings, new MemberState(feed, proposals, keys, config.dataDirectory()),
+                () -> providers));
+    }
+
+    /** A keeper makes the keyspace check whether the member is behind, so there is none without a continuous backup. */
+    @Activate
+    void start(BundleContext bundles) {
+        if (continuous.isPresent()) {
+            keeper = Optional.of(bundles.registerService(HistoryKeeper.class, this, new Hashtable<>()));
+            continuous.get().start();
+        }
+    }
+
+    @Deactivate
+    void stop() {
+        keeper.ifPresent(ServiceRegistration::unregister);
+        keeper = Optional.empty();
+        continuous.ifPresent(ContinuousBackup::close);
+    }
+
+    @Override
+    public void advanced(News news) {
+        if (news.timing() == Timing.UNKNOWN) {
+            continuous.ifPresent(backup -> backup.lateUntil(news.revision()));
+        }
+    }
+
+    /** The feed has the rows, so no compaction waits. */
+    @Override
+    public CompletionStage<?> compacting(long revision) {
+        return CompletableFuture.completedStage(revision);
+    }
+
+    @Override
+    public void report(MetricSink sink) {
+        continuous.ifPresent(backup -> backup.report(sink));
+    }
+
+    @Override
+    public BackupStatus status() {
+        return new BackupStatus(continuous.map(ContinuousBackup::status), schedule.status());
+    }
+
+    @Override
+    public CompletionStage<String> save() {
+        Optional<CompletionStage<String>> base = continuous.map(backup -> backup.save().thenApply(file -> "saved a base at revision " + file.revision()));
+        Optional<CompletionStage<String>> snapshot = schedule.saveNow().map(saved -> saved.thenApply(file -> "saved the snapshot " + file));
+        return Stream.concat(base.stream(), snapshot.stream()).reduce((first, second) -> first.thenCombine(second, (one, other) -> one + ", and " + other))
+                .orElseGet(() -> CompletableFuture.failedStage(new IOException(NOT_CONFIGURED + ", or with --tenon-snapshot-every")));
+    }
+
+    @Override
+    public CompletionStage<String> verify() {
+        return continuous.map(backup -> backup.verify().thenCompose(result -> result.failure()
+                        .map(failure -> CompletableFuture.<String>failedStage(new IOException("the verification has failed: " + failure)))
+                        .orElseGet(() -> CompletableFuture.completedStage("all objects are intact, and the state recovered at revision "
+                                + result.point().revision() + " has the hash of this member's"))))
+                .orElseGet(() -> CompletableFuture.failedStage(new IOException(NOT_CONFIGURED)));
+    }
+
+    @Override
+    public boolean isConfigured() {
+        return continuous.isPresent();
+    }
+
+    @Override
+    public boolean covers(long firstRevision, long lastRevision) {
+        return continuous.stream().flatMap(backup -> backup.status().ranges().stream())
+                .anyMatch(range -> range.first().revision() <= firstRevision && lastRevision <= range.last().revision());
+    }
+
+    @Override
+    public Keys keysAt(long revision, ByteString prefix, Consumer<String> progress) throws IOException {
+        return open(progress, recovery -> recovery.stateAt(new RecoveryPoint.Revision(revision), prefix));
+    }
+
+    @Override
+    public Keys keysAt(Instant time, ByteString prefix, Consumer<String> progress) throws IOException {
+        return open(progress, recovery -> recovery.stateAt(new RecoveryPoint.Time(time), prefix));
+    }
+
+    @Override
+    public Keys deleted(HistoryArchive.Deletion deletion, Consumer<String> progress) throws IOException {
+        return open(progress, recovery -> recovery.deleted(deletion));
+    }
+
+    @Override
+    public List<KeyVersion> versions(ByteString key, int maxVersions, Consumer<String> progress) throws IOException {
+        awaitTurn(progress);
+        try {
+            return recovery(progress).versions(key, maxVersions);
+        } finally {
+            recoveries.release();
+        }
+    }
+
+    private Recovery recovery(Consumer<String> progress) throws IOException {
+        return continuous.orElseThrow(() -> new IOException(NOT_CONFIGURED)).recovery(progress);
+    }
+
+    private void awaitTurn(Consumer<String> progress) throws InterruptedIOException {
+        try {
+            while (!recoveries.tryAcquire(1, TimeUnit.SECONDS)) {
+                progress.accept("waiting for another command that reads the backup");
+            }
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("cancelled");
+        }
+    }
+
+    /** Recovers a state. */
+    private interface Reading {
+        RecoveredState from(Recovery recovery) throws IOException;
+    }
+
+    private Keys open(Consumer<String> progress, Reading reading) throws IOException {
+        awaitTurn(progress);
+        try {
+            return new RecoveredKeys(reading.from(recovery(progress)));
+        } catch (IOException | RuntimeException failure) {
+            recoveries.release();
+            throw failure;
+        }
+    }
+
+    /** Holds the turn of a recovery until it is closed. */
+    private final class RecoveredKeys implements Keys {
+        private final RecoveredState state;
+        private Optional<RecoveredState.Keys> keys = Optional.empty();
+        private boolean isClosed;
+
+        RecoveredKeys(RecoveredState state) {
+            this.state = state;
+        }
+
+        @Override
+        public Optional<Key> next() throws IOException {
+            if (keys.isEmpty()) {
+                keys = Optional.of(state.keys());
+            }
+            Optional<RecoveredState.Key> next = keys.get().next();
+            return next.isEmpty() ? Optional.empty() : Optional.of(new Key(KeyValue.parseFrom(next.get().kv()), next.get().deletedAgain()));
+        }
+
+        @Override
+        public List<String> warnings() {
+            return state.warnings();
+        }
+
+        @Override
+        public void close() throws IOException {
+            if (!isClosed) {
+                isClosed = true;
+                recoveries.release();
+                keys.ifPresent(RecoveredState.Keys::close);
+                state.close();
+            }
+        }
+    }
+}

@@ -1,0 +1,83 @@
+package io.tenon.backup;
+
+import io.tenon.backup.archive.BackupKey;
+import io.tenon.backup.archive.BackupStore;
+import io.tenon.backup.archive.FailureText;
+import io.tenon.spi.backup.BackupTarget;
+import io.tenon.spi.backup.BackupTargetProvider;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Opens the target with the bundle that provides its scheme at the moment, and reads the key. Thread-safe. */
+final class TargetConnection implements BackupStore.TargetSource, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(TargetConnection.class);
+
+    private final BackupSettings settings;
+    private final Supplier<List<BackupTargetProvider>> providers;
+    private final Object storeLock = new Object();
+    /** Guarded by this object. */
+    private Optional<Opened> opened = Optional.empty();
+    private volatile Optional<BackupStore> store = Optional.empty();
+    private volatile boolean isClosed;
+
+    private record Opened(BackupTargetProvider provider, BackupTarget target) {
+    }
+
+    TargetConnection(BackupSettings settings, Supplier<List<BackupTargetProvider>> providers) {
+        this.settings = settings;
+        this.providers = providers;
+    }
+
+    /** @throws IOException the key file cannot be used; nothing is uploaded without it */
+    BackupStore store() throws IOException {
+        synchronized (storeLock) {
+            if (store.isEmpty()) {
+                Optional<BackupKey> key = settings.keyFile().isPresent() ? Optional.of(BackupKey.read(settings.keyFile().get())) : Optional.empty();
+                store = Optional.of(new BackupStore(this, key));
+            }
+            if (isClosed) {
+                store.get().close();
+            }
+            return store.get();
+        }
+    }
+
+    @Override
+    public synchronized BackupTarget get() throws IOException {
+        if (isClosed) {
+            throw new InterruptedIOException("the bundle backup has stopped");
+        }
+        String scheme = settings.url().getScheme();
+        BackupTargetProvider provider = providers.get().stream().filter(one -> one.scheme().equals(scheme)).findFirst().orElseThrow(() -> new IOException(
+                "no running bundle provides targets of the scheme " + scheme + "; backup-s3 provides s3, and backup-directory provides directories"));
+        if (opened.filter(now -> now.provider.equals(provider)).isEmpty()) {
+            closeTarget();
+            opened = Optional.of(new Opened(provider, provider.open(settings.url())));
+        }
+        return opened.get().target;
+    }
+
+    private synchronized void closeTarget() {
+        try {
+            if (opened.isPresent()) {
+                opened.get().target.close();
+            }
+        } catch (IOException failure) {
+            LOG.warn("the target of the backup does not close error=\"{}\"", FailureText.of(failure));
+        }
+        opened = Optional.empty();
+    }
+
+    /** Cancels all calls. Does not block: a call may be opening the target. */
+    @Override
+    public void close() {
+        isClosed = true;
+        store.ifPresent(BackupStore::close);
+        Thread.ofPlatform().daemon().name("tenon-backup-close").start(this::closeTarget);
+    }
+}

@@ -1,0 +1,131 @@
+package io.tenon.backup;
+
+import io.tenon.api.backup.ChangeFeed.Backlog;
+import io.tenon.api.backup.ChangeFeed.Position;
+import io.tenon.api.backup.ChangeFeed.StoreView;
+import io.tenon.backup.archive.BackupFile;
+import io.tenon.backup.archive.BackupStore;
+import io.tenon.backup.archive.FileUpload;
+import io.tenon.backup.archive.KeyRows;
+import io.tenon.backup.archive.Timeline;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds the timeline that this member's history continues, or begins a new one. The id of a cluster does not decide that: a restored or recreated cluster with
+ * the same flags has the same id. Used by one thread; blocks.
+ */
+final class TimelineChoice {
+    private static final Logger LOG = LoggerFactory.getLogger(TimelineChoice.class);
+    /** Of the older timelines of the cluster's id, beside the remembered one. */
+    private static final int MAX_EXAMINED = 8;
+
+    private final MemberState member;
+    private final BackupSettings settings;
+
+    /** @param head the changes that end last; this member has applied them */
+    record Joined(Timeline timeline, BackupFile head) {
+    }
+
+    /** What this member's history says of the head of a timeline. */
+    private enum Relation {
+        /** The member has the same row in that revision. */
+        PROVEN,
+        /** Index, term and revision fit, and no row can be compared. */
+        POSSIBLE,
+        DIFFERENT
+    }
+
+    TimelineChoice(MemberState member, BackupSettings settings) {
+        this.member = member;
+        this.settings = settings;
+    }
+
+    Joined join(BackupStore store) throws IOException, InterruptedException {
+        Optional<Timeline.Name> remembered = remembered();
+        long clusterId = member.backlog().node().clusterId();
+        List<Timeline.Name> all = store.timelines();
+        List<Timeline.Name> own = all.reversed().stream().filter(name -> name.clusterId() == clusterId && name.keyId().equals(store.keyId())).toList();
+        List<Joined> candidates = new ArrayList<>();
+        for (Timeline.Name name : Stream.concat(own.stream().limit(MAX_EXAMINED), remembered.filter(own::contains).stream()).distinct().toList()) {
+            store.open(name).head().ifPresent(head -> candidates.add(new Joined(store.open(name), head)));
+        }
+        // After the listing: a head that this member lacks even then is not of its cluster.
+        member.catchUp();
+        Optional<Joined> chosen = Optional.empty();
+        for (Joined candidate : candidates) {
+            Relation relation = relation(candidate.head.end());
+            Timeline.Name name = candidate.timeline.name();
+            if (relation == Relation.PROVEN) {
+                chosen = Optional.of(candidate);
+                break;
+            }
+            if (relation == Relation.POSSIBLE && (name.equals(own.getFirst()) || remembered.equals(Optional.of(name)))) {
+                chosen = Optional.of(candidate);
+            }
+        }
+        Joined joined = chosen.isPresent() ? chosen.get() : begin(store, store.nextName(clusterId, all));
+        if (!remembered.equals(Optional.of(joined.timeline.name()))) {
+            Files.writeString(settings.createFolder().resolve("timeline"), joined.timeline.name() + "\n");
+        }
+        return joined;
+    }
+
+    /** It is only a hint, so a file that a crash has left empty does no harm. */
+    private Optional<Timeline.Name> remembered() throws IOException {
+        Path file = settings.folder().resolve("timeline");
+        return Files.exists(file) ? Timeline.Name.parse(Files.readString(file, StandardCharsets.ISO_8859_1).strip()) : Optional.empty();
+    }
+
+    private Relation relation(Position head) throws InterruptedException {
+        Position applied = member.backlog().applied();
+        if (head.index() > applied.index() || head.term() > applied.term() || head.revision() > applied.revision()) {
+            return Relation.DIFFERENT;
+        }
+        Optional<Position> own = member.feed().position(head.index());
+        if (own.isPresent() ? !own.get().mayEqual(head) : head.revision() > member.backlog().start().revision()) {
+            return Relation.DIFFERENT;
+        }
+        if (head.anchor() == 0) {
+            return Relation.POSSIBLE;
+        }
+        if (own.isPresent() && own.get().anchor() != 0) {
+            return Relation.PROVEN;
+        }
+        try (StoreView view = member.view()) {
+            int anchor = KeyRows.anchor(view.rows(), head.revision());
+            if (anchor == head.anchor()) {
+                return Relation.PROVEN;
+            }
+            return anchor == 0 && KeyRows.compactRevision(view.rows()) >= head.revision() ? Relation.POSSIBLE : Relation.DIFFERENT;
+        }
+    }
+
+    private Joined begin(BackupStore store, Timeline.Name name) throws IOException, InterruptedException {
+        Timeline timeline = store.open(name);
+        // The folder has files if its entry in the list of timelines was removed, or is about to be written by another member.
+        Optional<BackupFile> unlisted = timeline.head();
+        if (unlisted.isPresent()) {
+            store.announce(name);
+            return join(store);
+        }
+        Backlog backlog = member.backlog();
+        BackupFile head;
+        try (StoreView view = member.view()) {
+            BackupFile.State state = MemberState.stateOf(view, backlog.applied().index());
+            head = new FileUpload(timeline).marker(BackupFile.draft(BackupFile.Kind.START, state.position().index(), state, backlog.node().memberId()),
+                    "the timeline began again");
+        }
+        store.announce(name);
+        LOG.info("began a new timeline of the backup timeline={} revision={}", name, head.revision());
+        return new Joined(timeline, head);
+    }
+}

@@ -1,0 +1,127 @@
+package io.tenon.backup.archive;
+
+import io.tenon.spi.backup.BackupTarget;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.zip.CRC32C;
+import javax.crypto.Cipher;
+import net.jpountz.lz4.LZ4Exception;
+import net.jpountz.lz4.LZ4Factory;
+import org.slf4j.LoggerFactory;
+
+/** Compresses, encrypts and checksums the content of an object. The name is part of what is checked, so an object is valid only in its place. One thread. */
+final class ObjectCodec {
+    static final byte FORMAT = 1;
+    private static final byte[] MAGIC = {'T', 'N', 'B', 'K'};
+    private static final byte PLAIN = 0;
+    private static final byte AES_GCM = 1;
+    /** Magic, format, cipher, and the length of the records. */
+    private static final int HEADER_BYTES = 10;
+    private static final int SALT_BYTES = 32;
+    private static final int TAG_BYTES = 16;
+    private static final SecureRandom RANDOM = new SecureRandom();
+    private static final LZ4Factory LZ4 = loadLz4();
+
+    private final Optional<BackupKey> key;
+    private byte[] compressed = new byte[0];
+
+    ObjectCodec(Optional<BackupKey> key) {
+        this.key = key;
+    }
+
+    /** The native code is four times as fast as the Java code. LZ4's own loader would unpack it into the temp folder. */
+    @SuppressWarnings("restricted") // Native access is checked first.
+    private static LZ4Factory loadLz4() {
+        try {
+            if (ObjectCodec.class.getModule().isNativeAccessEnabled()) {
+                System.loadLibrary("lz4-java");
+                return LZ4Factory.nativeInstance();
+            }
+        } catch (LinkageError | AssertionError | UnsupportedOperationException unavailable) {
+            LoggerFactory.getLogger(ObjectCodec.class).info("compressing in Java, since the native LZ4 library cannot be loaded error=\"{}\"",
+                    unavailable.toString());
+        }
+        return LZ4Factory.safeInstance();
+    }
+
+    byte[] encode(String name, byte[] records, int length) throws IOException {
+        if (length > BackupTarget.MAX_OBJECT_BYTES / 2) {
+            throw new IOException("a value of about " + length + " bytes is too large for the backup");
+        }
+        int maxBytes = LZ4.fastCompressor().maxCompressedLength(length);
+        compressed = compressed.length < maxBytes ? new byte[maxBytes + maxBytes / 8] : compressed;
+        int payloadBytes = LZ4.fastCompressor().compress(records, 0, length, compressed, 0, maxBytes);
+        ByteBuffer object = ByteBuffer.allocate(HEADER_BYTES + (key.isPresent() ? SALT_BYTES + TAG_BYTES : 0) + payloadBytes + Integer.BYTES);
+        object.put(MAGIC).put(FORMAT).put(key.isPresent() ? AES_GCM : PLAIN).putInt(length);
+        if (key.isPresent()) {
+            byte[] salt = new byte[SALT_BYTES];
+            RANDOM.nextBytes(salt);
+            object.put(salt);
+            try {
+                cipher(Cipher.ENCRYPT_MODE, name, object.array()).doFinal(compressed, 0, payloadBytes, object.array(), object.position());
+            } catch (GeneralSecurityException missing) {
+                throw new IllegalStateException("this Java cannot encrypt with AES-GCM", missing);
+            }
+        } else {
+            object.put(compressed, 0, payloadBytes);
+        }
+        return object.putInt(object.capacity() - Integer.BYTES, checksum(name, object.array())).array();
+    }
+
+    private Cipher cipher(int mode, String name, byte[] object) throws GeneralSecurityException {
+        Cipher cipher = key.orElseThrow().cipher(mode, Arrays.copyOfRange(object, HEADER_BYTES, HEADER_BYTES + SALT_BYTES));
+        cipher.updateAAD(name.getBytes(StandardCharsets.UTF_8));
+        cipher.updateAAD(object, 0, HEADER_BYTES);
+        return cipher;
+    }
+
+    private static int checksum(String name, byte[] object) {
+        CRC32C crc = new CRC32C();
+        crc.update(name.getBytes(StandardCharsets.UTF_8));
+        crc.update(object, 0, object.length - Integer.BYTES);
+        return (int) crc.getValue();
+    }
+
+    /** Returns the records. */
+    byte[] decode(String name, byte[] object) throws IOException {
+        ByteBuffer bytes = ByteBuffer.wrap(object);
+        int overheadBytes = HEADER_BYTES + Integer.BYTES;
+        if (object.length < overheadBytes || bytes.getInt(object.length - Integer.BYTES) != checksum(name, object)) {
+            throw new BadObjectException(name, "is truncated or changed: its checksum does not match");
+        }
+        if (!Arrays.equals(object, 0, MAGIC.length, MAGIC, 0, MAGIC.length) || object[MAGIC.length] != FORMAT) {
+            throw new IOException("the object " + name + " has format " + object[MAGIC.length] + ", which needs a later version of Tenon");
+        }
+        // An unencrypted object in an encrypted backup could come from anyone who may write to the target.
+        if (object[MAGIC.length + 1] != (key.isPresent() ? AES_GCM : PLAIN)) {
+            throw new BadObjectException(name, "is not encrypted as its timeline is");
+        }
+        int length = bytes.getInt(HEADER_BYTES - Integer.BYTES);
+        try {
+            if (key.isEmpty()) {
+                return decompress(ByteBuffer.wrap(object, HEADER_BYTES, object.length - overheadBytes), length);
+            }
+            Cipher cipher = cipher(Cipher.DECRYPT_MODE, name, object);
+            return decompress(ByteBuffer.wrap(cipher.doFinal(object, HEADER_BYTES + SALT_BYTES, object.length - overheadBytes - SALT_BYTES)), length);
+        } catch (GeneralSecurityException | IllegalArgumentException | IndexOutOfBoundsException | LZ4Exception forged) {
+            throw new BadObjectException(name, "was changed: it cannot be " + (key.isPresent() ? "decrypted" : "decompressed"));
+        }
+    }
+
+    private static byte[] decompress(ByteBuffer payload, int length) {
+        // LZ4 makes at most 255 bytes of one.
+        if (length < 0 || length > BackupTarget.MAX_OBJECT_BYTES / 2 || length > 256L * payload.remaining()) {
+            throw new LZ4Exception("wrong length");
+        }
+        byte[] records = new byte[length];
+        if (LZ4.safeDecompressor().decompress(payload.array(), payload.position(), payload.remaining(), records, 0, length) != length) {
+            throw new LZ4Exception("wrong length");
+        }
+        return records;
+    }
+}

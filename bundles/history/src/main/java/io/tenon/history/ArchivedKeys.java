@@ -1,0 +1,64 @@
+package io.tenon.history;
+
+import com.google.protobuf.ByteString;
+import io.tenon.api.Refusal;
+import io.tenon.api.StatusCode;
+import io.tenon.spi.history.HistoryArchive;
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** The keys of a restore that come from the continuous backup. Used once, by one thread; blocks. */
+final class ArchivedKeys implements KeyRestorer.KeySource, Closeable {
+    private final HistoryArchive.Keys keys;
+    private final Predicate<ByteString> isDeletedLater;
+    private long count;
+
+    /** A call of the backup. */
+    @FunctionalInterface
+    interface Reading<T> {
+        T read() throws IOException;
+    }
+
+    /** @param isDeletedLater finds the deletions that the backup does not have yet */
+    ArchivedKeys(Reading<HistoryArchive.Keys> opening, Predicate<ByteString> isDeletedLater) throws InterruptedException {
+        keys = read(opening);
+        this.isDeletedLater = isDeletedLater;
+    }
+
+    /** @throws io.tenon.api.RefusedException the backup cannot be read, or lacks that state; the message says why */
+    static <T> T read(Reading<T> reading) throws InterruptedException {
+        try {
+            return reading.read();
+        } catch (IOException failure) {
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            }
+            throw Refusal.of(StatusCode.OUT_OF_RANGE, "this member no longer has that state, and its backup does not provide it: " + failure.getMessage())
+                    .asException();
+        }
+    }
+
+    @Override
+    public Optional<KeyRestorer.WantedKey> next() throws InterruptedException {
+        Optional<HistoryArchive.Key> next = read(keys::next);
+        count += next.isPresent() ? 1 : 0;
+        return next.map(key -> new KeyRestorer.WantedKey(key.kv(), () -> key.deletedAgain() || isDeletedLater.test(key.kv().getKey())));
+    }
+
+    /** The keys so far. */
+    long count() {
+        return count;
+    }
+
+    List<String> warnings() {
+        return keys.warnings();
+    }
+
+    @Override
+    public void close() throws IOException {
+        keys.close();
+    }
+}

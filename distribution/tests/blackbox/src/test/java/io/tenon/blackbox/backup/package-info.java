@@ -1,0 +1,2 @@
+/** The continuous backup of whole servers. */
+package io.tenon.blackbox.backup;

@@ -1,0 +1,63 @@
+package io.tenon.spi.history;
+
+import com.google.protobuf.ByteString;
+import io.tenon.api.history.KeyVersion;
+import io.tenon.wire.mvccpb.KeyValue;
+import java.io.Closeable;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.osgi.annotation.versioning.ProviderType;
+
+/**
+ * Past states of the keyspace that the member no longer has. A service of the bundle {@code backup}, which {@code history} collects. Thread-safe. Methods read
+ * the backup and may block for minutes; an interrupt ends them with an {@link java.io.InterruptedIOException}. The message of any other {@link IOException} is
+ * for the operator, and names the gap or the object. Each {@code progress} gets a line about twice a second, on the calling thread.
+ */
+@ProviderType
+public interface HistoryArchive {
+
+    /** False if this member has no continuous backup. Does not block. */
+    boolean isConfigured();
+
+    /** Whether the backup is known to have every revision from the first to the last of these. Does not block. */
+    boolean covers(long firstRevision, long lastRevision);
+
+    /** The keys with a prefix at a revision. */
+    Keys keysAt(long revision, ByteString prefix, Consumer<String> progress) throws IOException;
+
+    /** The keys with a prefix at a time. */
+    Keys keysAt(Instant time, ByteString prefix, Consumer<String> progress) throws IOException;
+
+    /** The keys of a deletion, each with the value that it had before the deletion removed it for the last time. */
+    Keys deleted(Deletion deletion, Consumer<String> progress) throws IOException;
+
+    /** The newest versions of a key, newest first and without their changes. The list ends when its values add up to 16 MiB. */
+    List<KeyVersion> versions(ByteString key, int maxVersions, Consumer<String> progress) throws IOException;
+
+    /** Deletions of keys that belong together, from the first to the last revision. */
+    record Deletion(long firstRevision, long lastRevision, Members members) {
+    }
+
+    /** Tells the keys of a deletion from others that were deleted in the same revisions. */
+    @FunctionalInterface
+    interface Members {
+        boolean contains(long revision, ByteString key);
+    }
+
+    /** Keys in no defined order. Used by one thread. */
+    interface Keys extends Closeable {
+
+        /** Empty at the end. */
+        Optional<Key> next() throws IOException;
+
+        /** Sentences on what is not exact. */
+        List<String> warnings();
+    }
+
+    /** @param deletedAgain a later deletion has removed the key again; false for the keys of a past state */
+    record Key(KeyValue kv, boolean deletedAgain) {
+    }
+}

@@ -1,0 +1,246 @@
+package io.tenon.runtime.member.storage;
+
+import io.tenon.api.backup.ChangeFeed.Backlog;
+import io.tenon.api.backup.ChangeFeed.Entry;
+import io.tenon.api.backup.ChangeFeed.Position;
+import io.tenon.api.backup.ChangeFeed.Row;
+import io.tenon.api.backup.ChangeFeed.StoreView;
+import io.tenon.api.cluster.NodeIdentity;
+import io.tenon.api.consensus.LogMark;
+import io.tenon.spi.storage.Bucket;
+import io.tenon.spi.storage.EngineView;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentNavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
+
+/**
+ * The rows of applied entries that a continuous backup has not released yet: see {@link io.tenon.api.backup.ChangeFeed}. It refers to the arrays that the
+ * engine gets, so it copies no value. The apply loop adds entries; the methods of that contract are thread-safe.
+ */
+public final class ChangeBuffer {
+    /** Of the heap, beside keys and values. */
+    private static final int ENTRY_BYTES = 200;
+    private static final int ROW_BYTES = 80;
+    /** A view keeps the engine from reusing space, and the bundle that takes it may be missing. */
+    private static final long ORIGIN_TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final byte[] SCHEDULED_COMPACTION = "scheduledCompactRev".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] FINISHED_COMPACTION = "finishedCompactRev".getBytes(StandardCharsets.US_ASCII);
+
+    private final NodeIdentity node;
+    private final long maxBytes;
+    private final LongSupplier wallMillis;
+    /** By index; all follow {@link #start}, except one that is being dropped. */
+    private final ConcurrentNavigableMap<Long, Recorded> entries = new ConcurrentSkipListMap<>();
+    private final AtomicLong sizeBytes = new AtomicLong();
+    private final AtomicReference<Optional<StoreView>> origin = new AtomicReference<>(Optional.empty());
+    /** Changed with the lock of this object, before the entry leaves {@link #entries}. Empty until {@link #begin}. */
+    private volatile Optional<Recorded> start = Optional.empty();
+    /** Written after the entry was added. */
+    private volatile LogMark applied = LogMark.ZERO;
+    private volatile long releasedRevision;
+    private volatile long compactedRevision;
+
+    // Owned by the apply loop.
+    private final List<Row> rows = new ArrayList<>();
+    private long rowsBytes;
+    private Optional<Row> anchorRow = Optional.empty();
+    private long revision;
+    private long lastIndex;
+    private long originNanos;
+
+    /** @param anchorRow the first row of the entry's revision, which an earlier entry may have written */
+    private record Recorded(Entry entry, Optional<Row> anchorRow, long sizeBytes) {
+
+        Position at(long index, long term) {
+            return new Position(index, term, entry.revision(), anchorRow.map(row -> Position.anchorOf(row.key(), row.value().orElseThrow())).orElse(0));
+        }
+
+        Recorded withoutRows() {
+            return new Recorded(new Entry(entry.index(), entry.term(), entry.revision(), entry.epochMillis(), List.of()), anchorRow, 0);
+        }
+    }
+
+    /** @param maxBytes 0 if the node has no continuous backup: then nothing is recorded */
+    public ChangeBuffer(NodeIdentity node, long maxBytes, LongSupplier wallMillis) {
+        this.node = node;
+        this.maxBytes = maxBytes;
+        this.wallMillis = wallMillis;
+    }
+
+    /** A buffer that records nothing. */
+    public static ChangeBuffer off() {
+        return new ChangeBuffer(new NodeIdentity(0, 0), 0, () -> 0);
+    }
+
+    boolean isOn() {
+        return maxBytes > 0;
+    }
+
+    /** True until the first {@link #begin}. */
+    public boolean needsOrigin() {
+        return isOn() && start.isEmpty();
+    }
+
+    /**
+     * Drops all entries, because the state was read from a store.
+     *
+     * @param view of that store; this closes it
+     */
+    void begin(LogMark mark, long keyspaceRevision, EngineView view, long nowNanos) {
+        long nowMillis = wallMillis.getAsLong();
+        rows.clear();
+        rowsBytes = 0;
+        anchorRow = Optional.empty();
+        revision = keyspaceRevision;
+        lastIndex = mark.index();
+        originNanos = nowNanos;
+        origin.getAndSet(Optional.of(new StoreView(new Position(mark.index(), mark.term(), revision, 0), nowMillis, view))).ifPresent(StoreView::close);
+        synchronized (this) {
+            start = Optional.of(new Recorded(new Entry(mark.index(), mark.term(), revision, nowMillis, List.of()), Optional.empty(), 0));
+            entries.clear();
+            sizeBytes.set(0);
+        }
+        applied = mark;
+    }
+
+    void put(Bucket bucket, byte[] key, byte[] value) {
+        if (!isOn() || !bucket.isEtcds() || bucket == Bucket.META && Arrays.equals(key, FINISHED_COMPACTION)) {
+            return;
+        }
+        Row row = new Row(bucket, key, Optional.of(value));
+        if (bucket == Bucket.KEY && ByteBuffer.wrap(key).getLong() != revision) {
+            revision = ByteBuffer.wrap(key).getLong();
+            anchorRow = Optional.of(row);
+        } else if (bucket == Bucket.META && Arrays.equals(key, SCHEDULED_COMPACTION)) {
+            compactedRevision = ByteBuffer.wrap(value).getLong();
+        }
+        add(row, key.length + value.length);
+    }
+
+    void delete(Bucket bucket, byte[] key) {
+        if (isOn() && bucket.isEtcds() && bucket != Bucket.KEY) {
+            add(new Row(bucket, key, Optional.empty()), key.length);
+        }
+    }
+
+    private void add(Row row, long bytes) {
+        rows.add(row);
+        rowsBytes += ROW_BYTES + bytes;
+    }
+
+    /** The rows since the last call belong to this entry. */
+    public void applied(LogMark mark) {
+        if (!isOn()) {
+            return;
+        }
+        if (!rows.isEmpty()) {
+            Entry entry = new Entry(mark.index(), mark.term(), revision, wallMillis.getAsLong(), List.copyOf(rows));
+            entries.put(mark.index(), new Recorded(entry, anchorRow, ENTRY_BYTES + rowsBytes));
+            sizeBytes.addAndGet(ENTRY_BYTES + rowsBytes);
+            lastIndex = mark.index();
+            rows.clear();
+            rowsBytes = 0;
+        }
+        applied = mark;
+        boolean dropped = true;
+        while (dropped && sizeBytes.get() > maxBytes) {
+            dropped = dropOldest(mark.index());
+        }
+    }
+
+    /** False if no entry up to that index is left. */
+    private synchronized boolean dropOldest(long maxIndex) {
+        Map.Entry<Long, Recorded> oldest = entries.firstEntry();
+        if (oldest == null || oldest.getKey() > maxIndex) {
+            return false;
+        }
+        start = Optional.of(oldest.getValue().withoutRows());
+        entries.remove(oldest.getKey());
+        sizeBytes.addAndGet(-oldest.getValue().sizeBytes);
+        return true;
+    }
+
+    /**
+     * True if a compaction was applied whose revisions are not all released. If the engine saved it and the process then ended, these revisions would be
+     * neither in the store nor in the backup.
+     */
+    boolean isBehindCompaction() {
+        return compactedRevision > releasedRevision;
+    }
+
+    /** Closes a view that was not taken in time. */
+    public void tick(long nowNanos) {
+        if (isOn() && nowNanos - originNanos > ORIGIN_TIMEOUT_NANOS) {
+            takeOrigin().ifPresent(StoreView::close);
+        }
+    }
+
+    /** The position of a view that is opened now. Called on the apply loop. */
+    public Position lastChange() {
+        return new Position(lastIndex, applied.term(), revision, anchorRow.map(row -> Position.anchorOf(row.key(), row.value().orElseThrow())).orElse(0));
+    }
+
+    public long nowMillis() {
+        return wallMillis.getAsLong();
+    }
+
+    public Optional<StoreView> takeOrigin() {
+        return origin.getAndSet(Optional.empty());
+    }
+
+    public Optional<Backlog> backlog() {
+        LogMark mark = applied;
+        Map.Entry<Long, Recorded> last = entries.floorEntry(mark.index());
+        Map.Entry<Long, Recorded> oldest = entries.firstEntry();
+        return start.map(first -> {
+            Position begin = first.at(first.entry.index(), first.entry.term());
+            Position end = mark.index() <= begin.index() ? begin
+                    : (last == null || last.getKey() < begin.index() ? first : last.getValue()).at(mark.index(), mark.term());
+            long bytes = sizeBytes.get();
+            return new Backlog(node, begin, end, bytes, oldest == null ? 0 : oldest.getValue().entry.epochMillis(),
+                    bytes > maxBytes / 2 || isBehindCompaction());
+        });
+    }
+
+    public Optional<Position> position(long index) {
+        if (index > applied.index()) {
+            return Optional.empty();
+        }
+        Map.Entry<Long, Recorded> found = entries.floorEntry(index);
+        return start.filter(first -> first.entry.index() <= index)
+                .map(first -> found == null || found.getKey() < first.entry.index() ? first : found.getValue()).map(one -> one.at(index, one.entry.term()));
+    }
+
+    public Optional<List<Entry>> read(long afterIndex, long maxReadBytes) {
+        List<Entry> found = new ArrayList<>();
+        long bytes = 0;
+        for (Recorded next : entries.tailMap(afterIndex, false).values()) {
+            if (bytes >= maxReadBytes) {
+                break;
+            }
+            found.add(next.entry);
+            bytes += next.sizeBytes;
+        }
+        // Read last: an entry that was dropped meanwhile has moved the start before.
+        return start.filter(first -> first.entry.index() <= afterIndex).map(_ -> found);
+    }
+
+    public void release(long index) {
+        // The lock is taken for each entry, so that the apply loop does not wait for all of them.
+        boolean dropped = true;
+        while (dropped) {
+            dropped = dropOldest(index);
+        }
+        position(Math.min(index, applied.index())).ifPresent(released -> releasedRevision = Math.max(releasedRevision, released.revision()));
+    }
+}

@@ -1,0 +1,104 @@
+package io.tenon.runtime.member.storage;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.tenon.api.backup.ChangeFeed;
+import io.tenon.api.backup.ChangeFeed.Backlog;
+import io.tenon.api.backup.ChangeFeed.Position;
+import io.tenon.api.cluster.NodeIdentity;
+import io.tenon.api.consensus.LogMark;
+import io.tenon.spi.storage.Bucket;
+import io.tenon.spi.storage.EngineView;
+import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class ChangeBufferTest {
+    private static final int VALUE_BYTES = 1_000;
+
+    private final ChangeBuffer buffer = new ChangeBuffer(new NodeIdentity(1, 2), 10_000, () -> 5);
+    private final AtomicInteger closedViews = new AtomicInteger();
+
+    @BeforeEach
+    void begin() {
+        buffer.begin(new LogMark(1, 10), 100, view(), 0);
+    }
+
+    /** Only its end is of interest. */
+    private EngineView view() {
+        return (EngineView) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {EngineView.class}, (_, _, _) -> closedViews.incrementAndGet());
+    }
+
+    private static byte[] rowKey(long revision) {
+        return ByteBuffer.allocate(17).putLong(revision).put((byte) '_').array();
+    }
+
+    private void put(long index, long revision) {
+        buffer.put(Bucket.KEY, rowKey(revision), new byte[VALUE_BYTES]);
+        buffer.applied(new LogMark(1, index));
+    }
+
+    private Optional<List<Long>> indexesAfter(long index) {
+        return buffer.read(index, Long.MAX_VALUE).map(entries -> entries.stream().map(ChangeFeed.Entry::index).toList());
+    }
+
+    @Test
+    void entriesWithoutReplicatedRowsAreNotRecorded() {
+        put(11, 101);
+        buffer.delete(Bucket.KEY, rowKey(50));
+        buffer.put(Bucket.TENON_V2, new byte[1], new byte[1]);
+        buffer.put(Bucket.META, "finishedCompactRev".getBytes(StandardCharsets.US_ASCII), rowKey(50));
+        buffer.applied(new LogMark(1, 12));
+        buffer.delete(Bucket.LEASE, new byte[8]);
+        buffer.applied(new LogMark(1, 13));
+        assertEquals(Optional.of(List.of(11L, 13L)), indexesAfter(10));
+        assertEquals(new Position(12, 1, 101, Position.anchorOf(rowKey(101), new byte[VALUE_BYTES])), buffer.position(12).orElseThrow());
+        assertEquals(Optional.empty(), buffer.position(14));
+    }
+
+    @Test
+    void oldestEntriesAreDroppedAtTheLimitAndMissed() {
+        LongStream.rangeClosed(1, 20).forEach(number -> put(10 + number, 100 + number));
+        Backlog backlog = buffer.backlog().orElseThrow();
+        assertTrue(backlog.sizeBytes() <= 10_000 && backlog.isUrgent(), backlog.toString());
+        assertEquals(Optional.empty(), indexesAfter(backlog.start().index() - 1));
+        assertEquals(Optional.of(LongStream.rangeClosed(backlog.start().index() + 1, 30).boxed().toList()), indexesAfter(backlog.start().index()));
+    }
+
+    @Test
+    void compactionIsAwaitedUntilItsRevisionIsReleased() {
+        put(11, 101);
+        put(12, 102);
+        buffer.put(Bucket.META, "scheduledCompactRev".getBytes(StandardCharsets.US_ASCII), rowKey(102));
+        buffer.applied(new LogMark(1, 13));
+        buffer.release(11);
+        assertTrue(buffer.isBehindCompaction());
+        buffer.release(12);
+        assertFalse(buffer.isBehindCompaction());
+    }
+
+    @Test
+    void snapshotDropsTheEntriesAndClosesTheOldOrigin() {
+        put(11, 101);
+        buffer.begin(new LogMark(2, 50), 130, view(), 0);
+        assertEquals(Optional.empty(), indexesAfter(11));
+        assertEquals(1, closedViews.get());
+        assertEquals(new Position(50, 2, 130, 0), buffer.takeOrigin().orElseThrow().position());
+    }
+
+    @Test
+    void originThatIsNotTakenIsClosed() {
+        buffer.tick(TimeUnit.MINUTES.toNanos(2));
+        assertEquals(1, closedViews.get());
+        assertEquals(Optional.empty(), buffer.takeOrigin());
+    }
+}
