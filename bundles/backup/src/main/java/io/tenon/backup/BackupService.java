@@ -201,6 +201,11 @@ public final class BackupService implements Backups, HistoryArchive, HistoryKeep
         }
 
         @Override
+        public long revision() {
+            return state.point().revision();
+        }
+
+        @Override
         public List<String> warnings() {
             return state.warnings();
         }

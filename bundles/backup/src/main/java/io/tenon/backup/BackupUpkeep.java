@@ -55,6 +55,8 @@ final class BackupUpkeep {
     private Optional<BackupFile> keptBase = Optional.empty();
     /** The newest base and the changes after it do not give the member's state. */
     private boolean needsRepair;
+    private boolean hasSavedLast;
+    private final RetentionClock clock = new RetentionClock();
 
     /** What the threads of the backup provide. */
     interface Host {
@@ -111,15 +113,33 @@ final class BackupUpkeep {
         try {
             BackupFile head = joined().head();
             refresh(head);
-            boolean lacksBase = catalog.orElseThrow().recoverableIndex() < catalogHeadIndex;
-            if (uploader.isUploader() ? lacksBase || needsRepair || isBaseDue(head) : lacksBase && isOlder(head.point().time(), UPLOADER_TIMEOUT)) {
+            if (uploader.isUploader()) {
+                // First, because a full target takes no base before; and a target that refuses deletions still gets bases.
+                try {
+                    removeOld();
+                } finally {
+                    saveOrVerify(head);
+                }
+            } else if (lacksBase() && isOlder(head.point().time(), UPLOADER_TIMEOUT)) {
                 save();
-            } else if (uploader.isUploader() && !removeOld() && isVerificationDue()) {
-                verify(verification.flatMap(BackupStatus.Verification::failure).isPresent() ? Scope.ALL_OBJECTS : Scope.CURRENT_STATE);
             }
         } finally {
             activity = Optional.empty();
         }
+    }
+
+    /** If both are due they take turns, so that one which takes long or fails does not starve the other. */
+    private void saveOrVerify(BackupFile head) throws IOException, InterruptedException {
+        hasSavedLast = lacksBase() || needsRepair || isBaseDue(head) && !(hasSavedLast && isVerificationDue());
+        if (hasSavedLast) {
+            save();
+        } else if (isVerificationDue()) {
+            verify(verification.flatMap(BackupStatus.Verification::failure).isPresent() ? Scope.ALL_OBJECTS : Scope.CURRENT_STATE);
+        }
+    }
+
+    private boolean lacksBase() {
+        return catalog.orElseThrow().recoverableIndex() < catalogHeadIndex;
     }
 
     private TimelineChoice.Joined joined() throws IOException {
@@ -136,10 +156,9 @@ final class BackupUpkeep {
             listAll();
             return;
         }
-        boolean lacksBase = catalog.get().recoverableIndex() < catalogHeadIndex;
         if (uploader.gapIndex() > catalogHeadIndex) {
             listAll();
-        } else if (lacksBase ? isOlder(updated, BASE_POLL_INTERVAL) : head.index() != catalogHeadIndex && isOlder(updated, UPDATE_INTERVAL)) {
+        } else if (lacksBase() ? isOlder(updated, BASE_POLL_INTERVAL) : head.index() != catalogHeadIndex && isOlder(updated, UPDATE_INTERVAL)) {
             long headIndex = joined().head().index();
             catalog.get().update();
             publish(headIndex);
@@ -222,10 +241,9 @@ final class BackupUpkeep {
         }
     }
 
-    /** True if it has removed something. */
-    private boolean removeOld() throws IOException {
-        Instant from = host.now().minus(settings.keep());
-        List<BackupFile> old = catalog.orElseThrow().bases().stream().filter(base -> !base.point().time().isAfter(from)).toList();
+    private void removeOld() throws IOException {
+        Instant from = clock.trustedTime(host.now(), System.nanoTime(), catalog.orElseThrow().bases(), settings.baseEvery()).minus(settings.keep());
+        List<BackupFile> old = Catalog.basesUntil(catalog.orElseThrow().bases(), from);
         long removed = 0;
         // If that base is damaged nothing is removed, and it is not read again.
         if (settings.keep().isPositive() && old.size() > 1 && !keptBase.equals(Optional.of(old.getLast()))) {
@@ -239,7 +257,6 @@ final class BackupUpkeep {
             LOG.info("removed objects of the backup that no recoverable point needs objects={}", removed);
             listAll();
         }
-        return removed > 0;
     }
 
     /** Returns the result; a fault of the backup is no exception. */

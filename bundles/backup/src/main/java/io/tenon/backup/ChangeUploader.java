@@ -10,6 +10,7 @@ import io.tenon.backup.archive.KeyRows;
 import io.tenon.spi.storage.EngineClosedException;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
@@ -32,6 +33,7 @@ final class ChangeUploader implements AutoCloseable {
     private static final long MIN_INTERVAL_MILLIS = 200;
     /** Such a long delay behind the target may mean that the timeline is another cluster's. */
     private static final long BEHIND_TIMEOUT_MILLIS = 10_000;
+    private static final long LEADER_TIMEOUT_MILLIS = 10_000;
     private static final long ORIGIN_TIMEOUT_MILLIS = 60_000;
     /** Leaves space for one more entry, so that most files are one object. */
     private static final long FILE_BYTES = FileUpload.PART_BYTES * 7L / 8;
@@ -48,6 +50,8 @@ final class ChangeUploader implements AutoCloseable {
     private volatile long missingSinceMillis;
     private volatile long waitingSinceMillis;
     private volatile long gapIndex;
+    /** When the member last had all committed entries. */
+    private volatile long currentMillis;
 
     private Optional<FileUpload> upload = Optional.empty();
     private Optional<StoreView> origin = Optional.empty();
@@ -75,6 +79,7 @@ final class ChangeUploader implements AutoCloseable {
         this.wallMillis = wallMillis;
         choice = new TimelineChoice(member, settings);
         missingSinceMillis = wallMillis.getAsLong();
+        currentMillis = missingSinceMillis;
     }
 
     /** Empty until the target has answered. */
@@ -96,10 +101,21 @@ final class ChangeUploader implements AutoCloseable {
         return uploadedBytes.get();
     }
 
+    /** Present if the member has not reached the leader for some time: it then does not know which changes the cluster has. */
+    Optional<Instant> cutOffSince() {
+        return Optional.of(currentMillis).filter(millis -> wallMillis.getAsLong() - millis > LEADER_TIMEOUT_MILLIS).map(Instant::ofEpochMilli);
+    }
+
+    /** Does not wait for the answer. Called every few seconds, on a thread that the target cannot hold up. */
+    void askLeader() {
+        long nowMillis = wallMillis.getAsLong();
+        member.whenCurrent(() -> currentMillis = nowMillis);
+    }
+
     /** The age of the oldest change that is not known to be in the target. */
     Duration lag() {
-        long oldestMillis = LongStream.of(missingSinceMillis, waitingSinceMillis, member.feed().backlog().map(Backlog::oldestEpochMillis).orElse(0L))
-                .filter(millis -> millis > 0).min().orElse(Long.MAX_VALUE);
+        long oldestMillis = LongStream.of(missingSinceMillis, waitingSinceMillis, member.feed().backlog().map(Backlog::oldestEpochMillis).orElse(0L),
+                cutOffSince().map(Instant::toEpochMilli).orElse(0L)).filter(millis -> millis > 0).min().orElse(Long.MAX_VALUE);
         return Duration.ofMillis(Math.max(0, wallMillis.getAsLong() - oldestMillis));
     }
 
@@ -126,6 +142,12 @@ final class ChangeUploader implements AutoCloseable {
         }
         if (!isDue(haste)) {
             return false;
+        }
+        // Under a high load the uploader writes several files a second. Files of others may overlap with these, so it need not list before each.
+        if (haste == Haste.USUAL && isUploader() && behindSinceMillis == 0 && ageMillis(lookedMillis) < UPLOADER_DELAY_MILLIS
+                && member.backlog().sizeBytes() >= FILE_BYTES && member.backlog().start().index() <= head().index()) {
+            upload();
+            return true;
         }
         lookedMillis = wallMillis.getAsLong();
         Beyond beyond = look();
@@ -245,6 +267,11 @@ final class ChangeUploader implements AutoCloseable {
             ChangeFeed.Entry last = entries.getLast();
             end = new BackupFile.State(member.feed().position(last.index()).orElseGet(() -> new Position(last.index(), last.term(), last.revision(), 0)),
                     last.epochMillis());
+        }
+        if (end.position().anchor() == 0 && end.position().revision() == head().revision()) {
+            // The feed knows no row from before the start.
+            end = new BackupFile.State(new Position(end.position().index(), end.position().term(), head().revision(), head().end().anchor()),
+                    end.epochMillis());
         }
         return upload.orElseThrow().changes(draft(BackupFile.Kind.CHANGES, head().index(), end), head(), entries, lateRevision.get());
     }

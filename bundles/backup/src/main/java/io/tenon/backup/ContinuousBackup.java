@@ -29,14 +29,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The two threads of a continuous backup, and its status. {@code tenon-backup-changes} runs the {@link ChangeUploader}, and {@code tenon-backup-upkeep} the
- * {@link BackupUpkeep}, so a long base does not delay the changes. They are never interrupted, because they read the storage engine. Thread-safe.
+ * The threads of a continuous backup, and its status. {@code tenon-backup-changes} runs the {@link ChangeUploader}, and {@code tenon-backup-upkeep} the
+ * {@link BackupUpkeep}, so a long base does not delay the changes. They are never interrupted, because they read the storage engine. A third
+ * one checks that the member still gets the cluster's changes. Thread-safe.
  */
 final class ContinuousBackup implements BackupUpkeep.Host, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ContinuousBackup.class);
     private static final long BUSY_POLL_MILLIS = 100;
     private static final long IDLE_POLL_MILLIS = 500;
     private static final long UPKEEP_POLL_MILLIS = 500;
+    private static final long LEADER_POLL_MILLIS = 3_000;
     /** Short, because the lag must fall soon after the target is back. */
     private static final Duration MAX_UPLOAD_PAUSE = Duration.ofSeconds(2);
     /** An attempt may read the whole store. */
@@ -51,6 +53,7 @@ final class ContinuousBackup implements BackupUpkeep.Host, AutoCloseable {
     private final BackupUpkeep upkeep;
     private final Worker uploads = new Worker("tenon-backup-changes", "cannot upload changes to the backup", MAX_UPLOAD_PAUSE, this::upload);
     private final Worker longWork = new Worker("tenon-backup-upkeep", "cannot maintain the backup", MAX_UPKEEP_PAUSE, this::maintain);
+    private final Worker probes = new Worker("tenon-backup-leader", "cannot ask the leader", MAX_UPLOAD_PAUSE, this::probe);
     private final SharedRequest<BackupFile> saves = new SharedRequest<>();
     private final SharedRequest<BackupStatus.Verification> verifications = new SharedRequest<>();
     private final AtomicBoolean isHurried = new AtomicBoolean();
@@ -68,6 +71,7 @@ final class ContinuousBackup implements BackupUpkeep.Host, AutoCloseable {
     void start() {
         uploads.thread.start();
         longWork.thread.start();
+        probes.thread.start();
     }
 
     /** One round of a thread; returns the milliseconds until the next one. */
@@ -159,6 +163,13 @@ final class ContinuousBackup implements BackupUpkeep.Host, AutoCloseable {
         return uploader.lag().isZero() ? IDLE_POLL_MILLIS : BUSY_POLL_MILLIS;
     }
 
+    private long probe() {
+        if (!isStopped) {
+            uploader.askLeader();
+        }
+        return LEADER_POLL_MILLIS;
+    }
+
     private long maintain() throws IOException, InterruptedException {
         if (!isStopped) {
             saves.serve(upkeep::save);
@@ -236,7 +247,8 @@ final class ContinuousBackup implements BackupUpkeep.Host, AutoCloseable {
         return new BackupStatus.Continuous(settings.url().toString(), joined.map(now -> now.timeline().name().toString()),
                 joined.map(now -> now.head().member()).orElse(0L), List.copyOf(ranges), gaps, uploader.lag(),
                 summary.map(BackupUpkeep.Summary::sizeBytes).orElse(0L), upkeep.verification(), upkeep.activity(),
-                Stream.concat(uploads.problem.stream(), longWork.problem.stream()).toList());
+                Stream.of(uploads.problem, longWork.problem, uploader.cutOffSince().map(time -> "this member has not reached the leader since "
+                        + Recovery.text(time) + ", so it cannot upload later changes")).flatMap(Optional::stream).toList());
     }
 
     private boolean isRecoverable(BackupUpkeep.Summary summary) {
@@ -273,6 +285,7 @@ final class ContinuousBackup implements BackupUpkeep.Host, AutoCloseable {
         isStopped = true;
         uploads.wakeUps.release();
         longWork.wakeUps.release();
+        probes.wakeUps.release();
         try {
             if (uploads.thread.isAlive() && !uploads.thread.join(STOP_TIMEOUT)) {
                 LOG.warn("the last changes were not uploaded before the stop; the next start or another member uploads them");

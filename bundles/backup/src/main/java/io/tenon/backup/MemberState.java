@@ -3,6 +3,7 @@ package io.tenon.backup;
 import com.google.protobuf.ByteString;
 import io.tenon.api.NodeTimeoutException;
 import io.tenon.api.RefusedException;
+import io.tenon.api.Reply;
 import io.tenon.api.ReplyFuture;
 import io.tenon.api.auth.NodeOwner;
 import io.tenon.api.backup.ChangeFeed;
@@ -56,6 +57,11 @@ final class MemberState {
     /** Returns when this member has applied all that was committed before the call. */
     void catchUp() throws InterruptedException {
         ReplyFuture.of(proposals::awaitLinearizable);
+    }
+
+    /** Runs an action on the apply loop at that time, or never if no leader answers. Does not block. */
+    void whenCurrent(Runnable action) {
+        proposals.awaitLinearizable(Reply.of(_ -> action.run(), _ -> { }));
     }
 
     StoreView view() throws InterruptedException {

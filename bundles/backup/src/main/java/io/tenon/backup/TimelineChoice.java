@@ -37,7 +37,7 @@ final class TimelineChoice {
 
     /** What this member's history says of the head of a timeline. */
     private enum Relation {
-        /** The member has the same row in that revision. */
+        /** The member had that revision at that index, still has it, or has the same row in it. */
         PROVEN,
         /** Index, term and revision fit, and no row can be compared. */
         POSSIBLE,
@@ -60,18 +60,7 @@ final class TimelineChoice {
         }
         // After the listing: a head that this member lacks even then is not of its cluster.
         member.catchUp();
-        Optional<Joined> chosen = Optional.empty();
-        for (Joined candidate : candidates) {
-            Relation relation = relation(candidate.head.end());
-            Timeline.Name name = candidate.timeline.name();
-            if (relation == Relation.PROVEN) {
-                chosen = Optional.of(candidate);
-                break;
-            }
-            if (relation == Relation.POSSIBLE && (name.equals(own.getFirst()) || remembered.equals(Optional.of(name)))) {
-                chosen = Optional.of(candidate);
-            }
-        }
+        Optional<Joined> chosen = choose(candidates, remembered);
         Joined joined = chosen.isPresent() ? chosen.get() : begin(store, store.nextName(clusterId, all));
         if (!remembered.equals(Optional.of(joined.timeline.name()))) {
             Files.writeString(settings.createFolder().resolve("timeline"), joined.timeline.name() + "\n");
@@ -79,7 +68,28 @@ final class TimelineChoice {
         return joined;
     }
 
-    /** It is only a hint, so a file that a crash has left empty does no harm. */
+    /**
+     * No timeline is taken that is older than the remembered one, or than one that may be this cluster's: a cluster that was restored from the end of a
+     * timeline still has its last row.
+     *
+     * @param candidates newest first
+     */
+    private Optional<Joined> choose(List<Joined> candidates, Optional<Timeline.Name> remembered) throws InterruptedException {
+        boolean mayBeOlder = true;
+        for (Joined candidate : candidates) {
+            Relation relation = relation(candidate.head.end());
+            if (remembered.equals(Optional.of(candidate.timeline.name()))) {
+                return Optional.of(candidate).filter(_ -> relation != Relation.DIFFERENT);
+            }
+            if (relation == Relation.PROVEN && mayBeOlder) {
+                return Optional.of(candidate);
+            }
+            mayBeOlder &= relation == Relation.DIFFERENT;
+        }
+        return Optional.empty();
+    }
+
+    /** A file that a crash has left empty may cost a new timeline, and nothing else. */
     private Optional<Timeline.Name> remembered() throws IOException {
         Path file = settings.folder().resolve("timeline");
         return Files.exists(file) ? Timeline.Name.parse(Files.readString(file, StandardCharsets.ISO_8859_1).strip()) : Optional.empty();
@@ -94,18 +104,19 @@ final class TimelineChoice {
         if (own.isPresent() ? !own.get().mayEqual(head) : head.revision() > member.backlog().start().revision()) {
             return Relation.DIFFERENT;
         }
-        if (head.anchor() == 0) {
-            return Relation.POSSIBLE;
-        }
-        if (own.isPresent() && own.get().anchor() != 0) {
+        if (own.isPresent() && (head.anchor() == 0 || own.get().anchor() != 0)) {
             return Relation.PROVEN;
+        }
+        Relation withoutRow = own.isPresent() || head.revision() == applied.revision() ? Relation.PROVEN : Relation.POSSIBLE;
+        if (head.anchor() == 0) {
+            return withoutRow;
         }
         try (StoreView view = member.view()) {
             int anchor = KeyRows.anchor(view.rows(), head.revision());
             if (anchor == head.anchor()) {
                 return Relation.PROVEN;
             }
-            return anchor == 0 && KeyRows.compactRevision(view.rows()) >= head.revision() ? Relation.POSSIBLE : Relation.DIFFERENT;
+            return anchor == 0 && KeyRows.compactRevision(view.rows()) >= head.revision() ? withoutRow : Relation.DIFFERENT;
         }
     }
 

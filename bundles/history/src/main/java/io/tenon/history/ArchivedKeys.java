@@ -53,6 +53,10 @@ final class ArchivedKeys implements KeyRestorer.KeySource, Closeable {
         return count;
     }
 
+    long revision() {
+        return keys.revision();
+    }
+
     List<String> warnings() {
         return keys.warnings();
     }

@@ -35,7 +35,7 @@ import java.util.stream.Collectors;
  * collected first, and written by its plan. Used once, by one thread; blocks.
  */
 final class Restoration {
-    private static final String FROM_BACKUP = "The values come from the continuous backup.";
+    private static final String FROM_BACKUP = "The values come from the continuous backup";
 
     private final Member member;
     private final RestoreRequest request;
@@ -113,7 +113,7 @@ final class Restoration {
         var deletion = new HistoryArchive.Deletion(group.firstRevision(), group.lastRevision(), (revision, key) -> index.contains(group, revision, key));
         try (ArchivedKeys keys = new ArchivedKeys(() -> member.archive.orElseThrow().deleted(deletion, listener::onReading),
                 key -> history.revisions(key).stream().anyMatch(later -> later.deleted() && later.revision() > group.lastRevision()))) {
-            listener.onNote(FROM_BACKUP);
+            listener.onNote(FROM_BACKUP + ".");
             restore(keys, purpose, group.firstRevision());
             return restorer.result(Math.max(0, group.keys() - keys.count()), keys.warnings());
         }
@@ -127,7 +127,7 @@ final class Restoration {
 
     private RestoreResult restoreFromBackup(ArchivedKeys.Reading<HistoryArchive.Keys> opening) throws InterruptedException, IOException {
         try (ArchivedKeys keys = new ArchivedKeys(opening, _ -> false)) {
-            listener.onNote(FROM_BACKUP);
+            listener.onNote(FROM_BACKUP + ", at revision " + keys.revision() + ".");
             restore(keys, Purpose.ROLL_BACK, 0);
             return restorer.result(0, keys.warnings());
         }

@@ -89,8 +89,8 @@ final class OpenBackup implements AutoCloseable {
             List<Catalog> begun = catalogs.stream().filter(catalog -> catalog.ranges().stream().anyMatch(range -> !range.first().time().isAfter(time)))
                     .toList();
             List<Catalog> having = begun.stream().filter(catalog -> !catalog.ranges().getLast().last().time().isBefore(time)).toList();
-            if (begun.size() == 1 || having.size() == 1) {
-                return (begun.size() == 1 ? begun : having).getFirst().timeline();
+            if (having.size() == 1) {
+                return having.getFirst().timeline();
             }
         }
         throw new CommandException(url + " has several timelines; choose one with --timeline:\n"

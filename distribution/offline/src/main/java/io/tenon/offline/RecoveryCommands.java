@@ -99,6 +99,10 @@ final class RecoveryCommands {
                     line.end();
                     Stream.concat(state.warnings().stream(), state.tablesWarning().stream())
                             .forEach(warning -> command.commandLine().getErr().println("Warning: " + warning));
+                    if (point instanceof RecoveryPoint.Time && state.isNewest()) {
+                        command.commandLine().getErr().println("Warning: the backup ends before that time; either nothing was written since, or it was not "
+                                + "uploaded");
+                    }
                     command.commandLine().getOut().printf(Locale.ROOT, "Recovered %s of timeline %s: %,d keys, %s%nSnapshot saved at %s%n",
                             Recovery.text(state.point()), timeline.name(), state.keyCount(), OutputFormat.SizeFormat.text(Files.size(output)), output);
                 }

@@ -107,10 +107,10 @@ final class DirectoryTarget implements BackupTarget {
     }
 
     @Override
-    public byte[] get(String name) throws IOException {
+    public byte[] get(String name, int maxBytes) throws IOException {
         Path file = file(name);
-        if (Files.size(file) > MAX_OBJECT_BYTES) {
-            throw new IOException(file + " is larger than any object of a backup");
+        if (Files.size(file) > maxBytes) {
+            throw new IOException(file + " has more than the expected " + maxBytes + " bytes");
         }
         return Files.readAllBytes(file);
     }

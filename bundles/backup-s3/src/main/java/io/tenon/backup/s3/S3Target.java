@@ -128,10 +128,11 @@ final class S3Target implements BackupTarget {
     }
 
     @Override
-    public byte[] get(String name) throws IOException {
+    public byte[] get(String name, int maxBytes) throws IOException {
         return call(location, "read " + name + " from", () -> {
             try {
-                return Optional.of(client.getObject(get -> get.bucket(location.bucket()).key(location.prefix() + name), S3Target::readAll));
+                return Optional.of(client.getObject(get -> get.bucket(location.bucket()).key(location.prefix() + name),
+                        (response, body) -> readAll(response, body, maxBytes)));
             } catch (NoSuchKeyException missing) {
                 return Optional.<byte[]>empty();
             }
@@ -139,14 +140,14 @@ final class S3Target implements BackupTarget {
     }
 
     /** A connection that was cut must not look like a truncated object. The SDK repeats the request after an {@link IOException}. */
-    private static byte[] readAll(GetObjectResponse response, AbortableInputStream body) throws IOException {
+    private static byte[] readAll(GetObjectResponse response, AbortableInputStream body, int maxBytes) throws IOException {
         long length = Optional.ofNullable(response.contentLength()).orElse(-1L);
-        if (length > MAX_OBJECT_BYTES) {
+        if (length > maxBytes) {
             body.abort();
-            throw new UncheckedIOException(new IOException("it has " + length + " bytes, more than any object of a backup"));
+            throw new UncheckedIOException(new IOException("it has " + length + " bytes, more than the expected " + maxBytes));
         }
         if (length < 0) {
-            return body.readNBytes(MAX_OBJECT_BYTES);
+            return body.readNBytes(maxBytes);
         }
         byte[] content = new byte[(int) length];
         if (body.readNBytes(content, 0, content.length) < length) {

@@ -47,9 +47,9 @@ class S3TargetIT extends BackupTargetContract {
                 BackupTarget target = new S3Provider().open(BackupUrl.parse(S3Server.url("cut", proxy.port())))) {
             target.put("a/one", new byte[8_000]);
             proxy.set(FaultyProxy.Fault.CUT_ANSWERS);
-            assertFalse(assertThrows(IOException.class, () -> target.get("a/one")) instanceof NoSuchFileException);
+            assertFalse(assertThrows(IOException.class, () -> target.get("a/one", BackupTarget.MAX_OBJECT_BYTES)) instanceof NoSuchFileException);
             proxy.set(FaultyProxy.Fault.NONE);
-            assertEquals(8_000, target.get("a/one").length);
+            assertEquals(8_000, target.get("a/one", BackupTarget.MAX_OBJECT_BYTES).length);
         }
     }
 

@@ -4,14 +4,14 @@ import io.tenon.api.backup.BackupStatus;
 import io.tenon.api.backup.ChangeFeed.Position;
 import io.tenon.spi.backup.BackupTarget.StoredObject;
 import java.time.Instant;
+import java.util.AbstractList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * A base, some changes, or a recorded hash. Its name has all that is needed to plan a recovery. A large file has parts, which are stored before the object
@@ -153,7 +153,17 @@ public record BackupFile(Kind kind, long fromIndex, Position end, long epochMill
 
     /** Its parts and itself, in the order of their content. The sizes of the parts are averages. */
     public List<StoredObject> objects() {
-        return Stream.concat(IntStream.range(0, size.parts).mapToObj(number -> new StoredObject(partName(number), size.partsBytes / size.parts)),
-                Stream.of(new StoredObject(name(), size.lastBytes))).toList();
+        return new AbstractList<>() {
+            @Override
+            public StoredObject get(int number) {
+                return Objects.checkIndex(number, size()) == size.parts ? new StoredObject(name(), size.lastBytes)
+                        : new StoredObject(partName(number), size.partsBytes / size.parts);
+            }
+
+            @Override
+            public int size() {
+                return size.parts + 1;
+            }
+        };
     }
 }

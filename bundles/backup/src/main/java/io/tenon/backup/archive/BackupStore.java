@@ -37,7 +37,7 @@ public final class BackupStore implements Closeable {
     private final Optional<BackupKey> key;
     private final ThreadPoolExecutor threads = new ThreadPoolExecutor(0, MAX_THREADS, 30, TimeUnit.SECONDS, new SynchronousQueue<>(),
             Thread.ofPlatform().daemon().name("tenon-backup-io-", 1).factory());
-    private final Set<Future<?>> running = ConcurrentHashMap.newKeySet();
+    private final Set<FutureTask<?>> running = ConcurrentHashMap.newKeySet();
 
     /** Returns the target at the moment; its bundle may be updated. */
     @FunctionalInterface

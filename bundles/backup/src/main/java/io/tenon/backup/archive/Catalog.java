@@ -5,6 +5,8 @@ import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -121,6 +123,15 @@ public final class Catalog {
             range(all.get(at)).ifPresent(before -> gaps.add(new BackupStatus.Gap(before.last(), until, reason)));
         }
         return gaps;
+    }
+
+    /**
+     * The oldest bases, up to a time. A base that a wrong clock has dated back does not count while an older one is later than the time. One that is dated in
+     * the future does not count at all.
+     */
+    public static List<BackupFile> basesUntil(List<BackupFile> bases, Instant time) {
+        Instant future = Instant.now().plus(Duration.ofHours(1));
+        return bases.stream().filter(base -> base.point().time().isBefore(future)).takeWhile(base -> !base.point().time().isAfter(time)).toList();
     }
 
     static boolean isMarker(BackupFile file) {

@@ -17,6 +17,8 @@ import org.slf4j.LoggerFactory;
 /** Compresses, encrypts and checksums the content of an object. The name is part of what is checked, so an object is valid only in its place. One thread. */
 final class ObjectCodec {
     static final byte FORMAT = 1;
+    /** Of an object, and of its records. A few are in the heap at once, and a damaged or forged one must not end the member. */
+    static final long MAX_READ_BYTES = Math.clamp(Runtime.getRuntime().maxMemory() / 16, 2L * FileUpload.PART_BYTES, BackupTarget.MAX_OBJECT_BYTES);
     private static final byte[] MAGIC = {'T', 'N', 'B', 'K'};
     private static final byte PLAIN = 0;
     private static final byte AES_GCM = 1;
@@ -102,6 +104,9 @@ final class ObjectCodec {
             throw new BadObjectException(name, "is not encrypted as its timeline is");
         }
         int length = bytes.getInt(HEADER_BYTES - Integer.BYTES);
+        if (length > MAX_READ_BYTES) {
+            throw new IOException("the object " + name + " has records of " + length + " bytes, too many for the heap; raise TENON_HEAP");
+        }
         try {
             if (key.isEmpty()) {
                 return decompress(ByteBuffer.wrap(object, HEADER_BYTES, object.length - overheadBytes), length);
@@ -115,7 +120,7 @@ final class ObjectCodec {
 
     private static byte[] decompress(ByteBuffer payload, int length) {
         // LZ4 makes at most 255 bytes of one.
-        if (length < 0 || length > BackupTarget.MAX_OBJECT_BYTES / 2 || length > 256L * payload.remaining()) {
+        if (length < 0 || length > 256L * payload.remaining()) {
             throw new LZ4Exception("wrong length");
         }
         byte[] records = new byte[length];

@@ -46,14 +46,23 @@ final class ObjectReader implements AutoCloseable {
     ByteBuffer next() throws IOException {
         while (next + ahead.size() < objects.size() && ahead.size() < MAX_AHEAD && aheadBytes < MAX_AHEAD_BYTES) {
             StoredObject later = objects.get(next + ahead.size());
-            ahead.add(timeline.get(later.name()));
-            aheadBytes += later.sizeBytes();
+            ahead.add(timeline.get(later.name(), (int) Math.min(ObjectCodec.MAX_READ_BYTES, isPart(later) ? Long.MAX_VALUE : later.sizeBytes())));
+            aheadBytes += budgetBytes(later);
         }
         StoredObject object = objects.get(next++);
-        aheadBytes -= object.sizeBytes();
+        aheadBytes -= budgetBytes(object);
         byte[] content = BackupStore.await(ahead.remove());
         progress.advance(object.sizeBytes());
         return ByteBuffer.wrap(codec.decode(timeline.fullName(object.name()), content));
+    }
+
+    /** The size of a part is not listed, and the name of its file may be wrong. */
+    private static boolean isPart(StoredObject object) {
+        return object.name().startsWith(BackupFile.PARTS);
+    }
+
+    private static long budgetBytes(StoredObject object) {
+        return isPart(object) ? FileUpload.PART_BYTES : object.sizeBytes();
     }
 
     @Override

@@ -56,6 +56,11 @@ public final class RecoveredState implements Closeable {
         return new BackupStatus.Point(replay.state().position().revision(), Instant.ofEpochMilli(replay.state().epochMillis()));
     }
 
+    /** True if the backup has no later change. */
+    public boolean isNewest() {
+        return replay.isAtEnd();
+    }
+
     public long keyCount() {
         return index.chosenCount();
     }

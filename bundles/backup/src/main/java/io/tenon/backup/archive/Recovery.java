@@ -3,6 +3,7 @@ package io.tenon.backup.archive;
 import com.google.protobuf.ByteString;
 import io.tenon.api.backup.BackupStatus;
 import io.tenon.api.history.KeyVersion;
+import io.tenon.spi.backup.BackupTarget;
 import io.tenon.spi.history.HistoryArchive;
 import io.tenon.wire.mvccpb.KeyValue;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 /** Chooses the base and the changes that lead to a point, and reads them. It never passes a hole. Used by one thread; blocks. */
@@ -23,6 +25,11 @@ public final class Recovery {
     /** Of the values in a list of versions. */
     private static final long MAX_VERSIONS_BYTES = 16 << 20;
     private static final int VERSION_BYTES = 1 << 10;
+
+    /** The clocks of two members may differ by this much, and a base is younger than the changes before it. */
+    private static final long MAX_CLOCK_STEP_MILLIS = 10_000;
+    /** The names of a recovery's objects take about 600 bytes each, and may have a quarter of the heap. */
+    private static final long MAX_OBJECTS = Runtime.getRuntime().maxMemory() / 4 / 600;
 
     private final Timeline timeline;
     private final Path scratch;
@@ -71,9 +78,11 @@ public final class Recovery {
             try {
                 Chain chain = chain(base, point);
                 requireReached(chain, point);
+                List<String> clock = point instanceof RecoveryPoint.Time time ? clockWarnings(base, chain, time) : List.of();
                 RecoveredState state = read(files(base, chain), point, RowIndex.Choice.NEWEST, row -> Optional.of(row.isTombstone() ? RowIndex.Role.DELETION
                         : RowIndex.Role.PUT).filter(_ -> row.key().startsWith(prefix)));
                 state.warn(warnings);
+                state.warn(clock);
                 return state;
             } catch (BadObjectException damage) {
                 if (base.objects().stream().noneMatch(object -> timeline.fullName(object.name()).equals(damage.name()))) {
@@ -88,6 +97,21 @@ public final class Recovery {
         throw damages.getFirst();
     }
 
+    /** Looks for a clock that went back: up to the point, in the next files, and in the later bases. */
+    private List<String> clockWarnings(BackupFile base, Chain chain, RecoveryPoint.Time point) throws IOException {
+        List<BackupFile> files = new ArrayList<>(files(base, chain));
+        int end = files.size();
+        timeline.changesAfter(chain.last.index(), file -> files.add(file) && files.size() < end + BackupTarget.MAX_LISTED);
+        timeline.files(BackupFile.BASES).stream().filter(later -> later.index() > files.getLast().index()).toList().forEach(files::add);
+        for (int at = 1; at < files.size(); at++) {
+            if (files.get(at).epochMillis() < files.get(at - 1).epochMillis() - MAX_CLOCK_STEP_MILLIS && (at < end || point.includes(files.get(at)))) {
+                return List.of("the clock of the member went back between " + text(files.get(at - 1).point()) + " and " + text(files.get(at).point())
+                        + ", so this may not be the state of the chosen time; --revision does not depend on clocks");
+            }
+        }
+        return List.of();
+    }
+
     /** The point is not in the backup. */
     public static final class UnreachableException extends IOException {
         private static final long serialVersionUID = 1L;
@@ -100,7 +124,8 @@ public final class Recovery {
     /** Oldest first; not empty. */
     private List<BackupFile> basesFor(RecoveryPoint point) throws IOException {
         List<BackupFile> all = timeline.files(BackupFile.BASES);
-        List<BackupFile> before = all.stream().filter(point::includes).toList();
+        List<BackupFile> before = point instanceof RecoveryPoint.Time(Instant time) ? Catalog.basesUntil(all, time)
+                : all.stream().filter(point::includes).toList();
         if (before.isEmpty()) {
             throw new UnreachableException(all.isEmpty() ? "the timeline " + timeline.name() + " has no complete object in " + BackupFile.BASES
                     + ": its first base is still being saved, or is missing" : "the backup begins later, at " + text(all.getFirst().point()));
@@ -116,6 +141,7 @@ public final class Recovery {
     private Chain chain(BackupFile base, RecoveryPoint point) throws IOException {
         List<BackupFile> files = new ArrayList<>(List.of(base));
         List<BackupFile> beyond = new ArrayList<>();
+        AtomicLong objects = new AtomicLong(base.size().parts());
         timeline.changesAfter(base.index(), file -> {
             if (file.fromIndex() > files.getLast().index()) {
                 // A file of another member that ends later may still close the hole.
@@ -125,6 +151,10 @@ public final class Recovery {
             } else if (file.index() > files.getLast().index()) {
                 files.add(file);
                 beyond.clear();
+                if (objects.addAndGet(1L + file.size().parts()) > MAX_OBJECTS) {
+                    throw new IOException("more than " + MAX_OBJECTS + " objects follow the base of " + text(base.point())
+                            + ", too many for the heap; raise TENON_HEAP, and lower --tenon-backup-base-every");
+                }
             }
             return point.includes(files.getLast());
         });
@@ -176,12 +206,14 @@ public final class Recovery {
         }
     }
 
-    /** The values before a deletion. All later changes up to the next hole are read, to find keys that were deleted again. */
+    /** The values before a deletion. The changes up to the next base are read, too, to find keys that were deleted again. */
     public RecoveredState deleted(HistoryArchive.Deletion deletion) throws IOException {
         BackupFile base = basesFor(new RecoveryPoint.Revision(deletion.firstRevision() - 1)).getLast();
-        Chain chain = chain(base, new RecoveryPoint.Newest());
+        RecoveryPoint end = timeline.files(BackupFile.BASES).stream().filter(later -> later.revision() >= deletion.lastRevision()).findFirst()
+                .<RecoveryPoint>map(later -> new RecoveryPoint.Revision(later.revision())).orElseGet(RecoveryPoint.Newest::new);
+        Chain chain = chain(base, end);
         requireReached(chain, new RecoveryPoint.Revision(deletion.lastRevision()));
-        return read(files(base, chain), new RecoveryPoint.Newest(), RowIndex.Choice.DELETED, row -> {
+        return read(files(base, chain), end, RowIndex.Choice.DELETED, row -> {
             if (!row.isTombstone()) {
                 return Optional.of(RowIndex.Role.PUT).filter(_ -> row.revision() <= deletion.lastRevision());
             }

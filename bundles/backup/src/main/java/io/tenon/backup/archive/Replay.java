@@ -178,6 +178,11 @@ final class Replay {
         return new BackupFile.State(new Position(index, term, revision, 0), epochMillis);
     }
 
+    /** True if no entry after the point was found. */
+    boolean isAtEnd() {
+        return !hasEnded;
+    }
+
     Tables tables() {
         return tables;
     }

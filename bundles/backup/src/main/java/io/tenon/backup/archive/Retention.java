@@ -32,7 +32,7 @@ public final class Retention {
 
     /** Keeps the newest intact base up to a time and all that follows it. Returns the number of removed objects. */
     public long keepFrom(Instant time) throws IOException {
-        List<BackupFile> old = catalog.bases().stream().filter(base -> !base.point().time().isAfter(time)).toList();
+        List<BackupFile> old = Catalog.basesUntil(catalog.bases(), time);
         for (int at = old.size() - 1; at > 0; at--) {
             if (isIntact(old.get(at))) {
                 removeBefore(old.get(at));

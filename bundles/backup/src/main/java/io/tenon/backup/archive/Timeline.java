@@ -102,10 +102,10 @@ public final class Timeline {
     }
 
     /** Fails with a {@link BadObjectException} if the object is missing. */
-    Future<byte[]> get(String object) throws IOException {
+    Future<byte[]> get(String object, int maxBytes) throws IOException {
         return store.begin(target -> {
             try {
-                return target.get(fullName(object));
+                return target.get(fullName(object), maxBytes);
             } catch (NoSuchFileException missing) {
                 throw new BadObjectException(fullName(object), "is missing");
             }

@@ -2,6 +2,7 @@ package io.tenon.backup.archive;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.backup.ChangeFeed.Position;
+import io.tenon.spi.backup.BackupTarget;
 import io.tenon.spi.backup.BackupTarget.StoredObject;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -20,6 +21,9 @@ public final class Verification {
     private final Path scratch;
     private final Progress progress;
     private final Set<String> faults = new LinkedHashSet<>();
+    /** A week may have millions of objects, so only some of their names are in the heap. */
+    private final List<StoredObject> batch = new ArrayList<>();
+    private long checked;
 
     /** @param scratch as for a {@link Recovery} */
     public Verification(Catalog catalog, Path scratch, Progress progress) {
@@ -56,19 +60,38 @@ public final class Verification {
 
     /** Reads every object, and returns their number. */
     public long checkObjects() throws IOException {
-        List<StoredObject> objects = new ArrayList<>();
-        Stream.concat(catalog.bases().stream(), catalog.hashes().stream()).forEach(file -> objects.addAll(file.objects()));
-        timeline.changesAfter(-1, file -> objects.addAll(file.objects()));
-        try (ObjectReader reader = new ObjectReader(timeline, objects, progress, "checking every object")) {
-            while (reader.hasNext()) {
+        progress.begin("checking every object", catalog.sizeBytes());
+        for (BackupFile file : Stream.concat(catalog.bases().stream(), catalog.hashes().stream()).toList()) {
+            check(file);
+        }
+        timeline.changesAfter(-1, this::check);
+        checkBatch();
+        return checked;
+    }
+
+    private boolean check(BackupFile file) throws IOException {
+        for (StoredObject object : file.objects()) {
+            batch.add(object);
+            if (batch.size() == BackupTarget.MAX_LISTED) {
+                checkBatch();
+            }
+        }
+        return true;
+    }
+
+    private void checkBatch() throws IOException {
+        try (ObjectReader reader = new ObjectReader(timeline, batch, new Progress(_ -> { }), "")) {
+            for (StoredObject object : batch) {
                 try {
                     reader.next();
                 } catch (BadObjectException damage) {
                     add(damage.getMessage());
                 }
+                progress.advance(object.sizeBytes());
             }
         }
-        return objects.size();
+        checked += batch.size();
+        batch.clear();
     }
 
     /** As {@link #compare(Position, StateHash)}, with the hash in a file. */

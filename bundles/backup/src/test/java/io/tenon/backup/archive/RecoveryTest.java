@@ -143,6 +143,32 @@ class RecoveryTest {
                 .startsWith("the backup ends earlier"));
     }
 
+    @Test
+    void baseOfAClockThatWentBackIsNotTakenForAnOldOne() throws IOException {
+        backup.base(10);
+        backup.changes(10, 100);
+        backup.base(100);
+        backup.changes(100, 200);
+        BackupFile.State datedBack = new BackupFile.State(cluster.draft(BackupFile.Kind.BASE, 200, 200).end(), ModelCluster.millis(5));
+        new FileUpload(backup.timeline()).base(BackupFile.draft(BackupFile.Kind.BASE, 200, datedBack, 7), cluster.view(200), _ -> { });
+        new Retention(Catalog.of(backup.timeline()), new Progress(_ -> { })).keepFrom(Instant.ofEpochMilli(ModelCluster.millis(50)));
+        backup.assertRecovers(60);
+        try (RecoveredState state = backup.at(250)) {
+            assertEquals(cluster.revision(200), state.point().revision());
+        }
+    }
+
+    @Test
+    void changesOfAClockThatWentBackGiveAWarning() throws IOException {
+        backup.base(10);
+        BackupFile before = backup.changes(10, 100);
+        BackupFile.State datedBack = new BackupFile.State(cluster.draft(BackupFile.Kind.CHANGES, 100, 110).end(), ModelCluster.millis(20));
+        new FileUpload(backup.timeline()).changes(BackupFile.draft(BackupFile.Kind.CHANGES, 100, datedBack, 7), before, cluster.entries(100, 110), 0);
+        try (RecoveredState state = backup.at(50)) {
+            assertTrue(state.warnings().getFirst().startsWith("the clock of the member went back"));
+        }
+    }
+
     /** What may happen to an object. */
     enum Damage { REMOVE, TRUNCATE, EMPTY, FLIP, REPLACE }
 

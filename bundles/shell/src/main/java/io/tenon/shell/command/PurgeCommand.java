@@ -64,7 +64,7 @@ public final class PurgeCommand extends Command {
                 : isPrefix ? new PurgeRequest.Prefix(key.get()) : new PurgeRequest.Key(key.get());
     }
 
-    private static Report report(PurgeResult result, Mode mode) {
+    private Report report(PurgeResult result, Mode mode) {
         Report report = new Report().forPrograms("mode", Cell.of(mode)).fact("values", Cell.count(result.values()))
                 .fact("size", "bytes", Cell.bytes(result.bytes())).fact("records", Cell.count(result.records()))
                 .fact("not compacted", Cell.count(result.notCompacted()))
@@ -78,6 +78,9 @@ public final class PurgeCommand extends Command {
         if (result.notCompacted() > 0) {
             report.remark("values that are not compacted stay, and the next compaction saves them in the bin; purge again after:  etcdctl compact --physical "
                     + result.compactRevision());
+        }
+        if (recovery.hasBackup()) {
+            report.remark("the continuous backup keeps these values, and 'history' and 'undelete' read them there");
         }
         return report;
     }

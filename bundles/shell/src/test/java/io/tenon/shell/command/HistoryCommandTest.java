@@ -1,5 +1,6 @@
 package io.tenon.shell.command;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -14,7 +15,8 @@ import org.junit.jupiter.api.Test;
 class HistoryCommandTest {
 
     private static String run(List<KeyVersion> versions, String... words) {
-        return new HistoryCommand(new FixedRecovery(List.of(), versions)).run(new CommandArguments("history", List.of(words), System.out));
+        return assertDoesNotThrow(() -> new HistoryCommand(new FixedRecovery(List.of(), versions))
+                .run(new CommandArguments("history", List.of(words), System.out)));
     }
 
     @Test

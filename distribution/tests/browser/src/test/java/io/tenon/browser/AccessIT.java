@@ -255,7 +255,7 @@ class AccessIT {
         try (Socket _ = owner.begin("POST /api/bundles/update?bundle=io.tenon.shell", 0)) {
             Await.until("the updated shell", () -> {
                 boolean updated = node.log().lines().anyMatch(line -> line.contains("bundle deployed") && line.contains("io.tenon.shell"));
-                for (String path : List.of("deleted", "leases", "slow", "compare", "storage", "bundles")) {
+                for (String path : List.of("deleted", "leases", "slow", "backups", "compare", "storage", "bundles")) {
                     Optional.of(root.send("GET /api/" + path, "127.0.0.1", "")).filter(answer -> statusOf(answer) != 200).ifPresent(failed::add);
                 }
                 return updated;

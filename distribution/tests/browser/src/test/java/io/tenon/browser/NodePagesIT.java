@@ -53,6 +53,22 @@ class NodePagesIT {
     }
 
     @Test
+    void backupsAreShownSavedAndVerified() throws Exception {
+        try (Browser browser = new Browser(folder, Browser.Scheme.LIGHT);
+                ConsoleNode node = ConsoleNode.start(folder, "--tenon-backup-url=" + folder.resolve("target"), "--tenon-snapshot-every=1h")) {
+            browser.open(ConsoleNode.address(node.console()), "All members answer");
+            browser.go("backups");
+            browser.awaitText("recoverable");
+            node.put("key", "value");
+            browser.click("Save now");
+            browser.awaitText("Done: saved a base at revision 2, and saved the snapshot");
+            browser.click("Verify now");
+            browser.awaitText("Done: all objects are intact");
+            assertEquals(List.of(), browser.errors());
+        }
+    }
+
+    @Test
     void uploadedEngineGetsTheDataAndShowsItsPage() throws Exception {
         try (Browser browser = new Browser(folder, Browser.Scheme.LIGHT); ConsoleNode node = ConsoleNode.start(folder)) {
             node.fill(1_000, number -> ConsoleNode.putOf("/key/" + number, "value"));

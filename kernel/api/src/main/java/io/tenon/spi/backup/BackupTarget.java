@@ -23,9 +23,10 @@ public interface BackupTarget extends Closeable {
     /**
      * Reads an object.
      *
+     * @param maxBytes a larger object is a failure, and is not read
      * @throws java.nio.file.NoSuchFileException there is none of this name
      */
-    byte[] get(String name) throws IOException;
+    byte[] get(String name, int maxBytes) throws IOException;
 
     /**
      * Lists the first objects in and below a folder whose names follow a text, in the order of their names. The result has fewer than {@link #MAX_LISTED}

@@ -53,6 +53,9 @@ public interface HistoryArchive {
         /** Empty at the end. */
         Optional<Key> next() throws IOException;
 
+        /** The last revision that was read. */
+        long revision();
+
         /** Sentences on what is not exact. */
         List<String> warnings();
     }

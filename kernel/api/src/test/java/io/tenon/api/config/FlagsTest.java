@@ -52,6 +52,10 @@ class FlagsTest {
         otherPlaces(places);
         clientPortPlaces(places);
         newPlaces(places);
+        for (String interval : List.of("tenon-backup-keep", "tenon-backup-base-every", "tenon-backup-verify-every")) {
+            places.put(interval, new Place("2d", config -> Flags.durationWithDays(config.text(interval)), Duration.ofDays(2)));
+        }
+        places.put("tenon-backup-buffer-bytes", new Place("2000000", config -> config.number("tenon-backup-buffer-bytes"), 2_000_000L));
         for (String name : List.copyOf(places.keySet())) {
             // Flags that lost their prefix in 3.6 have two names for one place.
             String bare = name.replaceFirst("^experimental-", "");

@@ -43,13 +43,14 @@ public abstract class BackupTargetContract {
         new Random(1).nextBytes(content);
         target.put("a/one", new byte[] {1});
         target.put("a/one", content);
-        assertArrayEquals(content, target.get("a/one"));
+        assertArrayEquals(content, target.get("a/one", BackupTarget.MAX_OBJECT_BYTES));
+        assertThrows(IOException.class, () -> target.get("a/one", content.length - 1));
         assertEquals(List.of(new StoredObject("a/one", content.length)), target.list("a/", "a/"));
     }
 
     @Test
     final void missingObjectIsToldApartFromAFailure() throws IOException {
-        assertThrows(NoSuchFileException.class, () -> target.get("a/none"));
+        assertThrows(NoSuchFileException.class, () -> target.get("a/none", BackupTarget.MAX_OBJECT_BYTES));
         assertEquals(List.of(), names("a/", "a/"));
         target.delete("a/none");
     }

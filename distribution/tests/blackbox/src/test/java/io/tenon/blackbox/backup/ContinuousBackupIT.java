@@ -195,14 +195,15 @@ class ContinuousBackupIT {
                 for (int number = 2; number <= 60; number++) {
                     client.putOk("/key", EtcdClient.bytes("value " + number));
                 }
-                leader.stop();
-                leader.start();
+                Await.until("the cut of the log", () -> leader.log().lines().anyMatch(line -> line.matches(".*snapshot-index\":(5|6)\\d,.*")));
                 learner.start();
                 learner.awaitPrinted("installed snapshot");
                 assertEquals(0, BackupView.await(learner, 60).gaps());
                 assertContains("value\\x2030", learner.shell().run("history /key --backup --limit 100").ok());
                 assertContains("has the hash of this member's", learner.shell().run("backup verify").ok());
                 assertContains("Recovered revision 30 ", TenonUtil.run("backup", "restore", target(), "--revision=30", "-o", folder.resolve("s.db")).ok());
+                leader.kill();
+                Await.until("the report of the lost leader", () -> learner.shell().run("backup").ok().contains("has not reached the leader"));
             }
         }
     }

@@ -49,6 +49,7 @@ public final class ChangeBuffer {
     private volatile LogMark applied = LogMark.ZERO;
     private volatile long releasedRevision;
     private volatile long compactedRevision;
+    private volatile long savedCompactedRevision;
 
     // Owned by the apply loop.
     private final List<Row> rows = new ArrayList<>();
@@ -175,7 +176,12 @@ public final class ChangeBuffer {
      * neither in the store nor in the backup.
      */
     boolean isBehindCompaction() {
-        return compactedRevision > releasedRevision;
+        return compactedRevision > Math.max(releasedRevision, savedCompactedRevision);
+    }
+
+    /** All rows so far go to the engine, so waiting for their compaction would be of no use. */
+    void sealed() {
+        savedCompactedRevision = compactedRevision;
     }
 
     /** Closes a view that was not taken in time. */

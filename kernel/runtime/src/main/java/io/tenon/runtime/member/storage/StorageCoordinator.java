@@ -288,6 +288,7 @@ public final class StorageCoordinator {
     private void seal(LogMark applied, long nowNanos) {
         MemTable open = open();
         open.seal(applied);
+        changes.sealed();
         sealedBytes.addAndGet(open.sizeBytes());
         engine.orElseThrow().submit(new EngineLoop.Task.Commit(open));
         segments.add(new MemTable());

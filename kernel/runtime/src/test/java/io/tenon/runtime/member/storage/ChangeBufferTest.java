@@ -87,6 +87,14 @@ class ChangeBufferTest {
     }
 
     @Test
+    void compactionThatWasSealedIsNoLongerAwaited() {
+        put(11, 101);
+        buffer.put(Bucket.META, "scheduledCompactRev".getBytes(StandardCharsets.US_ASCII), rowKey(101));
+        buffer.sealed();
+        assertFalse(buffer.isBehindCompaction());
+    }
+
+    @Test
     void snapshotDropsTheEntriesAndClosesTheOldOrigin() {
         put(11, 101);
         buffer.begin(new LogMark(2, 50), 130, view(), 0);
