@@ -272,7 +272,8 @@ public final class ClusterSimulation {
         void look() {
             long nowNanos = context.schedule().nowNanos();
             List<SimulatedMember> awake = members.up().stream().filter(SimulatedMember::isAwake).toList();
-            boolean led = awake.stream().anyMatch(member -> member.process().orElseThrow().status().filter(ConsensusStatus::isLeader).isPresent());
+            boolean led = awake.stream().anyMatch(member -> member.process().orElseThrow().status().filter(ConsensusStatus::isLeader).isPresent())
+                    || members.up().stream().anyMatch(SimulatedMember::leadsWithoutBacklog);
             long waitedNanos = nowNanos - withoutLeaderSinceNanos;
             if (led || !canElect(awake)) {
                 if (led && waiting) {

@@ -85,6 +85,12 @@ public final class SimulatedMember {
         return process.isPresent();
     }
 
+    /** True if it leads and has committed its whole log. Its engine may still wait for a stalled disk, which is no reason for an election. */
+    public boolean leadsWithoutBacklog() {
+        return process.filter(up -> !up.isPaused() && up.hasTransport() && up.consensus().filter(now -> !now.isLogStalled()).isPresent())
+                .flatMap(SimulatedProcess::status).filter(status -> status.isLeader() && status.commit() == status.lastIndex()).isPresent();
+    }
+
     /** True if it has a transport and a consensus that runs, and no fault delays it. */
     public boolean isAwake() {
         return process.filter(up -> !up.isPaused() && up.consensus().isPresent() && up.hasTransport()).isPresent()

@@ -28,6 +28,7 @@ public record SimulatedSettings(int members, EngineKind engine, int snapshotCoun
     private static final int HEARTBEAT_MILLIS = 50;
     private static final int DEFAULT_HEARTBEAT_MILLIS = 100;
     private static final int DEFAULT_SNAPSHOT_COUNT = 100_000;
+    private static final int MIN_MAINTENANCE_BATCH = 10;
     private static final int ELECTION_TICKS = 10;
 
     public static SimulatedSettings drawn(int members, EngineKind engine, RandomStream random) {
@@ -38,10 +39,11 @@ public record SimulatedSettings(int members, EngineKind engine, int snapshotCoun
 
     /**
      * The settings with which no request may fail. The default timing suits syncs of 250 ms. No member falls behind the log, because a request whose entry
-     * is replaced by a snapshot gets no answer.
+     * is replaced by a snapshot gets no answer. Compactions keep up with the writes, because a physical one is answered only at its end.
      */
     public SimulatedSettings forMaintenance() {
-        return new SimulatedSettings(members, engine, DEFAULT_SNAPSHOT_COUNT, catchUp, segmentBytes, compactionBatch, checkpointed, DEFAULT_HEARTBEAT_MILLIS);
+        return new SimulatedSettings(members, engine, DEFAULT_SNAPSHOT_COUNT, catchUp, segmentBytes, Math.max(compactionBatch, MIN_MAINTENANCE_BATCH),
+                checkpointed, DEFAULT_HEARTBEAT_MILLIS);
     }
 
     /** The shortest election timeout. */
