@@ -14,6 +14,7 @@ import io.tenon.api.proposal.Proposals;
 import io.tenon.backup.archive.RecoveredState;
 import io.tenon.backup.archive.Recovery;
 import io.tenon.backup.archive.RecoveryPoint;
+import io.tenon.backup.archive.Timeline;
 import io.tenon.spi.backup.BackupTargetProvider;
 import io.tenon.spi.history.HistoryArchive;
 import io.tenon.spi.history.HistoryKeeper;
@@ -42,6 +43,8 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 @Component(service = {Backups.class, HistoryArchive.class, MetricSource.class}, immediate = true)
 public final class BackupService implements Backups, HistoryArchive, HistoryKeeper, MetricSource {
     private static final String NOT_CONFIGURED = "this member has no continuous backup: start it with --tenon-backup-url";
+    private static final String ADVICE = ". The member saves a new base if the current state is affected. The fault stays until the object is put back, "
+            + "or --tenon-backup-keep has removed its time";
 
     private final SnapshotSchedule schedule;
     private final Optional<ContinuousBackup> continuous;
@@ -109,7 +112,7 @@ public final class BackupService implements Backups, HistoryArchive, HistoryKeep
     @Override
     public CompletionStage<String> verify() {
         return continuous.map(backup -> backup.verify().thenCompose(result -> result.failure()
-                        .map(failure -> CompletableFuture.<String>failedStage(new IOException("the verification has failed: " + failure)))
+                        .map(failure -> CompletableFuture.<String>failedStage(new IOException("the verification has failed: " + failure + ADVICE)))
                         .orElseGet(() -> CompletableFuture.completedStage("all objects are intact, and the state recovered at revision "
                                 + result.point().revision() + " has the hash of this member's"))))
                 .orElseGet(() -> CompletableFuture.failedStage(new IOException(NOT_CONFIGURED)));
@@ -175,6 +178,12 @@ public final class BackupService implements Backups, HistoryArchive, HistoryKeep
         awaitTurn(progress);
         try {
             return new RecoveredKeys(reading.from(recovery(progress)));
+        } catch (Recovery.UnreachableException absent) {
+            recoveries.release();
+            boolean isFirst = continuous.flatMap(backup -> backup.status().timeline()).flatMap(Timeline.Name::parse).map(name -> name.number() == 1)
+                    .orElse(true);
+            throw isFirst ? absent : new IOException(absent.getMessage() + ". An earlier timeline may have it: 'tenon util backup restore' writes a snapshot "
+                    + "for 'restore --from'", absent);
         } catch (IOException | RuntimeException failure) {
             recoveries.release();
             throw failure;

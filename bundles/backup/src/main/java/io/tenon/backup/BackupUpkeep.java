@@ -49,6 +49,7 @@ final class BackupUpkeep {
 
     private Optional<Catalog> catalog = Optional.empty();
     private long catalogHeadIndex;
+    private long listedJoins;
     private Instant updated = Instant.EPOCH;
     private Instant listed = Instant.EPOCH;
     private Instant orphansRemoved = Instant.EPOCH;
@@ -152,7 +153,7 @@ final class BackupUpkeep {
 
     private void refresh(BackupFile head) throws IOException {
         boolean isCurrent = catalog.isPresent() && catalog.get().timeline().name().equals(joined().timeline().name());
-        if (!isCurrent || isOlder(listed, LISTING_INTERVAL)) {
+        if (!isCurrent || listedJoins != uploader.joins() || isOlder(listed, LISTING_INTERVAL)) {
             listAll();
             return;
         }
@@ -166,13 +167,20 @@ final class BackupUpkeep {
     }
 
     private Catalog listAll() throws IOException {
+        long joins = uploader.joins();
         TimelineChoice.Joined now = joined();
         if (catalog.filter(old -> !old.timeline().name().equals(now.timeline().name())).isPresent()) {
             verification = Optional.empty();
         }
         catalog = Optional.of(Catalog.of(now.timeline()));
-        listed = host.now();
         publish(now.head().index());
+        if (catalog.get().headIndex() < now.head().index()) {
+            uploader.doubtHead();
+            listed = Instant.EPOCH;
+            throw new IOException("the target has lost the changes up to revision " + now.head().revision());
+        }
+        listed = host.now();
+        listedJoins = joins;
         return catalog.get();
     }
 

@@ -50,6 +50,8 @@ final class ChangeUploader implements AutoCloseable {
     private volatile long missingSinceMillis;
     private volatile long waitingSinceMillis;
     private volatile long gapIndex;
+    private volatile boolean isHeadDoubted;
+    private final AtomicLong joins = new AtomicLong();
     /** When the member last had all committed entries. */
     private volatile long currentMillis;
 
@@ -67,6 +69,7 @@ final class ChangeUploader implements AutoCloseable {
         LATER_CHANGES,
         /** A hole that this member can close. */
         HOLE,
+        /** The target lacks the head, or has changes that this member has not made. */
         OTHER_HISTORY
     }
 
@@ -95,6 +98,20 @@ final class ChangeUploader implements AutoCloseable {
     /** The end of the last gap that the head has passed; 0 if there was none. */
     long gapIndex() {
         return gapIndex;
+    }
+
+    /** A listing has not found the head, so the next step looks for the timeline again. */
+    void doubtHead() {
+        isHeadDoubted = true;
+    }
+
+    /** Grows whenever the member has looked for its timeline, which may then have changed in any way. */
+    long joins() {
+        return joins.get();
+    }
+
+    Optional<TimelineChoice.Loss> loss() {
+        return choice.loss();
     }
 
     long uploadedBytes() {
@@ -140,6 +157,10 @@ final class ChangeUploader implements AutoCloseable {
             }
             return haste == Haste.USUAL;
         }
+        if (haste == Haste.USUAL && isHeadDoubted) {
+            join();
+            return true;
+        }
         if (!isDue(haste)) {
             return false;
         }
@@ -176,6 +197,8 @@ final class ChangeUploader implements AutoCloseable {
         TimelineChoice.Joined found = choice.join(connection.store());
         upload = Optional.of(new FileUpload(found.timeline()));
         gapIndex = 0;
+        isHeadDoubted = false;
+        joins.incrementAndGet();
         joined = Optional.of(found);
         advance(found.head());
         LOG.info("the continuous backup is connected timeline={} revision={}", found.timeline().name(), found.head().revision());
@@ -235,7 +258,9 @@ final class ChangeUploader implements AutoCloseable {
     /** Moves the head over the files that other members have written. */
     private Beyond look() throws IOException {
         Beyond[] beyond = {Beyond.NOTHING};
-        joined.orElseThrow().timeline().changesAfter(head().index(), file -> {
+        boolean[] hasHead = {false};
+        joined.orElseThrow().timeline().changesAfter(head().index() - 1, file -> {
+            hasHead[0] = true;
             Backlog backlog = member.backlog();
             if (file.index() > backlog.applied().index()) {
                 beyond[0] = Beyond.LATER_CHANGES;
@@ -249,7 +274,7 @@ final class ChangeUploader implements AutoCloseable {
             }
             return beyond[0] == Beyond.NOTHING || beyond[0] == Beyond.HOLE;
         });
-        return beyond[0];
+        return hasHead[0] ? beyond[0] : Beyond.OTHER_HISTORY;
     }
 
     private void upload() throws IOException, InterruptedException {

@@ -44,6 +44,7 @@ final class ContinuousBackup implements BackupUpkeep.Host, AutoCloseable {
     /** An attempt may read the whole store. */
     private static final Duration MAX_UPKEEP_PAUSE = Duration.ofMinutes(10);
     private static final Duration WARNING_INTERVAL = Duration.ofMinutes(1);
+    private static final Duration LOSS_REPORT_TIME = Duration.ofDays(1);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
 
     private final BackupSettings settings;
@@ -248,7 +249,12 @@ final class ContinuousBackup implements BackupUpkeep.Host, AutoCloseable {
                 joined.map(now -> now.head().member()).orElse(0L), List.copyOf(ranges), gaps, uploader.lag(),
                 summary.map(BackupUpkeep.Summary::sizeBytes).orElse(0L), upkeep.verification(), upkeep.activity(),
                 Stream.of(uploads.problem, longWork.problem, uploader.cutOffSince().map(time -> "this member has not reached the leader since "
-                        + Recovery.text(time) + ", so it cannot upload later changes")).flatMap(Optional::stream).toList());
+                        + Recovery.text(time) + ", so it cannot upload later changes"), recentLoss()).flatMap(Optional::stream).toList());
+    }
+
+    private Optional<String> recentLoss() {
+        return uploader.loss().filter(loss -> now().isBefore(loss.time().plus(LOSS_REPORT_TIME))).map(loss -> "the timeline " + loss.timeline()
+                + " was missing from the target at " + Recovery.text(loss.time()) + ": it was removed, or a share is not mounted");
     }
 
     private boolean isRecoverable(BackupUpkeep.Summary summary) {
@@ -263,6 +269,7 @@ final class ContinuousBackup implements BackupUpkeep.Host, AutoCloseable {
         sink.gauge("tenon_backup_recoverable", "1 if the newest uploaded change can be recovered; 0 before the first base and in a gap.",
                 summary.filter(this::isRecoverable).isPresent() ? 1 : 0);
         sink.gauge("tenon_backup_gaps", "Gaps between the recoverable ranges.", status.gaps().size());
+        sink.gauge("tenon_backup_timeline_lost", "1 for a day after this member has found its timeline missing.", recentLoss().isPresent() ? 1 : 0);
         sink.gauge("tenon_backup_oldest_timestamp_seconds", "The first time that can be recovered; 0 if there is none.",
                 status.ranges().isEmpty() ? 0 : status.ranges().getFirst().first().time().getEpochSecond());
         sink.gauge("tenon_backup_base_timestamp_seconds", "Time of the newest base; 0 if there is none.",

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -30,6 +31,11 @@ final class TimelineChoice {
 
     private final MemberState member;
     private final BackupSettings settings;
+    private volatile Optional<Loss> loss = Optional.empty();
+
+    /** The member has found its timeline missing from the target at this time. */
+    record Loss(Timeline.Name timeline, Instant time) {
+    }
 
     /** @param head the changes that end last; this member has applied them */
     record Joined(Timeline timeline, BackupFile head) {
@@ -49,6 +55,11 @@ final class TimelineChoice {
         this.settings = settings;
     }
 
+    /** The last one since the bundle's start. Thread-safe. */
+    Optional<Loss> loss() {
+        return loss;
+    }
+
     Joined join(BackupStore store) throws IOException, InterruptedException {
         Optional<Timeline.Name> remembered = remembered();
         long clusterId = member.backlog().node().clusterId();
@@ -61,9 +72,15 @@ final class TimelineChoice {
         // After the listing: a head that this member lacks even then is not of its cluster.
         member.catchUp();
         Optional<Joined> chosen = choose(candidates, remembered);
-        Joined joined = chosen.isPresent() ? chosen.get() : begin(store, store.nextName(clusterId, all));
+        // Its number is not used again: the target may be a share that is not mounted at the moment.
+        List<Timeline.Name> used = Stream.concat(all.stream(), remembered.stream()).toList();
+        Joined joined = chosen.isPresent() ? chosen.get() : begin(store, store.nextName(clusterId, used));
+        if (remembered.isPresent() && store.open(remembered.get()).head().isEmpty()) {
+            loss = Optional.of(new Loss(remembered.get(), Instant.now()));
+            LOG.error("the target has lost the timeline of this member, and a new one begins timeline={} url={}", remembered.get(), settings.url());
+        }
         if (!remembered.equals(Optional.of(joined.timeline.name()))) {
-            Files.writeString(settings.createFolder().resolve("timeline"), joined.timeline.name() + "\n");
+            Files.writeString(settings.createFolder().resolve("timeline"), joined.timeline.name() + "\n" + settings.url().toASCIIString() + "\n");
         }
         return joined;
     }
@@ -89,10 +106,11 @@ final class TimelineChoice {
         return Optional.empty();
     }
 
-    /** A file that a crash has left empty may cost a new timeline, and nothing else. */
+    /** Empty for another target. A file that a crash has left empty may cost a new timeline, and nothing else. */
     private Optional<Timeline.Name> remembered() throws IOException {
         Path file = settings.folder().resolve("timeline");
-        return Files.exists(file) ? Timeline.Name.parse(Files.readString(file, StandardCharsets.ISO_8859_1).strip()) : Optional.empty();
+        List<String> lines = Files.exists(file) ? Files.readAllLines(file, StandardCharsets.ISO_8859_1) : List.of();
+        return lines.size() == 2 && lines.getLast().equals(settings.url().toASCIIString()) ? Timeline.Name.parse(lines.getFirst()) : Optional.empty();
     }
 
     private Relation relation(Position head) throws InterruptedException {

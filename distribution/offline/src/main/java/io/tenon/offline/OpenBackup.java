@@ -67,7 +67,7 @@ final class OpenBackup implements AutoCloseable {
         }
         List<Timeline> all = store.timelines().stream().map(store::open).toList();
         if (all.isEmpty()) {
-            throw new CommandException(url + " has no backup: its folder timelines/ is empty or missing");
+            throw new CommandException(url + " has no backup: its folder timelines/ is empty or missing; give the whole URL of the member, with its prefix");
         }
         return all;
     }
@@ -94,14 +94,16 @@ final class OpenBackup implements AutoCloseable {
             }
         }
         throw new CommandException(url + " has several timelines; choose one with --timeline:\n"
-                + catalogs.stream().map(OpenBackup::describe).collect(Collectors.joining("\n")));
+                + catalogs.stream().map(this::describe).collect(Collectors.joining("\n")));
     }
 
     /** Some lines. */
-    static String describe(Catalog catalog) {
+    String describe(Catalog catalog) {
         List<String> lines = new ArrayList<>();
+        String keyId = catalog.timeline().name().keyId();
         lines.add(catalog.timeline().name() + ": " + OutputFormat.SizeFormat.text(catalog.sizeBytes()) + ", " + catalog.bases().size()
-                + (catalog.bases().size() == 1 ? " base" : " bases") + (catalog.timeline().name().keyId().isEmpty() ? "" : ", encrypted"));
+                + (catalog.bases().size() == 1 ? " base" : " bases") + (keyId.isEmpty() ? "" : options.keyFile.isEmpty() ? ", encrypted"
+                : keyId.equals(store.keyId()) ? ", encrypted with this key" : ", encrypted with ANOTHER key"));
         for (BackupStatus.Range range : catalog.ranges()) {
             lines.add("  recoverable from " + Recovery.text(range.first()) + " to " + Recovery.text(range.last()));
             catalog.gaps().stream().filter(gap -> gap.after().equals(range.last())).forEach(gap -> lines.add("  GAP: " + gap.reason()));

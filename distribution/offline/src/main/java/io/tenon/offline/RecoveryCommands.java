@@ -45,7 +45,7 @@ final class RecoveryCommands {
         public Integer call() throws IOException {
             try (OpenBackup backup = new OpenBackup(options)) {
                 for (Timeline timeline : backup.timelines()) {
-                    command.commandLine().getOut().println(OpenBackup.describe(Catalog.of(timeline)));
+                    command.commandLine().getOut().println(backup.describe(Catalog.of(timeline)));
                 }
             }
             return 0;
@@ -140,7 +140,7 @@ final class RecoveryCommands {
                 }
                 line.end();
                 PrintWriter out = command.commandLine().getOut();
-                out.println(OpenBackup.describe(catalog));
+                out.println(backup.describe(catalog));
                 if (!verification.faults().isEmpty() || catalog.ranges().isEmpty()) {
                     throw new CommandException("the verification has failed:\n"
                             + (verification.faults().isEmpty() ? "no complete base is in bases/" : String.join("\n", verification.faults())));

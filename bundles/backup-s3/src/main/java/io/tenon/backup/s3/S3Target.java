@@ -6,10 +6,12 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.NoSuchFileException;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLException;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
@@ -113,7 +115,11 @@ final class S3Target implements BackupTarget {
         }
         if (root instanceof IOException network) {
             String text = network.getClass().getSimpleName() + ": " + network.getMessage();
-            return text.substring(0, Math.min(text.length(), MAX_MESSAGE_CHARACTERS));
+            return text.substring(0, Math.min(text.length(), MAX_MESSAGE_CHARACTERS))
+                    + (network instanceof SSLException ? "; a server without TLS needs endpoint=http://" : "");
+        }
+        if (root instanceof GeneralSecurityException) {
+            return "the server's certificate is not trusted (" + root.getClass().getSimpleName() + "); give Java a trust store with its authority";
         }
         return failure instanceof ApiCallAttemptTimeoutException ? "the server does not take the object in time"
                 : "the client has failed with " + root.getClass().getSimpleName() + "; check the endpoint, and the files of credentials";

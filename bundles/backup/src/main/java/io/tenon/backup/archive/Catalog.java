@@ -83,6 +83,11 @@ public final class Catalog {
         return changesBytes + bases.stream().mapToLong(base -> base.size().totalBytes()).sum();
     }
 
+    /** The end of the last changes; -1 if there are none. */
+    public long headIndex() {
+        return runs.isEmpty() ? -1 : runs.getLast().last.index();
+    }
+
     /** The last index that the newest base and the changes after it reach; -1 without a base. */
     public long recoverableIndex() {
         return allRuns().stream().filter(run -> firstBase(run).isPresent()).mapToLong(run -> run.last.index()).max().orElse(-1);

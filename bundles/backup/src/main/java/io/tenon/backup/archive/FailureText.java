@@ -19,7 +19,7 @@ public final class FailureText {
         return switch (failure) {
             case UncheckedIOException wrapper -> of(wrapper.getCause());
             case NoSuchFileException missing -> missing.getFile() + " does not exist";
-            case AccessDeniedException denied -> "permission denied for " + denied.getFile();
+            case AccessDeniedException denied -> "the user " + System.getProperty("user.name") + " has no permission for " + denied.getFile();
             case FileSystemException other when other.getReason() == null -> other.toString();
             case IOException explained when explained.getMessage() != null -> explained.getMessage();
             case RefusedException refused -> refused.refusal().text();

@@ -139,7 +139,7 @@ public final class BackupsCommand extends Command {
 
     private static String recoverable(BackupStatus.Continuous backup) {
         if (backup.ranges().isEmpty()) {
-            return backup.timeline().isEmpty() ? "unknown: the target has not answered yet" : "nothing yet: the first base is not complete";
+            return backup.timeline().isEmpty() ? "unknown: not connected to the target yet" : "nothing yet: the first base is not complete";
         }
         boolean isCurrent = backup.gaps().stream().allMatch(gap -> gap.until().isPresent());
         List<String> lines = new ArrayList<>();

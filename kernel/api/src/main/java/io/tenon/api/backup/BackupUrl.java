@@ -42,7 +42,8 @@ public final class BackupUrl {
             if (text.isBlank() || text.strip().matches("(?is)(s3|file):.*")) {
                 throw new IllegalArgumentException("\"" + text + "\" is no location of a backup; examples are s3://bucket/prod and /mnt/backups/prod");
             }
-            return Path.of(text.strip()).toAbsolutePath().normalize().toUri();
+            // The URL of a directory would end with a slash only once it exists.
+            return new URI(Path.of(text.strip()).toAbsolutePath().normalize().toUri().toString().replaceFirst("(?<=[^/])/$", ""));
         } catch (URISyntaxException | InvalidPathException malformed) {
             throw new IllegalArgumentException("the location of the backup is no URL or path: " + malformed.getMessage(), malformed);
         }

@@ -14,6 +14,10 @@ final class BackupFlagCheck {
     static void check(FlagValues values) {
         String url = values.text("tenon-backup-url");
         if (!url.isEmpty()) {
+            // A URL without its colon would be a folder on the member's own disk.
+            if (!url.contains("://") && !url.strip().matches("(?s)\\.{0,2}/.*")) {
+                throw BadFlagException.refused("--tenon-backup-url must be a URL such as s3://bucket/prod, or a path that begins with / or ./");
+            }
             try {
                 BackupUrl.parse(url);
             } catch (IllegalArgumentException unusable) {

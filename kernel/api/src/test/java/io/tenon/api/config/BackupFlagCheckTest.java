@@ -21,7 +21,7 @@ class BackupFlagCheckTest {
 
     @ParameterizedTest
     @CsvSource({"tenon-backup-keep, 7", "tenon-backup-keep, -1h", "tenon-backup-base-every, 5ms", "tenon-backup-verify-every, daily",
-        "tenon-backup-buffer-bytes, 64", "tenon-backup-url, s3:/bucket"})
+        "tenon-backup-buffer-bytes, 64", "tenon-backup-url, s3:/bucket", "tenon-backup-url, s3//bucket"})
     void unusableValueIsRefusedWithItsFlag(String flag, String value) {
         assertTrue(assertThrows(BadFlagException.class, () -> Flags.parse(Map.of(flag, value))).getMessage().contains("--" + flag));
     }

@@ -182,10 +182,24 @@ class ContinuousBackupIT {
     }
 
     @Test
+    void emptiedTargetIsReportedAndGetsANewTimeline() throws Exception {
+        try (TenonServer server = TenonServer.start(folder.resolve("node"), "--tenon-backup-url=" + target(), "--tenon-backup-verify-every=0s");
+                EtcdClient client = new EtcdClient(server)) {
+            String first = BackupView.await(server, 1).timeline();
+            FileTree.remove(target());
+            BackupView view = BackupView.await(server, client.putOk("/one", EtcdClient.bytes("1")));
+            assertEquals(first.replaceFirst("-1$", "-2"), view.timeline());
+            assertContains("the timeline " + first + " was missing from the target", view.json().get("problem").getAsString());
+            assertContains("Recovered revision 2 ", TenonUtil.ok("backup", "restore", target(), "-o", folder.resolve("s.db")));
+        }
+    }
+
+    @Test
     void snapshotFromTheLeaderLeavesNoGap() throws Exception {
         InitialCluster first = InitialCluster.of("leader");
         InitialCluster both = first.with("learner");
-        try (TenonServer leader = TenonServer.start(folder.resolve("leader"), first.flags("leader", "--snapshot-count=10", "--snapshot-catchup-entries=5"));
+        try (TenonServer leader = TenonServer.start(folder.resolve("leader"), first.flags("leader", "--snapshot-count=10", "--snapshot-catchup-entries=5",
+                "--max-wals=1"));
                 EtcdClient client = new EtcdClient(leader)) {
             Etcdctl.ok(leader.endpoint(), "member", "add", "learner", "--learner", "--peer-urls=" + both.urls().get("learner"));
             try (TenonServer learner = TenonServer.start(folder.resolve("learner"), both.flags("learner", "--initial-cluster-state=existing",
@@ -195,10 +209,13 @@ class ContinuousBackupIT {
                 for (int number = 2; number <= 60; number++) {
                     client.putOk("/key", EtcdClient.bytes("value " + number));
                 }
-                Await.until("the cut of the log", () -> leader.log().lines().anyMatch(line -> line.matches(".*snapshot-index\":(5|6)\\d,.*")));
+                // The leader sends entries for as long as it has their file of the log, which holds 64 MB.
+                for (int number = 61; number <= 210; number++) {
+                    client.putOk("/large", ByteString.copyFrom(new byte[1_000_000]));
+                }
                 learner.start();
-                learner.awaitPrinted("installed snapshot");
-                assertEquals(0, BackupView.await(learner, 60).gaps());
+                assertContains("installed snapshot", learner.log());
+                assertEquals(0, BackupView.await(learner, 210).gaps());
                 assertContains("value\\x2030", learner.shell().run("history /key --backup --limit 100").ok());
                 assertContains("has the hash of this member's", learner.shell().run("backup verify").ok());
                 assertContains("Recovered revision 30 ", TenonUtil.run("backup", "restore", target(), "--revision=30", "-o", folder.resolve("s.db")).ok());
