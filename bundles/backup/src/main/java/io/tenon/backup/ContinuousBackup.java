@@ -268,7 +268,8 @@ final class ContinuousBackup implements BackupUpkeep.Host, AutoCloseable {
         sink.gauge("tenon_backup_lag_seconds", "Age of the oldest change that is not in the target.", status.lag().toMillis() / 1e3);
         sink.gauge("tenon_backup_recoverable", "1 if the newest uploaded change can be recovered; 0 before the first base and in a gap.",
                 summary.filter(this::isRecoverable).isPresent() ? 1 : 0);
-        sink.gauge("tenon_backup_gaps", "Gaps between the recoverable ranges.", status.gaps().size());
+        // Absent until the target was listed: a 0 after each restart would make an old gap look new.
+        summary.ifPresent(listed -> sink.gauge("tenon_backup_gaps", "Gaps between the recoverable ranges.", listed.gaps().size()));
         sink.gauge("tenon_backup_timeline_lost", "1 for a day after this member has found its timeline missing.", recentLoss().isPresent() ? 1 : 0);
         sink.gauge("tenon_backup_oldest_timestamp_seconds", "The first time that can be recovered; 0 if there is none.",
                 status.ranges().isEmpty() ? 0 : status.ranges().getFirst().first().time().getEpochSecond());
