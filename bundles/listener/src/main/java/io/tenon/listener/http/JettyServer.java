@@ -21,6 +21,7 @@ import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.http.HttpVersion;
 import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.io.EndPoint;
+import org.eclipse.jetty.io.EofException;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.HttpConnectionFactory;
 import org.eclipse.jetty.server.Request;
@@ -93,6 +94,12 @@ record JettyServer(Server server, NettyConnector connector, DrainingHandler requ
         @Override
         public boolean handle(Request request, Response response, Callback callback) throws Exception {
             open.add(request, response);
+            if (refusing && HttpMethod.GET.is(request.getMethod())) {
+                // A moment later the connection would be closed anyway. Clients repeat such a request then, but not after a 503.
+                request.getConnectionMetaData().getConnection().getEndPoint().close();
+                callback.failed(new EofException("the port is being closed"));
+                return true;
+            }
             if (refusing) {
                 HttpResponses.plain(response, HttpStatus.SERVICE_UNAVAILABLE_503, "503 service unavailable", callback);
                 return true;
