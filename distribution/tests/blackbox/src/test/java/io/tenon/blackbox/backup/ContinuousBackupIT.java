@@ -11,6 +11,7 @@ import io.tenon.blackbox.Etcdctl;
 import io.tenon.blackbox.InitialCluster;
 import io.tenon.blackbox.TenonServer;
 import io.tenon.blackbox.TenonUtil;
+import io.tenon.harness.ServerKind;
 import io.tenon.servers.Await;
 import io.tenon.servers.CommandResult;
 import io.tenon.servers.FileTree;
@@ -23,6 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -126,6 +128,11 @@ class ContinuousBackupIT {
             String metrics = new String(URI.create("http://" + server.endpoint() + "/metrics").toURL().openStream().readAllBytes(), StandardCharsets.UTF_8);
             assertContains("\ntenon_backup_gaps 1\n", metrics);
             assertContains("\ntenon_backup_recoverable 1\n", metrics);
+            // The manual of the image has the rules of the alerts.
+            List<String> alerted = Pattern.compile("tenon_backup_\\w+").matcher(Files.readString(ServerKind.image().resolve("docs/backup.md"))).results()
+                    .map(found -> found.group()).toList();
+            assertTrue(alerted.size() > 5, alerted.toString());
+            alerted.forEach(name -> assertContains("\n" + name + " ", metrics));
 
             String shown = server.log() + server.shell().run("config --all").output() + metrics;
             assertFalse(shown.contains(S3Server.ACCESS_KEY) || shown.contains(S3Server.SECRET_KEY));

@@ -54,6 +54,7 @@ final class Accidents {
                 .replace("UID", plane.ok("-n", "office", "get", "mouse", "grey", "-o", "jsonpath={.metadata.uid}")));
         awaitPods();
         before = Await.value("a bound claim", this::inventory, all -> all.get("PersistentVolumeClaim shop/data").toString().contains("\"Bound\"")
+                && all.get("PersistentVolume shop-data").toString().contains("\"Bound\"")
                 && all.keySet().containsAll(List.of("ConfigMap shop/kube-root-ca.crt", "ConfigMap office/kube-root-ca.crt")));
     }
 
