@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  */
 final class TimelineChoice {
     private static final Logger LOG = LoggerFactory.getLogger(TimelineChoice.class);
-    /** Of the older timelines of the cluster's id, beside the remembered one. */
+    /** The number of the cluster's newest timelines that a join examines, beside the remembered one. */
     private static final int MAX_EXAMINED = 8;
 
     private final MemberState member;

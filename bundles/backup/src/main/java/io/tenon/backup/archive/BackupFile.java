@@ -27,7 +27,7 @@ public record BackupFile(Kind kind, long fromIndex, Position end, long epochMill
     static final String CHANGES = "changes/";
     static final String HASHES = "hashes/";
     static final String PARTS = "parts/";
-    /** Of a file of a terabyte. A name with more is not read, because a list of the parts would fill the heap. */
+    /** The parts of a file of a terabyte. A name that claims more is ignored. */
     private static final int MAX_PARTS = 1 << 18;
     private static final String STEM = "(\\d{16})-(\\d{1,18})-r(\\d{1,19})-t(\\d{1,18})-([0-9a-f]{8})-(\\d{1,15})-([0-9a-f]{1,16})";
     private static final Pattern NAME = Pattern.compile("(?:.*/)?" + STEM + "(?:-(\\d{1,6})-(\\d{1,15}))?\\.([a-z]+)");

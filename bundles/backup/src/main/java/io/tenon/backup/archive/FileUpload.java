@@ -17,10 +17,10 @@ import org.slf4j.LoggerFactory;
 
 /** Writes the files of a timeline, one after the other. One part is uploaded while the next one is filled. Used by one thread; blocks. */
 public final class FileUpload {
-    /** Of the records in one object, unless a single one is larger. */
+    /** The size of the records in one object, unless a single one is larger. */
     public static final int PART_BYTES = 4 << 20;
     private static final int FIRST_BYTES = 16 << 10;
-    /** Of a record beside its key and value. */
+    /** The largest size of a record beside its key and value. */
     private static final int FRAME_BYTES = 32;
     private static final Logger LOG = LoggerFactory.getLogger(FileUpload.class);
 

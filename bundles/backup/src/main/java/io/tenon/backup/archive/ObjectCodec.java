@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 /** Compresses, encrypts and checksums the content of an object. The name is part of what is checked, so an object is valid only in its place. One thread. */
 final class ObjectCodec {
     static final byte FORMAT = 1;
-    /** Of an object, and of its records. A few are in the heap at once, and a damaged or forged one must not end the member. */
+    /** The largest object, and the largest records, that are read. A few are in the heap at once, and a damaged or forged one must not end the member. */
     static final long MAX_READ_BYTES = Math.clamp(Runtime.getRuntime().maxMemory() / 16, 2L * FileUpload.PART_BYTES, BackupTarget.MAX_OBJECT_BYTES);
     private static final byte[] MAGIC = {'T', 'N', 'B', 'K'};
     private static final byte PLAIN = 0;

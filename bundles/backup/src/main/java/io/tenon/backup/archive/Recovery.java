@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 /** Chooses the base and the changes that lead to a point, and reads them. It never passes a hole. Used by one thread; blocks. */
 public final class Recovery {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ssXXX");
-    /** Of the values in a list of versions. */
+    /** The total size of the values in a list of versions. */
     private static final long MAX_VERSIONS_BYTES = 16 << 20;
     private static final int VERSION_BYTES = 1 << 10;
 

@@ -32,7 +32,7 @@ final class Replay {
     private long term;
     private long revision;
     private long epochMillis;
-    /** Of the entry that is read; empty in a base and for a late entry. */
+    /** The time of the entry that is read; empty in a base and for a late entry. */
     private Optional<Instant> entryTime = Optional.empty();
     private boolean skipsEntry;
     private boolean isInBridge;

@@ -28,7 +28,7 @@ import java.util.function.LongSupplier;
  * engine gets, so it copies no value. The apply loop adds entries; the methods of that contract are thread-safe.
  */
 public final class ChangeBuffer {
-    /** Of the heap, beside keys and values. */
+    /** The heap that an entry and a row take beside keys and values. */
     private static final int ENTRY_BYTES = 200;
     private static final int ROW_BYTES = 80;
     /** A view keeps the engine from reusing space, and the bundle that takes it may be missing. */
