@@ -125,6 +125,7 @@
       <dependency><groupId>io.tenon</groupId><artifactId>tenon-watch</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tenon</groupId><artifactId>tenon-cluster</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tenon</groupId><artifactId>tenon-listener</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.tenon</groupId><artifactId>tenon-membership</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tenon</groupId><artifactId>tenon-backup</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tenon</groupId><artifactId>tenon-backup-directory</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-grpc</artifactId><version>${project.version}</version></dependency>

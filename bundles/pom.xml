@@ -52,6 +52,7 @@
     <module>api-v2</module>
     <module>metrics</module>
     <module>tracing</module>
+    <module>membership</module>
     <module>backup</module>
     <module>backup-directory</module>
     <module>backup-s3</module>

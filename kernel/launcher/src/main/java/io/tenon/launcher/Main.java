@@ -4,6 +4,7 @@ import io.tenon.api.config.BadFlagException;
 import io.tenon.api.config.BootstrapCheck;
 import io.tenon.api.config.LogChoice;
 import io.tenon.api.config.NodeConfig;
+import io.tenon.api.config.PeersChoice;
 import io.tenon.launcher.command.BuildInfo;
 import io.tenon.launcher.command.StartupAction;
 import io.tenon.launcher.compat.CompatChoice;
@@ -47,6 +48,8 @@ public final class Main {
     private static final String AGAIN = "tenon.deploy.again";
     /** Set by the kernel when the node has stopped because its cluster has this version, newer than the one that the node followed. */
     private static final String CLUSTER_VERSION = "tenon.cluster.version";
+    /** Set by the kernel when a member with {@code --tenon-peers} was removed from the cluster with this id. */
+    private static final String REMOVED_FROM = "tenon.removed.from";
     /** Time limit for the stop after a signal, once clients are answered. The process then exits at once, without losing data. */
     private static final Duration SIGNAL_STOP_MAX = Duration.ofMillis(1_800);
     private static final Duration CLEANUP_MAX = Duration.ofMillis(1000);
@@ -121,7 +124,9 @@ public final class Main {
         try {
             LoggingSetup.apply(LogChoice.of(config.flags()));
             start.notices().forEach(Main::log);
-            if (!directory.hasLog(config.walDirectory().orElse(directory.walFolder()))) {
+            if (PeersChoice.of(config.flags()).isPresent()) {
+                config = new ManagedDirectory(config.dataDirectory()).withRequests(config);
+            } else if (!directory.hasLog(config.walDirectory().orElse(directory.walFolder()))) {
                 config = withMembers(config);
                 BootstrapCheck.check(config, Main::address);
             }
@@ -133,7 +138,9 @@ public final class Main {
             try (DataDirectorySetup.FrameworkCache cache = directory.claimCache()) {
                 exitCode = runFramework(config, cache.folder(), levels);
             }
-            if (exitCode != 0 && Boolean.getBoolean(AGAIN) && !Signals.isEnding()) {
+            if (System.getProperty(REMOVED_FROM) != null) {
+                applyAgain(config);
+            } else if (exitCode != 0 && Boolean.getBoolean(AGAIN) && !Signals.isEnding()) {
                 // A bundle of the folder deploy has kept the node from starting; the kernel has recorded it, and will leave it out.
                 ProcessRestart.begin(Map.of());
             }
@@ -155,6 +162,14 @@ public final class Main {
             }
         }
         return 1;
+    }
+
+    private static void applyAgain(NodeConfig config) throws IOException {
+        Path folder = new ManagedDirectory(config.dataDirectory()).setAside(System.getProperty(REMOVED_FROM));
+        log(new LogLine(Severity.INFO, "moved the data of the removed member aside").with("folder", folder.toString()));
+        if (!Signals.isEnding()) {
+            ProcessRestart.begin(Map.of());
+        }
     }
 
     private static NodeConfig withMembers(NodeConfig config) {

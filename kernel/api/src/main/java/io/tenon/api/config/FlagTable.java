@@ -262,6 +262,10 @@ public final class FlagTable {
         served(Group.TENON, "tenon-compat", TEXT, "3.5", "etcd version to follow: 3.5, 3.6 or 3.7 (default: that of the data directory and the cluster)");
         served(Group.TENON, "tenon-storage-engine", TEXT, "mvstore", "storage engine of a new data directory; an existing one keeps its engine");
         served(Group.TENON, "profile", TEXT, "full", "which bundles to run: a section of conf/profiles.conf");
+        served(Group.TENON, "tenon-bundles", COMMA_LIST, "", "comma-separated bundles of the installation that run in addition to the profile");
+        served(Group.TENON, "tenon-peers", TEXT, "", "members manage their membership: their peer URLs or hosts, or file:PATH, dns:NAME or srv:NAME");
+        served(Group.TENON, "tenon-cluster-size", UINT, "0", "how many peers --tenon-peers has when it is complete (required for dns: and srv:)");
+        served(Group.TENON, "tenon-root-password-file", TEXT, "", "if authentication is off at a start, enable it with this password for the user root");
         served(Group.TENON, "tenon-cache-bytes", INT, "0", "page cache of the storage engine in bytes (0: the engine's default)");
         served(Group.TENON, "tenon-delete-limit", UINT, "0", "maximum keys that one request to this member may delete (0: no limit)");
         served(Group.TENON, "tenon-protect", COMMA_LIST, "", "comma-separated prefixes below which a request may delete one key at most");

@@ -70,6 +70,7 @@ public final class Flags {
         TracingChoice.of(all);
         requireSnapshotInterval(values.duration("tenon-snapshot-every"));
         BackupFlagCheck.check(values);
+        PeersChoice.of(all);
         String walDirectory = values.text("wal-dir");
         return new NodeConfig(name, path("data-dir", dataDirectory), walDirectory.isEmpty() ? Optional.empty() : Optional.of(path("wal-dir", walDirectory)),
                 urls, bootstrap(values, cluster), timing, limits(values), storage(values), compaction, leases,

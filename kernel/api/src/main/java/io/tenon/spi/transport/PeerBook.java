@@ -14,8 +14,8 @@ public interface PeerBook {
     Page page();
 
     /**
-     * Runs {@code changed} after every change of the page, until the registration is closed. It runs on the apply loop, so it returns at
-     * once. Read the page after this returns, so that no change is missed.
+     * Runs {@code changed} after every change of the page, until the registration is closed. It may run on the apply loop, so it returns
+     * at once. Read the page after this returns, so that no change is missed.
      */
     Registration onChange(Runnable changed);
 

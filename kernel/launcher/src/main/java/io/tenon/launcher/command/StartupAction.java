@@ -54,7 +54,7 @@ public sealed interface StartupAction {
 
     String ADVERTISED = "advertise-client-urls";
 
-    /** Decides without side effects; reads only the configuration file and the versions of the data. */
+    /** Decides without changing a file; reads only the configuration file, the versions of the data, and the name of the host. */
     static StartupAction of(List<String> arguments, Map<String, String> environment, BuildInfo build, VersionSource data) {
         StartupAction asked = ofFlags(arguments, environment, build, data);
         return asked instanceof Start start ? Architecture.ofMachine().admit(start, environment) : asked;
@@ -144,8 +144,9 @@ public sealed interface StartupAction {
         }
         flags.put(CompatFlag.FLAG, compat.minorVersion());
         notices.addAll(fromEnvironment.notices());
-        var asGiven = new GivenFlags(flags, compat);
         try {
+            ManagedFlags.complete(flags);
+            var asGiven = new GivenFlags(flags, compat);
             asGiven.notices().forEach(notice -> notices.add(line(notice)));
             asGiven.check();
             return new Start(Flags.parse(flags), notices);

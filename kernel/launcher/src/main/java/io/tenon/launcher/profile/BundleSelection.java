@@ -2,6 +2,7 @@ package io.tenon.launcher.profile;
 
 import io.tenon.api.backup.BackupUrl;
 import io.tenon.api.config.NodeConfig;
+import io.tenon.api.config.PeersChoice;
 import io.tenon.api.deploy.BundleName;
 import io.tenon.launcher.profile.BundleSelection.ProfileException;
 import java.io.IOException;
@@ -20,6 +21,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Selects the bundles that a node runs, by a profile. If a selected bundle needs one that was not selected, this reports both by name, before the framework
@@ -38,7 +40,7 @@ public final class BundleSelection {
      * Bundles that refuse what etcd accepts, or do nothing without their flags. They run if a flag or a profile names them, or if they are in the folder
      * {@code deploy}; {@value #ANY} does not match them.
      */
-    private static final Set<String> ONLY_BY_NAME = Set.of("delete-limit", "tracing", "backup", "backup-directory", "backup-s3");
+    private static final Set<String> ONLY_BY_NAME = Set.of("delete-limit", "tracing", "backup", "backup-directory", "backup-s3", "membership");
     /** By the scheme of their URLs. */
     private static final Map<String, String> BACKUP_TARGETS = Map.of("file", "backup-directory", "s3", "backup-s3");
     /** Callers are told so while no bundle provides these. Profiles that were written for an older image do not name the bundles. */
@@ -85,6 +87,10 @@ public final class BundleSelection {
     /** Bundles that the flags need, whatever the profile has. */
     public static Set<String> neededBy(NodeConfig config) {
         Set<String> bundles = new HashSet<>();
+        Stream.of(config.text("tenon-bundles").split(",", -1)).map(String::strip).filter(name -> !name.isEmpty()).forEach(bundles::add);
+        if (PeersChoice.of(config.flags()).isPresent()) {
+            bundles.addAll(List.of("membership", "transport-http"));
+        }
         if (config.isOn("enable-v2")) {
             bundles.add("api-v2");
         }

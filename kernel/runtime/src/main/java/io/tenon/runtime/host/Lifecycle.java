@@ -1,12 +1,15 @@
 package io.tenon.runtime.host;
 
 import io.tenon.api.Refusals;
+import io.tenon.api.auth.Auth;
+import io.tenon.api.auth.Gate;
 import io.tenon.api.cluster.ClusterMember;
 import io.tenon.api.cluster.NodeIdentity;
 import io.tenon.api.config.CorruptionChecks;
 import io.tenon.api.config.DefragmentChoice;
 import io.tenon.api.config.ElectionChoice;
 import io.tenon.api.config.NodeConfig;
+import io.tenon.api.config.PeersChoice;
 import io.tenon.api.consensus.Consensus;
 import io.tenon.api.loop.LoopHost;
 import io.tenon.api.maintenance.StoreChecks;
@@ -18,8 +21,10 @@ import io.tenon.runtime.host.slot.Slots;
 import io.tenon.runtime.member.LifecycleExecutor;
 import io.tenon.runtime.member.Node;
 import io.tenon.runtime.member.NodeParts;
+import io.tenon.runtime.member.bootstrap.Bootstrap;
 import io.tenon.runtime.member.bootstrap.DiscoveryTask;
 import io.tenon.runtime.member.bootstrap.FirstStart;
+import io.tenon.runtime.member.bootstrap.ManagedStart;
 import io.tenon.runtime.member.bootstrap.MembershipAdvice;
 import io.tenon.runtime.member.bootstrap.StartRefusedException;
 import io.tenon.runtime.member.consensus.ElectionOptions;
@@ -37,12 +42,14 @@ import io.tenon.runtime.member.service.NodeMaintenance;
 import io.tenon.runtime.member.service.ProposalService;
 import io.tenon.runtime.member.snapshot.EtcdDatabaseFiles;
 import io.tenon.runtime.member.start.Readiness;
+import io.tenon.runtime.member.start.RootAccount;
 import io.tenon.runtime.member.start.StartupDefragment;
 import io.tenon.runtime.member.start.StartupElection;
 import io.tenon.runtime.member.start.VersionsFile;
 import io.tenon.runtime.member.swap.EngineSwapService;
 import io.tenon.runtime.member.verify.StoreCheckService;
 import io.tenon.spi.consensus.ConsensusProvider;
+import io.tenon.spi.discovery.Applicant;
 import io.tenon.spi.discovery.ClusterDiscovery;
 import io.tenon.spi.election.ElectionOption;
 import io.tenon.spi.log.LogStore;
@@ -91,10 +98,12 @@ final class Lifecycle implements ProviderTracker.Listener {
     private final ProviderTracker providerTracker;
     private final DiscoveryTask discovery;
     private final FirstStart firstStart;
+    private final Optional<ManagedStart> managed;
     private final Node node;
     private final StartGate gate;
     private final StatusService status;
     private final Readiness readiness;
+    private final RootAccount rootAccount;
     private final VersionsFile versions;
     private final EngineSwapService engineSwaps;
     private final StoreCheckService checkService = new StoreCheckService();
@@ -122,16 +131,25 @@ final class Lifecycle implements ProviderTracker.Listener {
         providerTracker = new ProviderTracker(bundles, this);
         discovery = new DiscoveryTask(config, work -> thread.execute(work::run), this::bootIfWaiting);
         firstStart = new FirstStart(discovery::config, () -> providerTracker.first(PeerCalls.class), services.peerAddresses());
+        managed = PeersChoice.of(config.flags())
+                .map(_ -> new ManagedStart(config, firstStart, new ManagedStart.Host(this::offer, work -> thread.execute(work::run), this::bootIfWaiting)));
+        Bootstrap bootstrap = managed.isPresent() ? managed.get() : firstStart;
         node = new Node(config, new Node.Environment(services.loopsOfMember(), new LocalEngineDirectory(DataDirectory.of(config)),
-                System::currentTimeMillis, new Random()::nextLong, firstStart, services.peerAddresses(), services.databaseFiles(), shutdown::fail));
-        gate = new StartGate(node, providerTracker, new StartGate.Inputs(discovery, services.databaseFiles(), services.options()), thread, this::bootIfWaiting);
+                System::currentTimeMillis, new Random()::nextLong, bootstrap, services.peerAddresses(), services.databaseFiles(), shutdown::fail));
+        gate = new StartGate(node, providerTracker, new StartGate.Inputs(discovery, managed, services.databaseFiles(), services.options()), thread,
+                this::bootIfWaiting);
         status = new StatusService(config, services, gate::lacks);
+        rootAccount = new RootAccount(config, services.proposals(), services.slots().service(Auth.class), services.slots().service(Gate.class));
         readiness = new Readiness(thread, new Readiness.StartChecks(CorruptionChecks.of(config.flags()),
                 () -> providerTracker.all(StartCheck.class), shutdown::fail), services.slots().cluster()::clusterVersion, this::isEnding);
         versions = new VersionsFile(config, services.slots().cluster(), thread);
         engineSwaps = new EngineSwapService(thread, () -> providerTracker.all(StorageEngine.class), this::handOver);
         registries = registries();
         state = new NodeState.Waiting(new Seats(registries));
+    }
+
+    private Runnable offer(Applicant applicant) {
+        return bundles.registerService(Applicant.class, applicant, new Hashtable<>())::unregister;
     }
 
     private List<Seat<?>> registries() {
@@ -248,7 +266,7 @@ final class Lifecycle implements ProviderTracker.Listener {
         }
         state = running;
         running.seats().settle();
-        readiness.await(running.parts(), () -> ready(running.parts()));
+        readiness.await(running.parts(), () -> rootAccount.require(thread, this::isEnding, () -> ready(running.parts())));
         thread.executeIn(PEER_URL_CHECK_TIMEOUT_NANOS, () -> checkPeerUrls(running.parts()));
     }
 
@@ -256,7 +274,7 @@ final class Lifecycle implements ProviderTracker.Listener {
     private void checkPeerUrls(NodeParts now) {
         Optional<ClusterMember> self = now.machines().membershipInPlace().stream().flatMap(membership -> membership.members().stream())
                 .filter(member -> member.id() == now.identity().memberId()).findFirst();
-        if (self.isPresent() && !peerUrlsChecked && !isEnding()) {
+        if (self.isPresent() && managed.isEmpty() && !peerUrlsChecked && !isEnding()) {
             peerUrlsChecked = true;
             new MembershipAdvice(config).changedPeerUrls(self.get())
                     .ifPresent(advice -> LOG.warn("the peer URLs of this member have changed hint=\"{}\"", advice));
@@ -264,6 +282,7 @@ final class Lifecycle implements ProviderTracker.Listener {
     }
 
     private NodeState.Running wire(NodeParts now) {
+        shutdown.memberOf(now.identity().clusterId());
         MemberSeats member = new MemberSeats(node, now, config.timing(),
                 new MemberSeats.Host(providerTracker, services.options(), services.transports(), BlockingWaitStrategy.INSTANCE, this::endUseOf));
         List<Seat<?>> inOrder = new ArrayList<>(registries);
@@ -323,6 +342,7 @@ final class Lifecycle implements ProviderTracker.Listener {
         }
         thread.inTurn(() -> {
             discovery.close();
+            managed.ifPresent(ManagedStart::close);
             if (state instanceof NodeState.Running running) {
                 stop(running);
             }

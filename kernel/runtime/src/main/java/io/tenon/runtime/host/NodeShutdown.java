@@ -1,6 +1,9 @@
 package io.tenon.runtime.host;
 
 import io.tenon.api.NodeControl;
+import io.tenon.api.cluster.MemberIds;
+import io.tenon.api.config.NodeConfig;
+import io.tenon.api.config.PeersChoice;
 import io.tenon.runtime.member.bootstrap.MembershipAdvice;
 import io.tenon.runtime.member.bootstrap.StartRefusedException;
 import io.tenon.spi.state.NewerClusterException;
@@ -16,16 +19,22 @@ final class NodeShutdown implements NodeControl {
     private static final String EXIT_CODE_PROPERTY = "tenon.exit.code";
     /** Read by the launcher, which restarts the node with that version, or logs why it cannot. */
     private static final String CLUSTER_VERSION_PROPERTY = "tenon.cluster.version";
+    /** Read by the launcher, which moves the data aside and restarts the node. The value is the cluster's id. */
+    private static final String REMOVED_FROM_PROPERTY = "tenon.removed.from";
 
     private final BundleContext bundles;
+    private final boolean appliesAgain;
     private final MembershipAdvice advice;
     private final AtomicBoolean failed = new AtomicBoolean();
     private final AtomicBoolean finished = new AtomicBoolean();
     private volatile boolean served;
+    private volatile long clusterId;
 
-    NodeShutdown(BundleContext bundles, MembershipAdvice advice) {
+    NodeShutdown(BundleContext bundles, NodeConfig config) {
         this.bundles = bundles;
-        this.advice = advice;
+        advice = new MembershipAdvice(config);
+        // A log in another directory cannot be moved aside in one step with the store.
+        appliesAgain = PeersChoice.of(config.flags()).isPresent() && config.walDirectory().isEmpty();
     }
 
     @Override
@@ -64,6 +73,11 @@ final class NodeShutdown implements NodeControl {
         return true;
     }
 
+    /** The log is open. */
+    void memberOf(long cluster) {
+        clusterId = cluster;
+    }
+
     /** The node begins to serve clients. */
     void serving() {
         served = true;
@@ -72,7 +86,13 @@ final class NodeShutdown implements NodeControl {
     /** A member that is removed while it serves exits with 0, as etcd does. A start on the data of a removed member has failed. */
     @Override
     public void finish(String message) {
-        if (!served) {
+        if (appliesAgain) {
+            if (finished.compareAndSet(false, true)) {
+                LOG.warn("the node restarts without its data reason=\"{}\"", message);
+                System.setProperty(REMOVED_FROM_PROPERTY, MemberIds.hex(clusterId));
+                Thread.ofPlatform().name("tenon-finish").start(this::stopFramework);
+            }
+        } else if (!served) {
             fail(advice.removed(message));
         } else if (finished.compareAndSet(false, true)) {
             LOG.warn("the node stops for good reason=\"{}\"", advice.removed(message));

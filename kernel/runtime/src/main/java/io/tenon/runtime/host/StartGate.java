@@ -6,6 +6,7 @@ import io.tenon.runtime.member.Node;
 import io.tenon.runtime.member.apply.StateMachines;
 import io.tenon.runtime.member.bootstrap.DiscoveryTask;
 import io.tenon.runtime.member.bootstrap.FirstStart;
+import io.tenon.runtime.member.bootstrap.ManagedStart;
 import io.tenon.runtime.member.bootstrap.StartRefusedException;
 import io.tenon.runtime.member.consensus.ElectionOptions;
 import io.tenon.runtime.member.snapshot.EtcdDatabaseFiles;
@@ -23,6 +24,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Checks that all parts are there that a node needs to start, and the information that a first start needs. Used by the lifecycle thread. */
@@ -34,11 +36,11 @@ final class StartGate {
     private final Inputs known;
     private final LifecycleExecutor thread;
     private final LifecycleExecutor.Step again;
-    private volatile List<Lack> lacks = List.of();
+    private volatile Supplier<List<Lack>> lacks = List::of;
     private OptionalLong peersAwaitedSinceNanos = OptionalLong.empty();
 
     /** Start-up inputs that are not OSGi services. */
-    record Inputs(DiscoveryTask discovery, EtcdDatabaseFiles databaseFiles, ElectionOptions options) {
+    record Inputs(DiscoveryTask discovery, Optional<ManagedStart> managed, EtcdDatabaseFiles databaseFiles, ElectionOptions options) {
     }
 
     /** @param again run when a waiting time is over */
@@ -59,13 +61,19 @@ final class StartGate {
         List<StateMachine> machines = providerTracker.all(StateMachine.class);
         Set<String> ids = machines.stream().map(StateMachine::id).collect(Collectors.toSet());
         // Providers arrive on other threads at any time, so this has to judge the ones found above, and must not look again.
-        lacks = missing(List.of(Map.entry("a log", log), Map.entry("consensus", consensus), Map.entry("storage engine " + engineId, engine)), ids);
-        if (!lacks.isEmpty()) {
+        List<Lack> missing = missing(List.of(Map.entry("a log", log), Map.entry("consensus", consensus), Map.entry("storage engine " + engineId, engine)), ids);
+        lacks = () -> missing;
+        if (!missing.isEmpty()) {
+            return Optional.empty();
+        }
+        Optional<Supplier<String>> reason = awaitedPlace(log.get());
+        if (reason.isPresent()) {
+            lacks = () -> List.of(new Lack("a place in the cluster", "the start of the node", reason.get().get()));
             return Optional.empty();
         }
         Optional<String> awaited = awaited(log.get());
         if (awaited.isPresent()) {
-            lacks = List.of(lack(awaited.get()));
+            lacks = () -> List.of(lack(awaited.get()));
             return Optional.empty();
         }
         return Optional.of(new Node.Providers(log.get(), engine.get(), consensus.get(), machines, known.options().rules()));
@@ -95,7 +103,18 @@ final class StartGate {
 
     /** What the start waits for, as of the last check. Thread-safe. */
     List<Lack> lacks() {
-        return lacks;
+        return lacks.get();
+    }
+
+    /** Why a first start with managed membership still waits. This check is repeated when it has its place. */
+    private Optional<Supplier<String>> awaitedPlace(LogStore log) throws IOException, StartRefusedException {
+        if (known.managed().isEmpty() || !node.isNew(log)) {
+            return Optional.empty();
+        }
+        if (known.managed().get().isUnused()) {
+            node.requireEmpty();
+        }
+        return known.managed().get().awaited();
     }
 
     /** True for a first start whose members are still being discovered. This check is repeated when they are known. */

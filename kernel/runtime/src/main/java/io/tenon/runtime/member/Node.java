@@ -94,6 +94,12 @@ public final class Node {
         return store.identify(DataDirectory.of(config).logLocation(config)).isEmpty();
     }
 
+    /** Creates the folders of a member without a log, and refuses data of an earlier log, before other members are told that there is none. */
+    public void requireEmpty() throws IOException, StartRefusedException {
+        environment.engines().prepare();
+        engines.beforeNewLog();
+    }
+
     /**
      * The providers a node is made of.
      *

@@ -24,6 +24,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.security.Security;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -316,8 +317,9 @@ public final class HttpCalls implements PeerCalls, AutoCloseable {
         /** Resolved names; more than a cluster has. */
         private static final int MOST_FOUND = 1024;
         private static final long IDLE_SECONDS = 30;
-        /** Well below the 30 seconds for which the Java runtime remembers an address. */
-        private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(20);
+        /** Two thirds of the time for which the Java runtime remembers an address: 30 seconds, unless the launcher has shortened it. */
+        private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(Optional.ofNullable(Security.getProperty("networkaddress.cache.ttl"))
+                .filter(seconds -> seconds.matches("[0-9]{1,6}")).map(Long::parseLong).orElse(30L)) * 2 / 3;
 
         private final Map<String, Long> foundNanos = new ConcurrentHashMap<>();
         private final Map<String, CompletableFuture<Void>> underWay = new ConcurrentHashMap<>();

@@ -10,6 +10,7 @@ import io.tenon.spi.transport.PeerAnswer;
 import io.tenon.spi.transport.PeerEndpoint;
 import io.tenon.spi.transport.PeerRequest;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -44,6 +45,11 @@ public final class EndpointHandler extends Handler.Abstract {
     public void put(PeerEndpoint endpoint) {
         known.addAll(endpoint.paths());
         endpoint.paths().forEach(path -> byPath.put(path, endpoint));
+    }
+
+    /** Answers the paths of Raft with 503, on a port that has no member yet. */
+    public void refuseRaft() {
+        known.addAll(List.of("/raft", "/raft/"));
     }
 
     public void remove(PeerEndpoint endpoint) {

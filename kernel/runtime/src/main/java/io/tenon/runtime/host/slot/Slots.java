@@ -128,6 +128,11 @@ public final class Slots {
         return services;
     }
 
+    /** The permanent service of this contract. */
+    public <T> T service(Class<T> contract) {
+        return contract.cast(services().get(contract));
+    }
+
     /** The contracts whose providers {@link #seats} are for. */
     public List<Class<?>> contracts() {
         return Stream.concat(ofState.stream().map(ServiceSlot::contract), Stream.of(WatchEngine.class)).<Class<?>>map(contract -> contract).toList();

@@ -2,6 +2,7 @@ package io.tenon.runtime.member.bootstrap;
 
 import io.tenon.spi.log.LogBeginning;
 import io.tenon.spi.log.LogIdentity;
+import java.io.IOException;
 
 /** Decides the first entries of a new member's log. */
 public interface Bootstrap {
@@ -17,5 +18,5 @@ public interface Bootstrap {
      * Called when there is a log, but nothing of it was applied yet: a member that joined and stopped before it received entries asks for the other
      * members again. May block as {@link #decide}, and never refuses, since the cluster already knows this member.
      */
-    void resume(LogIdentity identity);
+    void resume(LogIdentity identity) throws IOException;
 }

@@ -65,9 +65,7 @@ public final class FirstStart implements Bootstrap {
             if (joinResult.published().isPresent()) {
                 refuseLostData(config, joinResult.published().get());
             }
-            new VersionCompatibility(config.compat(), peerCalls)
-                    .check(joinResult.members().stream().filter(member -> member.id() != joinResult.self()).toList());
-            peerAddresses.found(joinResult.self(), joinResult.members());
+            prepareJoin(config, joinResult.self(), joinResult.members());
             return joinResult.beginning();
         }
         NewCluster cluster = new NewCluster(config);
@@ -76,6 +74,12 @@ public final class FirstStart implements Bootstrap {
             checkRunningMembers(config, cluster, beginning.identity());
         }
         return beginning;
+    }
+
+    /** Checks the version of the cluster that has added this member, and tells the transport where its members are. */
+    void prepareJoin(NodeConfig config, long self, List<ClusterMember> members) throws StartRefusedException {
+        new VersionCompatibility(config.compat(), peerCalls).check(members.stream().filter(member -> member.id() != self).toList());
+        peerAddresses.found(self, members);
     }
 
     @Override

@@ -52,11 +52,15 @@ public final class NewCluster implements Bootstrap {
     @Override
     public LogBeginning decide() {
         List<ClusterMember> members = members();
+        return beginning(new LogIdentity(self().id(), MemberIds.ofCluster(members.stream().map(ClusterMember::id).toList())), members);
+    }
+
+    /** The first entries of a cluster of these voters, in this order. */
+    public static LogBeginning beginning(LogIdentity identity, List<ClusterMember> members) {
         List<Entry> entries = new ArrayList<>();
         for (ClusterMember member : members) {
             entries.add(new Entry(FIRST_TERM, entries.size() + 1, EntryType.CONF_CHANGE, addition(member)));
         }
-        LogIdentity identity = new LogIdentity(self().id(), MemberIds.ofCluster(members.stream().map(ClusterMember::id).toList()));
         return new LogBeginning(identity, entries, new HardState(FIRST_TERM, 0, entries.size()));
     }
 

@@ -5,10 +5,13 @@ import io.tenon.api.config.SocketFile;
 import io.tenon.api.config.UrlAddress;
 import io.tenon.spi.transport.PeerAddress;
 import io.tenon.spi.transport.PeerBook;
+import io.tenon.spi.transport.PeerHints;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -16,8 +19,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The members that transports serve. Written by the apply loop (before it runs: by the thread that starts it), read by any thread. */
-public final class PeerAddresses implements PeerBook {
+/** The members that transports serve. Written by the apply loop (before it runs: by the thread that starts it) and by hints, read by any thread. */
+public final class PeerAddresses implements PeerBook, PeerHints {
     private static final Logger LOG = LoggerFactory.getLogger(PeerAddresses.class);
 
     private final List<Runnable> readers = new CopyOnWriteArrayList<>();
@@ -27,6 +30,9 @@ public final class PeerAddresses implements PeerBook {
     /** Members that the start found. They are used until the applied members include the joining one, because the log is older until then. */
     private List<ClusterMember> found = List.of();
     private OptionalLong joining = OptionalLong.empty();
+    /** The page without the hints. Guarded by this object, like {@link #hints}. */
+    private Page logged = Page.EMPTY;
+    private List<PeerAddress> hints = List.of();
 
     @Override
     public Page page() {
@@ -85,8 +91,22 @@ public final class PeerAddresses implements PeerBook {
         return members.stream().anyMatch(member -> member.id() == id);
     }
 
-    private void turn(List<ClusterMember> members, Set<Long> removed) {
-        Page next = new Page(members.stream().map(PeerAddresses::address).toList(), removed);
+    private synchronized void turn(List<ClusterMember> members, Set<Long> removed) {
+        logged = new Page(members.stream().map(PeerAddresses::address).toList(), removed);
+        publish();
+    }
+
+    @Override
+    public synchronized void hint(List<PeerAddress> members) {
+        hints = List.copyOf(members);
+        publish();
+    }
+
+    private void publish() {
+        Map<Long, PeerAddress> members = new LinkedHashMap<>();
+        logged.members().forEach(member -> members.put(member.id(), member));
+        hints.stream().filter(hint -> !logged.removed().contains(hint.id())).forEach(hint -> members.put(hint.id(), hint));
+        Page next = new Page(List.copyOf(members.values()), logged.removed());
         if (!next.equals(page)) {
             page = next;
             readers.forEach(Runnable::run);

@@ -1,0 +1,62 @@
+package io.tenon.membership;
+
+import io.tenon.api.Reply;
+import io.tenon.api.Slot;
+import io.tenon.api.config.NodeConfig;
+import io.tenon.api.config.PeersChoice;
+import io.tenon.api.metrics.MetricSink;
+import io.tenon.api.metrics.MetricSource;
+import io.tenon.membership.rules.MemberChange;
+import io.tenon.membership.rules.MemberRounds;
+import io.tenon.spi.transport.PeerAnswer;
+import io.tenon.spi.transport.PeerCalls;
+import io.tenon.spi.transport.PeerEndpoint;
+import io.tenon.spi.transport.PeerRequest;
+import java.util.Locale;
+import java.util.Optional;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+
+/**
+ * Runs the rounds of a member. It is there before the peer port opens, so that this process never looks like one without the bundle. Without
+ * {@code --tenon-peers} it does look like one.
+ */
+@Component(service = {PeerEndpoint.class, MetricSource.class}, immediate = true)
+public final class MemberComponent extends StateEndpoint implements MetricSource {
+    private static final int NOT_FOUND = 404;
+
+    private final KernelMember member;
+    private final Optional<RulesHost> host;
+    private final Optional<MemberRounds> rounds;
+
+    @Activate
+    public MemberComponent(@Reference NodeConfig config, @Reference(target = Slot.TARGET) PeerCalls calls, @Reference KernelMember member) {
+        this.member = member;
+        host = PeersChoice.of(config.flags()).map(choice -> new RulesHost(config, choice, calls));
+        rounds = host.map(present -> new MemberRounds(present.surroundings(), member));
+        rounds.ifPresent(MemberRounds::start);
+    }
+
+    @Override
+    void answer(PeerRequest request, Reply<PeerAnswer> reply) {
+        rounds.ifPresentOrElse(present -> present.answer(request, reply), () -> reply.accept(PeerAnswer.text(NOT_FOUND, "404 page not found")));
+    }
+
+    @Override
+    public void report(MetricSink sink) {
+        if (rounds.isPresent() && member.progress().isPresent()) {
+            report(sink, rounds.get().notice());
+            for (MemberChange.Kind kind : MemberChange.Kind.values()) {
+                sink.counter("tenon_membership_changes_total", "Changes of the members that this member has made.", rounds.get().count(kind),
+                        "change", kind.name().toLowerCase(Locale.ROOT));
+            }
+        }
+    }
+
+    @Deactivate
+    void close() {
+        host.ifPresent(RulesHost::close);
+    }
+}

@@ -1,0 +1,199 @@
+package io.tenon.membership.rules;
+
+import io.tenon.api.Refusals;
+import io.tenon.api.Reply;
+import io.tenon.api.cluster.ClusterMember;
+import io.tenon.api.cluster.MemberIds;
+import io.tenon.api.cluster.NodeIdentity;
+import io.tenon.api.config.PeersChoice;
+import io.tenon.spi.discovery.Applicant;
+import io.tenon.spi.transport.PeerAnswer;
+import io.tenon.spi.transport.PeerRequest;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The rounds of a process without a log, until it founds a cluster or a cluster has added it (ADR 52). Owned by the thread of the rules. */
+public final class ApplicantRounds {
+    private static final Logger LOG = LoggerFactory.getLogger(ApplicantRounds.class);
+    private static final Duration MIN_PAUSE = Duration.ofMillis(100);
+    private static final Duration MAX_PAUSE = Duration.ofSeconds(1);
+    /** The pause is this part of the time waited so far. */
+    private static final int PAUSE_DIVISOR = 20;
+
+    private final Surroundings process;
+    private final Applicant applicant;
+    private final Notice.Board notices;
+    private final ClientApiAdmission clientApi;
+    private final long startNanos;
+    /** The founders that were told since this round began that this disk is empty. Guarded by this object, like {@link #decided}. */
+    private final Set<Long> toldFounders = new HashSet<>();
+    private boolean decided;
+
+    public ApplicantRounds(Surroundings process, Applicant applicant) {
+        this.process = process;
+        this.applicant = applicant;
+        notices = new Notice.Board(process.thread());
+        clientApi = new ClientApiAdmission(process);
+        startNanos = process.thread().nowNanos();
+    }
+
+    /** Begins the rounds. Thread-safe. */
+    public void start() {
+        process.thread().execute(this::round);
+    }
+
+    /** Thread-safe. */
+    public Notice notice() {
+        return notices.current();
+    }
+
+    /** Answers another process. Thread-safe. */
+    public synchronized void answer(PeerRequest request, Reply<PeerAnswer> reply) {
+        Survey.Question question = Survey.Question.of(request);
+        if (decided || toldFounders.size() > PeersChoice.MAX_PEERS) {
+            reply.refuse(Refusals.SERVER_STOPPED);
+            return;
+        }
+        if (question.role() == Survey.Question.Role.FOUNDER) {
+            toldFounders.add(question.id());
+        }
+        long former = applicant.formerClusterId();
+        reply.accept(PeerState.write(new PeerState.Waiting(process.peer(applicant.memberId()), former, process.settings().mayFound() && former == 0)));
+    }
+
+    private void round() {
+        synchronized (this) {
+            toldFounders.clear();
+        }
+        PeerState.Peer self = process.peer(applicant.memberId());
+        Survey.Question.Role role = isFirst(self) ? Survey.Question.Role.FOUNDER : Survey.Question.Role.APPLICANT;
+        Survey.take(process, self.list().urls(), new Survey.Question(self.id(), role), survey -> decide(self, survey));
+    }
+
+    private static boolean isFirst(PeerState.Peer self) {
+        return !self.list().urls().isEmpty() && self.isAt(self.list().urls().getFirst());
+    }
+
+    private void waitFor(Notice notice) {
+        notices.post(notice);
+        applicant.waitsFor(notice.text());
+        long pauseNanos = Math.clamp((process.thread().nowNanos() - startNanos) / PAUSE_DIVISOR, MIN_PAUSE.toNanos(), MAX_PAUSE.toNanos());
+        process.thread().schedule(Duration.ofNanos(pauseNanos), this::round);
+    }
+
+    private void decide(PeerState.Peer self, Survey survey) {
+        List<PeerState.InCluster> members = survey.all(PeerState.InCluster.class).values().stream().filter(state -> mayJoin(self, state)).toList();
+        List<PeerState.InCluster> listing = members.stream().filter(state -> state.member(self.id()).isPresent()).toList();
+        if (members.stream().anyMatch(state -> isUsed(self.id(), state))) {
+            renewId();
+        } else if (!listing.isEmpty()) {
+            takePlace(self, listing);
+        } else if (!self.list().hasAny(self.urls())) {
+            waitFor(Notice.waiting("this process is not in the list of peers: it advertises " + self.urls() + ", and the list has " + self.list().urls()
+                    + (self.list().isComplete() ? "" : "; " + self.list().problem())));
+        } else if (survey.all(PeerState.InCluster.class).isEmpty()) {
+            found(self, survey);
+        } else if (members.isEmpty()) {
+            waitFor(Notice.forOperator(survey.all(PeerState.InCluster.class).firstKey() + " is a member of a cluster that this process may not join: it has "
+                    + "another --initial-cluster-token, or this data directory has a folder member.removed-* of another cluster"));
+        } else if (members.stream().noneMatch(PeerState.Running.class::isInstance)) {
+            clientApi.apply(self, survey, this::join, this::waitFor);
+        } else {
+            waitFor(whyNotAdded(self, members, survey));
+        }
+    }
+
+    private boolean mayJoin(PeerState.Peer self, PeerState.InCluster state) {
+        return (applicant.formerClusterId() == 0 || applicant.formerClusterId() == state.clusterId())
+                && !(state instanceof PeerState.Running running && !running.peer().token().equals(self.token()));
+    }
+
+    /** An id that has run without this log was copied with the volume, while that was still empty. */
+    private static boolean isUsed(long id, PeerState.InCluster state) {
+        return state instanceof PeerState.Running running && running.askerRemoved()
+                || state.member(id).filter(member -> !member.clientUrls().isEmpty()).isPresent();
+    }
+
+    private void renewId() {
+        try {
+            applicant.renewMemberId();
+            waitFor(Notice.waiting("the cluster has used the id of this disk, so this process applies with a new one"));
+        } catch (IOException failure) {
+            waitFor(Notice.forOperator("cannot write a new member id to the data directory: " + failure));
+        }
+    }
+
+    /** A cluster has this disk's id. */
+    private void takePlace(PeerState.Peer self, List<PeerState.InCluster> listing) {
+        Optional<List<ClusterMember>> founders = listing.stream().map(Founding::foundersOf).flatMap(Optional::stream).findFirst();
+        // A founder that is still applying the first entries has only some of the founders, and no member has published itself then.
+        Optional<PeerState.InCluster> grown = listing.stream()
+                .filter(state -> state.members().stream().anyMatch(member -> !member.clientUrls().isEmpty())).findFirst();
+        if (founders.isPresent() && commitTo(founders.get())) {
+            begin(self, founders.get());
+        } else if (founders.isEmpty() && grown.isPresent()) {
+            join(new NodeIdentity(self.id(), grown.get().clusterId()), grown.get().members());
+        } else {
+            waitFor(Notice.waiting("the cluster is being founded"));
+        }
+    }
+
+    private void found(PeerState.Peer self, Survey survey) {
+        Optional<Notice> obstacle = Founding.obstacle(self, survey);
+        List<ClusterMember> founders = Founding.founders(survey);
+        if (obstacle.isEmpty() && isFirst(self) && founders.stream().anyMatch(founder -> founder.id() == self.id()) && commitTo(founders)) {
+            begin(self, founders);
+        } else {
+            waitFor(obstacle.orElse(Notice.waiting("all peers have empty disks, and " + self.list().urls().getFirst() + " founds the cluster")));
+        }
+    }
+
+    /** False if a founder outside this cluster has just heard that this disk is empty: it may found another cluster with it. */
+    private synchronized boolean commitTo(List<ClusterMember> founders) {
+        decided = founders.stream().map(ClusterMember::id).toList().containsAll(toldFounders);
+        return decided;
+    }
+
+    private void begin(PeerState.Peer self, List<ClusterMember> founders) {
+        long clusterId = Founding.clusterId(founders);
+        LOG.info("starting as a founder of the cluster member={} cluster={} founders={}", MemberIds.hex(self.id()), MemberIds.hex(clusterId),
+                founders.stream().map(ClusterMember::name).sorted().toList());
+        applicant.found(new NodeIdentity(self.id(), clusterId), founders);
+    }
+
+    private void join(NodeIdentity self, List<ClusterMember> members) {
+        synchronized (this) {
+            decided = true;
+        }
+        LOG.info("joining the cluster member={} cluster={}", MemberIds.hex(self.memberId()), MemberIds.hex(self.clusterId()));
+        applicant.join(self, members);
+    }
+
+    private Notice whyNotAdded(PeerState.Peer self, List<PeerState.InCluster> members, Survey survey) {
+        List<PeerState.Running> managed = members.stream().filter(PeerState.Running.class::isInstance).map(PeerState.Running.class::cast)
+                .sorted(Comparator.comparing((PeerState.Running state) -> state.leader() != state.peer().id()).thenComparing(state -> -state.applied()))
+                .toList();
+        PeerState.Running best = managed.getFirst();
+        String cluster = "cluster " + MemberIds.hex(best.clusterId());
+        if (managed.stream().allMatch(state -> state.leader() == 0)) {
+            return Notice.ofLostQuorum(best, survey, self.list())
+                    .orElse(Notice.waiting(cluster + " has no leader, so it cannot add this process; peers without an answer: " + survey.failures().keySet()));
+        }
+        if (!best.peer().list().hasAny(self.urls())) {
+            return Notice.waiting(cluster + " adds this process when its leader's list has it; " + best.peer().name() + " has " + best.peer().list().urls());
+        }
+        ClusterView view = new ClusterView(best.clusterId(), best.members(), self.list(), survey);
+        return best.members().stream().filter(member -> member.name().equals(self.name()) && view.answerOf(member).isPresent()).findFirst()
+                .map(twin -> Notice.forOperator("the member at " + twin.peerUrls() + " has this process's name; give each its own --name"))
+                .or(() -> best.members().stream().filter(ClusterMember::learner).findFirst()
+                        .map(learner -> Notice.waiting(cluster + " adds this process when the learner " + learner.name() + " is promoted or removed")))
+                .orElse(Notice.waiting(cluster + " has not added this process yet; its leader must be able to connect to " + self.urls()));
+    }
+}

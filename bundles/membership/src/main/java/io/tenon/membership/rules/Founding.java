@@ -1,0 +1,77 @@
+package io.tenon.membership.rules;
+
+import io.tenon.api.cluster.ClusterMember;
+import io.tenon.api.cluster.MemberIds;
+import io.tenon.api.cluster.MemberJson;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** The rules by which applicants found a cluster (ADR 52). */
+final class Founding {
+
+    private Founding() {
+    }
+
+    /** Why the listed peers do not found a cluster now; empty if they do. */
+    static Optional<Notice> obstacle(PeerState.Peer self, Survey survey) {
+        PeerList list = self.list();
+        if (!list.isComplete()) {
+            return Optional.of(Notice.waiting("no member answers, and the list of peers is incomplete: " + list.problem()));
+        }
+        if (!survey.failures().isEmpty()) {
+            return Optional.of(Notice.waiting("no member answers. A new cluster is founded only when all " + list.urls().size()
+                    + " peers answer with empty disks. No answer: " + survey.failures().entrySet().stream()
+                    .map(failure -> failure.getKey() + " (" + failure.getValue() + ")").collect(Collectors.joining(", "))));
+        }
+        return list.urls().stream().map(address -> obstacle(self, address, survey.answers().get(address))).flatMap(Optional::stream).findFirst()
+                .or(() -> duplicate(founders(survey), ClusterMember::name, "name; give each its own --name"))
+                .or(() -> duplicate(founders(survey), ClusterMember::id, "id; the list names one process twice, or a data directory was copied"));
+    }
+
+    private static Optional<Notice> obstacle(PeerState.Peer self, String address, PeerState answer) {
+        if (!(answer instanceof PeerState.Waiting(PeerState.Peer peer, long formerClusterId, boolean mayFound))) {
+            return Optional.of(Notice.waiting(address + " is a member of a cluster"));
+        }
+        if (!mayFound) {
+            return Optional.of(Notice.forOperator("no member answers, and no new cluster is founded, because " + address + (formerClusterId == 0
+                    ? " has --initial-cluster-state existing" : " keeps data of cluster " + MemberIds.hex(formerClusterId) + " in its folder member.removed-"
+                    + MemberIds.hex(formerClusterId)) + ". Start a member of the existing cluster, restore a backup, or remove that obstacle"));
+        }
+        if (!peer.isAt(address)) {
+            return Optional.of(Notice.forOperator("the peer at " + address + " advertises " + peer.urls() + "; the list must have the advertised URLs"));
+        }
+        if (!peer.token().equals(self.token())) {
+            return Optional.of(Notice.forOperator(address + " has another --initial-cluster-token"));
+        }
+        return peer.list().equals(self.list()) ? Optional.empty() : Optional.of(Notice.waiting(address + " has another list of peers: " + peer.list().urls()));
+    }
+
+    private static Optional<Notice> duplicate(List<ClusterMember> founders, Function<ClusterMember, Object> property, String text) {
+        return founders.stream().map(property).distinct().count() == founders.size() ? Optional.empty()
+                : Optional.of(Notice.forOperator("two peers have the same " + text));
+    }
+
+    /** The applicants of this survey as first voters, in the order of their entries. */
+    static List<ClusterMember> founders(Survey survey) {
+        return asFounders(survey.all(PeerState.Waiting.class).values().stream().map(PeerState.Waiting::peer)
+                .map(peer -> ClusterMember.ofBootstrap(peer.id(), peer.name(), peer.urls())).toList());
+    }
+
+    /** The first voters of a cluster, if it still has exactly these. */
+    static Optional<List<ClusterMember>> foundersOf(PeerState.InCluster cluster) {
+        return Optional.of(asFounders(cluster.members())).filter(founders -> clusterId(founders) == cluster.clusterId());
+    }
+
+    private static List<ClusterMember> asFounders(List<ClusterMember> members) {
+        return members.stream().map(member -> member.withAttributes(member.name(), List.of()))
+                .sorted(Comparator.comparing(ClusterMember::id, Long::compareUnsigned)).toList();
+    }
+
+    /** Equal ids mean equal first entries, which Raft requires of all logs. */
+    static long clusterId(List<ClusterMember> founders) {
+        return MemberIds.ofBootstrap(founders.stream().map(MemberJson::write).toList(), "");
+    }
+}

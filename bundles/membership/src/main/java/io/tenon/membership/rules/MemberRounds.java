@@ -1,0 +1,234 @@
+package io.tenon.membership.rules;
+
+import io.tenon.api.Refusals;
+import io.tenon.api.Reply;
+import io.tenon.api.cluster.ClusterMember;
+import io.tenon.api.cluster.MemberIds;
+import io.tenon.api.config.PeersChoice;
+import io.tenon.api.consensus.ConsensusStatus;
+import io.tenon.spi.transport.PeerAddress;
+import io.tenon.spi.transport.PeerAnswer;
+import io.tenon.spi.transport.PeerRequest;
+import java.net.URI;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The rounds of a running member: it asks its peers, tells its transport where they are, and makes the next change if it is the coordinator (ADR 52). Owned by
+ * the thread of the rules, except where a method says otherwise.
+ */
+public final class MemberRounds {
+    /** The path of {@link #answer} on the peer port. */
+    public static final String PATH = PeerState.PATH;
+    private static final Logger LOG = LoggerFactory.getLogger(MemberRounds.class);
+    private static final Duration TICK = Duration.ofMillis(250);
+    /** The pause between rounds while something is to be done, and while all is in order. */
+    private static final Duration BUSY_PAUSE = Duration.ofMillis(500);
+    private static final Duration IDLE_PAUSE = Duration.ofSeconds(5);
+
+    private final Surroundings process;
+    private final Member member;
+    private final Coordinator coordinator;
+    private final Notice.Board notices;
+    private final Map<MemberChange.Kind, AtomicLong> changes = new EnumMap<>(MemberChange.Kind.class);
+    /** An applicant has asked since the last round began. */
+    private volatile boolean asked;
+    /** What the last round found. */
+    private Optional<Outcome> last = Optional.empty();
+
+    /** The running member. Thread-safe; nothing blocks. */
+    public interface Member {
+
+        /** Empty while the member or its consensus does not run. */
+        Optional<Progress> progress();
+
+        /** The members that are applied here. */
+        void members(Reply<List<ClusterMember>> reply);
+
+        /** The members, by a linearizable read. */
+        void currentMembers(Reply<List<ClusterMember>> reply);
+
+        boolean isRemoved(long id);
+
+        /** Carries the change out, and answers when it is done. */
+        void carryOut(MemberChange change, Reply<Object> reply);
+
+        /** As {@code PeerHints.hint}. */
+        void hint(List<PeerAddress> addresses);
+    }
+
+    /** The position of the running member. */
+    public record Progress(long clusterId, ConsensusStatus consensus, long applied) {
+    }
+
+    /** @param standsIn the leader does not run this bundle, and this member is the first that does */
+    private record Outcome(long leader, PeerList list, boolean standsIn, Duration pause, long endNanos) {
+    }
+
+    public MemberRounds(Surroundings process, Member member) {
+        this.process = process;
+        this.member = member;
+        coordinator = new Coordinator(process.settings());
+        notices = new Notice.Board(process.thread());
+        Stream.of(MemberChange.Kind.values()).forEach(kind -> changes.put(kind, new AtomicLong()));
+    }
+
+    /** Begins the rounds, which end with the thread. Thread-safe. */
+    public void start() {
+        process.thread().execute(this::tick);
+    }
+
+    /** Thread-safe. */
+    public Notice notice() {
+        return notices.current();
+    }
+
+    /** How many changes of this kind this member has made. Thread-safe. */
+    public long count(MemberChange.Kind kind) {
+        return changes.get(kind).get();
+    }
+
+    /** Answers another process. Thread-safe. */
+    public void answer(PeerRequest request, Reply<PeerAnswer> reply) {
+        Survey.Question question = Survey.Question.of(request);
+        if (question.role() != Survey.Question.Role.MEMBER) {
+            asked = true;
+        }
+        Optional<Progress> now = member.progress();
+        if (now.isEmpty()) {
+            reply.refuse(Refusals.SERVER_STOPPED);
+            return;
+        }
+        member.members(Reply.of(members -> reply.accept(PeerState.write(state(now.get(), members, question.id()))), reply::refuse));
+    }
+
+    private PeerState.Running state(Progress now, List<ClusterMember> members, long asker) {
+        return new PeerState.Running(process.peer(now.consensus().id()), now.clusterId(), now.consensus().leader(), now.applied(), members,
+                member.isRemoved(asker));
+    }
+
+    private void tick() {
+        Optional<Progress> now = member.progress().filter(this::isDue);
+        if (now.isEmpty()) {
+            tickLater();
+            return;
+        }
+        asked = false;
+        ConsensusStatus status = now.get().consensus();
+        if (status.isLeader() || last.filter(outcome -> outcome.standsIn() && outcome.leader() == status.leader()).isPresent()) {
+            member.currentMembers(Reply.of(process.thread(), members -> survey(now.get(), members, view -> coordinate(now.get(), view)),
+                    refusal -> observe(now.get())));
+        } else {
+            observe(now.get());
+        }
+    }
+
+    private void tickLater() {
+        process.thread().schedule(TICK, this::tick);
+    }
+
+    private boolean isDue(Progress now) {
+        return last.map(outcome -> outcome.leader() != now.consensus().leader() || !outcome.list().equals(process.list().get())
+                || process.thread().nowNanos() - outcome.endNanos() >= (asked && now.consensus().isLeader() ? TICK : outcome.pause()).toNanos()).orElse(true);
+    }
+
+    /** A round that changes no member. */
+    private void observe(Progress now) {
+        coordinator.pause();
+        member.members(Reply.of(process.thread(), members -> survey(now, members, view -> tickLater()), refusal -> tickLater()));
+    }
+
+    private void survey(Progress now, List<ClusterMember> members, Consumer<ClusterView> then) {
+        PeerList list = process.list().get();
+        Stream<String> registered = members.stream().flatMap(known -> known.peerUrls().stream()).filter(url -> !url.endsWith(Coordinator.PLACEHOLDER))
+                .map(PeersChoice::normalize).flatMap(Optional::stream).limit(PeersChoice.MAX_PEERS);
+        Survey.Question question = new Survey.Question(now.consensus().id(), Survey.Question.Role.MEMBER);
+        Survey.take(process, Stream.concat(list.urls().stream(), registered).toList(), question, survey -> {
+            ClusterView view = new ClusterView(now.clusterId(), members, list, survey);
+            conclude(now, view);
+            then.accept(view);
+        });
+    }
+
+    private void conclude(Progress now, ClusterView view) {
+        ConsensusStatus status = now.consensus();
+        List<PeerAddress> hints = hints(view, status.id());
+        member.hint(hints);
+        boolean standsIn = standsIn(view, status);
+        boolean inOrder = view.members().size() == view.list().urls().size()
+                && view.members().stream().allMatch(known -> view.list().hasAny(known.peerUrls()) && !known.learner() && view.isLive(known));
+        boolean busy = status.leader() == 0 || !hints.isEmpty() || (status.isLeader() || standsIn) && !inOrder;
+        last = Optional.of(new Outcome(status.leader(), view.list(), standsIn, busy ? BUSY_PAUSE : IDLE_PAUSE, process.thread().nowNanos()));
+        notices.post(notice(now, view));
+    }
+
+    /** The addresses at which members have answered, where the applied members have others or none. */
+    private static List<PeerAddress> hints(ClusterView view, long self) {
+        Map<Long, List<String>> urls = new TreeMap<>();
+        if (view.member(self).isEmpty()) {
+            // This member has not caught up with its own addition, so its members are older than those of any member that lists it.
+            view.survey().all(PeerState.InCluster.class).values().stream()
+                    .filter(state -> state.clusterId() == view.clusterId() && state.member(self).isPresent()).findFirst()
+                    .ifPresent(state -> state.members().forEach(known -> urls.put(known.id(), known.peerUrls())));
+        }
+        view.listed(PeerState.Running.class).values().stream().filter(state -> state.clusterId() == view.clusterId())
+                .forEach(state -> urls.put(state.peer().id(), state.peer().urls()));
+        urls.remove(self);
+        view.members().forEach(known -> urls.computeIfPresent(known.id(),
+                (_, found) -> PeerList.keys(found).equals(PeerList.keys(known.peerUrls())) ? null : found));
+        return urls.entrySet().stream().map(hint -> new PeerAddress(hint.getKey(),
+                        hint.getValue().stream().map(PeersChoice::normalize).flatMap(Optional::stream).map(URI::create).toList()))
+                .filter(hint -> !hint.urls().isEmpty()).toList();
+    }
+
+    private static boolean standsIn(ClusterView view, ConsensusStatus status) {
+        return view.member(status.leader()).flatMap(view::answerOf).filter(PeerState.Unmanaged.class::isInstance).isPresent()
+                && view.members().stream().filter(known -> view.answerOf(known).filter(PeerState.Running.class::isInstance).isPresent())
+                .min(Comparator.comparing(ClusterMember::learner).thenComparing(ClusterMember::id, Long::compareUnsigned))
+                .filter(first -> first.id() == status.id()).isPresent();
+    }
+
+    private Notice notice(Progress now, ClusterView view) {
+        Optional<Notice> lost = now.consensus().leader() == 0 ? Notice.ofLostQuorum(state(now, view.members(), 0), view.survey(), view.list())
+                : Optional.empty();
+        return lost.or(() -> view.survey().all(PeerState.InCluster.class).entrySet().stream()
+                        .filter(answer -> answer.getValue().clusterId() != now.clusterId() && view.list().urls().contains(answer.getKey())).findFirst()
+                        .map(answer -> Notice.forOperator("this member belongs to cluster " + MemberIds.hex(now.clusterId()) + ", but " + answer.getKey()
+                                + " to cluster " + MemberIds.hex(answer.getValue().clusterId())
+                                + "; empty the data directories of the members whose cluster you do not want to keep")))
+                .orElse(view.list().isComplete() ? Notice.NONE : Notice.waiting("the list of peers is incomplete: " + view.list().problem()));
+    }
+
+    private void coordinate(Progress now, ClusterView view) {
+        // A survey may take seconds, in which another member may have begun to coordinate.
+        boolean sameTerm = member.progress().filter(later -> later.consensus().term() == now.consensus().term() && later.consensus().leader() != 0).isPresent();
+        Optional<MemberChange> next = sameTerm ? coordinator.next(view, now.consensus(), process.thread().nowNanos()) : Optional.empty();
+        if (next.isEmpty()) {
+            tickLater();
+            return;
+        }
+        MemberChange change = next.get();
+        String kind = change.kind().name().toLowerCase(Locale.ROOT);
+        LOG.info("changing the members change={} member={} name={} peer-urls={} reason=\"{}\"", kind, MemberIds.hex(change.member().id()),
+                change.member().name(), change.member().peerUrls(), change.reason());
+        member.carryOut(change, Reply.of(process.thread(), done -> {
+            changes.get(change.kind()).incrementAndGet();
+            asked = true;
+            tickLater();
+        }, refusal -> {
+            LOG.warn("the change of the members failed, will look again change={} reason=\"{}\"", kind, refusal.text());
+            process.thread().schedule(BUSY_PAUSE.multipliedBy(2), this::tick);
+        }));
+    }
+}

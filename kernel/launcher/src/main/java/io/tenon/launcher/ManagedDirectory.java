@@ -1,0 +1,61 @@
+package io.tenon.launcher;
+
+import io.tenon.api.config.Flags;
+import io.tenon.api.config.NodeConfig;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** The steps on the data directory of a member with {@code --tenon-peers} that need the member to be stopped (ADR 52). */
+record ManagedDirectory(Path path) {
+    private static final String FORCE = "force-new-cluster";
+    /** The kernel reads the cluster's id from the rest of this name. */
+    private static final String REMOVED = "member.removed-";
+
+    /** The configuration for this start. The operator's request for a new cluster is removed first, so that it never acts twice. */
+    NodeConfig withRequests(NodeConfig config) throws IOException {
+        if (!Files.deleteIfExists(path.resolve(FORCE))) {
+            return config;
+        }
+        sync();
+        Map<String, String> flags = new HashMap<>(config.flags());
+        flags.put(FORCE, "true");
+        return Flags.parse(flags);
+    }
+
+    /** Moves the data of a removed member aside in one step, in the place of any earlier such data, and returns its new folder. */
+    Path setAside(String clusterId) throws IOException {
+        Path folder = path.resolve(REMOVED + clusterId);
+        try (Stream<Path> entries = Files.list(path)) {
+            for (Path earlier : entries.filter(entry -> entry.getFileName().toString().startsWith(REMOVED)).toList()) {
+                delete(earlier);
+            }
+            Files.move(path.resolve("member"), folder, StandardCopyOption.ATOMIC_MOVE);
+            sync();
+        } catch (IOException failure) {
+            throw new IOException("cannot move the data of the removed member to " + folder + ": " + failure, failure);
+        }
+        return folder;
+    }
+
+    private static void delete(Path folder) throws IOException {
+        try (Stream<Path> files = Files.walk(folder)) {
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(file);
+            }
+        }
+    }
+
+    private void sync() throws IOException {
+        try (FileChannel names = FileChannel.open(path, StandardOpenOption.READ)) {
+            names.force(true);
+        }
+    }
+}

@@ -1,0 +1,145 @@
+package io.tenon.runtime.member.bootstrap;
+
+import io.tenon.api.cluster.ClusterMember;
+import io.tenon.api.cluster.NodeIdentity;
+import io.tenon.api.config.NodeConfig;
+import io.tenon.runtime.member.folder.ApplicantDisk;
+import io.tenon.runtime.member.folder.DataDirectory;
+import io.tenon.spi.discovery.Applicant;
+import io.tenon.spi.log.LogBeginning;
+import io.tenon.spi.log.LogIdentity;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The first start of a member with {@code --tenon-peers}: offers the {@link Applicant} to the bundle that manages membership, and begins the log as that
+ * bundle decides (ADR 52). Used by the lifecycle thread.
+ */
+public final class ManagedStart implements Bootstrap, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ManagedStart.class);
+
+    private final NodeConfig config;
+    private final ApplicantDisk disk;
+    private final FirstStart firstStart;
+    private final Host host;
+    private Optional<Runnable> withdrawal = Optional.empty();
+    private Optional<Place> place = Optional.empty();
+    private volatile String reason = "the bundle membership has not decided yet";
+
+    /**
+     * What this start needs of the host.
+     *
+     * @param offer     registers the service, and returns the action that withdraws it; the applicant's peer port is closed when that action returns
+     * @param lifecycle runs a step on the lifecycle thread
+     * @param onDecided run there when {@link #awaited} has become empty
+     */
+    public record Host(Function<Applicant, Runnable> offer, Consumer<DiscoveryTask.Step> lifecycle, DiscoveryTask.Step onDecided) {
+    }
+
+    private record Place(LogBeginning beginning, List<ClusterMember> members) {
+    }
+
+    public ManagedStart(NodeConfig config, FirstStart firstStart, Host host) {
+        this.config = config;
+        this.firstStart = firstStart;
+        this.host = host;
+        disk = new ApplicantDisk(DataDirectory.of(config));
+    }
+
+    /** True until the first call of {@link #awaited}. */
+    public boolean isUnused() {
+        return withdrawal.isEmpty() && place.isEmpty();
+    }
+
+    /** Called while there is no log. Returns the reason for which the start waits, which changes over time; empty once the member has its place. */
+    public Optional<Supplier<String>> awaited() throws IOException {
+        if (isUnused()) {
+            withdrawal = Optional.of(host.offer().apply(new WaitingMember(disk.memberId(), disk.formerClusterId())));
+        }
+        return place.isPresent() ? Optional.empty() : Optional.of(() -> reason);
+    }
+
+    @Override
+    public LogBeginning decide() throws StartRefusedException {
+        Place given = place.orElseThrow(() -> new StartRefusedException("the log was removed during the start"));
+        if (given.beginning().entries().isEmpty()) {
+            firstStart.prepareJoin(config, given.beginning().identity().memberId(), given.members());
+            try {
+                disk.makeSpace();
+            } catch (IOException failure) {
+                LOG.warn("cannot delete the data of the removed member reason=\"{}\"", failure.toString());
+            }
+        }
+        return given.beginning();
+    }
+
+    /** Consensus starts next, so the id must not be offered again. The bundle tells the transport where the other members are. */
+    @Override
+    public void resume(LogIdentity identity) throws IOException {
+        disk.forgetMemberId();
+    }
+
+    /** Withdraws the applicant. Idempotent. */
+    @Override
+    public void close() {
+        Optional<Runnable> last = withdrawal;
+        withdrawal = Optional.empty();
+        last.ifPresent(Runnable::run);
+    }
+
+    private void settle(Place given) {
+        host.lifecycle().accept(() -> {
+            if (withdrawal.isPresent()) {
+                place = Optional.of(given);
+                close();
+                host.onDecided().run();
+            }
+        });
+    }
+
+    private final class WaitingMember implements Applicant {
+        private final long formerClusterId;
+        private volatile long memberId;
+
+        WaitingMember(long memberId, long formerClusterId) {
+            this.memberId = memberId;
+            this.formerClusterId = formerClusterId;
+        }
+
+        @Override
+        public long memberId() {
+            return memberId;
+        }
+
+        @Override
+        public synchronized void renewMemberId() throws IOException {
+            memberId = disk.newMemberId();
+        }
+
+        @Override
+        public long formerClusterId() {
+            return formerClusterId;
+        }
+
+        @Override
+        public void waitsFor(String text) {
+            reason = text;
+        }
+
+        @Override
+        public void found(NodeIdentity self, List<ClusterMember> founders) {
+            settle(new Place(NewCluster.beginning(new LogIdentity(self.memberId(), self.clusterId()), founders), List.copyOf(founders)));
+        }
+
+        @Override
+        public void join(NodeIdentity self, List<ClusterMember> members) {
+            settle(new Place(LogBeginning.empty(new LogIdentity(self.memberId(), self.clusterId())), List.copyOf(members)));
+        }
+    }
+}
