@@ -401,6 +401,21 @@
             </configuration>
           </execution>
           <execution>
+            <id>test-deployment-tools</id>
+            <phase>pre-integration-test</phase>
+            <goals><goal>exec</goal></goals>
+            <configuration>
+              <executable>${project.basedir}/distribution/tests/programs/fetch-deployment-tools</executable>
+              <arguments>
+                <argument>${test.programs}</argument>
+                <argument>${skipTests}</argument>
+                <argument>${skipITs}</argument>
+                <argument>${maven.test.skip}</argument>
+                <argument>${test.quick}</argument>
+              </arguments>
+            </configuration>
+          </execution>
+          <execution>
             <id>test-s3</id>
             <phase>pre-integration-test</phase>
             <goals><goal>exec</goal></goals>
