@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.fail;
 import io.tenon.servers.CommandResult;
 import io.tenon.testkit.process.TestPrograms;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.junit.jupiter.api.Assumptions;
 
 /** What the build has made, and what tests need of the machine. */
@@ -22,6 +23,13 @@ final class Packages {
 
     static Path etcdProgram(String name) {
         return TestPrograms.find(name).orElseGet(() -> Assumptions.abort(TestPrograms.missing()));
+    }
+
+    /** A program that a script in {@code distribution/tests/programs} fetches. Without it the test is skipped, or fails in continuous integration. */
+    static Path fetchedProgram(String name, String script) {
+        Optional<Path> program = TestPrograms.find(name);
+        require(program.isPresent(), name + " is missing: run distribution/tests/programs/" + script);
+        return program.orElseThrow();
     }
 
     /** Skips the test if this machine lacks one of the programs, or does not let this user make namespaces; in continuous integration that is a failure. */
