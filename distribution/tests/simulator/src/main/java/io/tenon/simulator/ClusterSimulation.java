@@ -83,6 +83,7 @@ public final class ClusterSimulation {
         RandomStream ofMembers = random.split();
         SimulatedSettings drawn = SimulatedSettings.drawn(size, engine, ofMembers);
         members = new SimulatedMembers(kind == RunKind.FAULTS ? drawn : drawn.forMaintenance(), context, new EngineMatchesLog(history::revisionAt), ofMembers);
+        members.createInitial();
         requests = new RequestsSucceed(kind, context);
         clients = new SimulatedClients(context, members, new SimulatedClients.Rules(history, new LinearizableOperations(history), leases, requests));
         membershipChanges = new MembershipChanges(context, members, random.split());
@@ -120,7 +121,7 @@ public final class ClusterSimulation {
         } finally {
             members.dispose();
         }
-        return new SimulationResult(seed, members.settings().engine(), trace.hash(),
+        return new SimulationResult(seed, new SeedRunner.Variant(SeedRunner.Membership.STATIC, members.settings().engine()), trace.hash(),
                 new SimulationResult.Effort(schedule.happened(), schedule.nowNanos(), System.nanoTime() - startNanos),
                 new SimulationResult.Work(cluster.lastCommitted(), clients.answers(), history.model().revision(), trace.counts()), violation);
     }

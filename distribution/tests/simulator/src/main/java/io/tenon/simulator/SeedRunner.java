@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 
 /** Runs many seeds, one after the other on each thread; prints its progress regularly, and a summary. */
 public final class SeedRunner {
@@ -33,15 +34,33 @@ public final class SeedRunner {
     /** Whether to run the remaining seeds after a violation. */
     public enum OnViolation { STOP, GO_ON }
 
-    /** The seeds to run: a number of them, or as many as a time allows. */
-    public record Extent(long first, EngineKind engine, Optional<Long> count, Optional<Duration> time) {
+    /** Who changes the members: the simulation, or the members themselves. */
+    public enum Membership { STATIC, MANAGED }
 
-        public static Extent of(long first, EngineKind engine, long count) {
-            return new Extent(first, engine, Optional.of(count), Optional.empty());
+    /** The simulation that a seed is given to. */
+    public record Variant(Membership membership, EngineKind engine) {
+
+        /** @param text takes every line of the trace; empty for no text */
+        SimulationResult run(long seed, Optional<Consumer<String>> text) {
+            return membership == Membership.MANAGED ? new ManagedSimulation(seed, engine, text).run() : new ClusterSimulation(seed, engine, text).run();
         }
 
-        public static Extent lasting(long first, EngineKind engine, Duration time) {
-            return new Extent(first, engine, Optional.empty(), Optional.of(time));
+        /** The options of the command that choose it, each after a space. */
+        String options() {
+            return (membership == Membership.MANAGED ? " --managed" : "")
+                    + (engine == EngineKind.STRICT ? "" : " --engine " + engine.name().toLowerCase(Locale.ROOT));
+        }
+    }
+
+    /** The seeds to run: a number of them, or as many as a time allows. */
+    public record Extent(long first, Variant variant, Optional<Long> count, Optional<Duration> time) {
+
+        public static Extent of(long first, Variant variant, long count) {
+            return new Extent(first, variant, Optional.of(count), Optional.empty());
+        }
+
+        public static Extent lasting(long first, Variant variant, Duration time) {
+            return new Extent(first, variant, Optional.empty(), Optional.of(time));
         }
     }
 
@@ -87,7 +106,7 @@ public final class SeedRunner {
             if (isOver(seed)) {
                 return;
             }
-            take(new ClusterSimulation(seed, extent.engine(), Optional.empty()).run());
+            take(extent.variant().run(seed, Optional.empty()));
         }
     }
 

@@ -42,6 +42,9 @@ final class SimulateCommand implements Callable<Integer> {
             + "is the real one on disks whose power fails (default: strict)")
     private EngineKind engine = EngineKind.STRICT;
 
+    @Option(names = "--managed", description = "members with --tenon-peers found and change the cluster, while disks, addresses and its size change")
+    private boolean managed;
+
     @Option(names = "--keep-going", description = "do not stop at the first violation")
     private boolean keepGoing;
 
@@ -59,20 +62,23 @@ final class SimulateCommand implements Callable<Integer> {
             return runOne(seed.get());
         }
         long first = from.orElseGet(() -> ThreadLocalRandom.current().nextLong(1L << 40));
-        SeedRunner.Extent extent = minutes.isPresent() ? SeedRunner.Extent.lasting(first, engine, Duration.ofMillis((long) (minutes.get() * 60_000)))
-                : SeedRunner.Extent.of(first, engine, count);
+        SeedRunner.Extent extent = minutes.isPresent() ? SeedRunner.Extent.lasting(first, variant(), Duration.ofMillis((long) (minutes.get() * 60_000)))
+                : SeedRunner.Extent.of(first, variant(), count);
         SeedRunner runner = new SeedRunner(extent, threads, keepGoing ? SeedRunner.OnViolation.GO_ON : SeedRunner.OnViolation.STOP, System.out);
         boolean isClean = runner.run();
         if (record.isPresent()) {
-            String options = engine == EngineKind.STRICT ? "" : " --engine " + engine.name().toLowerCase(Locale.ROOT);
-            RunTable.record(record.get(), "simulate --from " + first + " --count " + runner.seeds() + options,
+            RunTable.record(record.get(), "simulate --from " + first + " --count " + runner.seeds() + variant().options(),
                     String.format(Locale.ROOT, "%,d seeds, %,d events", runner.seeds(), runner.events()), runner.violations());
         }
         return isClean ? 0 : 1;
     }
 
+    private SeedRunner.Variant variant() {
+        return new SeedRunner.Variant(managed ? SeedRunner.Membership.MANAGED : SeedRunner.Membership.STATIC, engine);
+    }
+
     private int runOne(long number) {
-        SimulationResult simulationResult = new ClusterSimulation(number, engine, trace ? Optional.of(System.out::println) : Optional.empty()).run();
+        SimulationResult simulationResult = variant().run(number, trace ? Optional.of(System.out::println) : Optional.empty());
         System.out.println(simulationResult.text());
         simulationResult.work().counts().forEach((what, times) -> System.out.printf("  %,9d  %s%n", times, what));
         simulationResult.violation().ifPresent(violation -> violation.printStackTrace(System.out));

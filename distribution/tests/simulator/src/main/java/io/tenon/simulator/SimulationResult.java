@@ -1,7 +1,6 @@
 package io.tenon.simulator;
 
 import io.tenon.simulator.check.Violation;
-import io.tenon.simulator.disk.EngineKind;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -11,7 +10,7 @@ import java.util.Optional;
  *
  * @param traceHash the same for every run of a seed
  */
-public record SimulationResult(long seed, EngineKind engine, long traceHash, Effort effort, Work work, Optional<Violation> violation) {
+public record SimulationResult(long seed, SeedRunner.Variant variant, long traceHash, Effort effort, Work work, Optional<Violation> violation) {
 
     /**
      * The effort of a run.
@@ -46,7 +45,6 @@ public record SimulationResult(long seed, EngineKind engine, long traceHash, Eff
     }
 
     String replay() {
-        String option = engine == EngineKind.STRICT ? "" : " --engine " + engine.name().toLowerCase(Locale.ROOT);
-        return "distribution/tests/simulator/simulate --seed " + seed + option + " --trace";
+        return "distribution/tests/simulator/simulate --seed " + seed + variant.options() + " --trace";
     }
 }

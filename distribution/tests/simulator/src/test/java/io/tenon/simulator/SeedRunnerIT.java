@@ -13,8 +13,17 @@ class SeedRunnerIT {
 
     @Test
     void fixedSeedsViolateNoInvariant() throws InterruptedException {
+        assertClean(SeedRunner.Membership.STATIC, SEEDS);
+    }
+
+    @Test
+    void managedMembershipViolatesNoInvariant() throws InterruptedException {
+        assertClean(SeedRunner.Membership.MANAGED, TestEffort.of(40, 400));
+    }
+
+    private static void assertClean(SeedRunner.Membership membership, long seeds) throws InterruptedException {
         int threads = Math.min(2, Runtime.getRuntime().availableProcessors());
-        assertTrue(new SeedRunner(SeedRunner.Extent.of(FIRST, EngineKind.STRICT, SEEDS), threads, SeedRunner.OnViolation.STOP, System.out).run(),
-                "see the violation above");
+        SeedRunner.Extent extent = SeedRunner.Extent.of(FIRST, new SeedRunner.Variant(membership, EngineKind.STRICT), seeds);
+        assertTrue(new SeedRunner(extent, threads, SeedRunner.OnViolation.STOP, System.out).run(), "see the violation above");
     }
 }

@@ -9,7 +9,6 @@ import io.tenon.simulator.world.RandomStream;
 import io.tenon.spi.election.ElectionRule;
 import io.tenon.spi.log.LogBeginning;
 import io.tenon.spi.log.LogException;
-import io.tenon.spi.log.LogIdentity;
 import io.tenon.spi.log.LogLocation;
 import io.tenon.wal.WalStore;
 import java.io.IOException;
@@ -107,13 +106,13 @@ public final class SimulatedMember {
         machine.dispose();
     }
 
-    /** Creates the log of a member that joins a running cluster, instead of that of a first start. */
-    void prepareToJoin() {
+    /** Creates the log, instead of that of a first start with the initial cluster. */
+    void createLog(LogBeginning beginning) {
         try {
             LogLocation location = new LogLocation(Path.of("/data/member/wal"), Path.of("/data/member/snap"), settings.segmentBytes(), true,
                     LogLocation.Retention.DEFAULT);
             SimulatedHost nobody = new SimulatedHost(context.schedule(), random.split(), machineSpeed, work -> { });
-            new WalStore(machine.disk(), DirectBackground::new).create(location, LogBeginning.empty(new LogIdentity(id, settings.clusterId())), nobody).close();
+            new WalStore(machine.disk(), DirectBackground::new).create(location, beginning, nobody).close();
             machine.processDied();
         } catch (LogException impossible) {
             throw new UncheckedIOException(impossible);

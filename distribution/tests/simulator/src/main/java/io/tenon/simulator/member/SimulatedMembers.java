@@ -4,6 +4,8 @@ import io.tenon.api.cluster.MemberIds;
 import io.tenon.api.consensus.ConsensusStatus;
 import io.tenon.simulator.check.EngineMatchesLog;
 import io.tenon.simulator.world.RandomStream;
+import io.tenon.spi.log.LogBeginning;
+import io.tenon.spi.log.LogIdentity;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -16,12 +18,16 @@ public final class SimulatedMembers {
     private final EngineMatchesLog engines;
     private final List<SimulatedMember> all = new ArrayList<>();
 
-    /** Members of a new cluster; none is started. */
+    /** No members yet. */
     public SimulatedMembers(SimulatedSettings settings, SimulationContext context, EngineMatchesLog engines, RandomStream random) {
         this.engines = engines;
         this.context = context;
         this.random = random;
         this.settings = settings;
+    }
+
+    /** Creates the members of the initial cluster; none is started. */
+    public void createInitial() {
         for (int number = 1; number <= settings.members(); number++) {
             all.add(new SimulatedMember(number, settings.id(number), settings, context, engines, random.split()));
         }
@@ -35,8 +41,13 @@ public final class SimulatedMembers {
     public SimulatedMember join() {
         int number = all.size() + 1;
         long id = MemberIds.ofAdded(SimulatedSettings.peerUrls(number), context.schedule().nowNanos() / 1_000_000_000);
-        SimulatedMember member = new SimulatedMember(number, id, settings, context, engines, random.split());
-        member.prepareToJoin();
+        return create(number, LogBeginning.empty(new LogIdentity(id, settings.clusterId())));
+    }
+
+    /** Creates a member with this log, and the name that the number gives. It is not started. */
+    public SimulatedMember create(int number, LogBeginning beginning) {
+        SimulatedMember member = new SimulatedMember(number, beginning.identity().memberId(), settings, context, engines, random.split());
+        member.createLog(beginning);
         all.add(member);
         return member;
     }

@@ -300,6 +300,14 @@ public final class SimulatedProcess implements SimulatedNetwork.Receiver {
         return parts;
     }
 
+    public ProposalService proposals() {
+        return proposals;
+    }
+
+    public PeerAddresses book() {
+        return book;
+    }
+
     public KeyValues keys() {
         return machines.slot(KeyValues.class);
     }

@@ -35,7 +35,7 @@ public record StateMachineFactory(NodeConfig config, ProposalService proposals, 
 
     /** The slot of a service. */
     public <T> T slot(Class<T> contract) {
-        return contract.cast(slots.services().get(contract));
+        return slots.service(contract);
     }
 
     /** @param control called when the member was removed from the cluster */

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 
 /** Delivers messages between members; may lose, delay, repeat and reorder them. */
@@ -27,6 +28,7 @@ public final class SimulatedNetwork {
     private final Map<Long, Long> connectedAtNanos = new TreeMap<>();
     private final Set<Link> cut = new HashSet<>();
     private NetworkConditions networkConditions;
+    private BiPredicate<Long, Long> route = (_, _) -> true;
 
     private record Link(long from, long to) {
     }
@@ -55,6 +57,11 @@ public final class SimulatedNetwork {
 
     public void weather(NetworkConditions now) {
         networkConditions = now;
+    }
+
+    /** From now on a message also needs this condition on its sender and its receiver. */
+    public void route(BiPredicate<Long, Long> exists) {
+        route = exists;
     }
 
     public void connect(long member, Receiver receiver) {
@@ -100,7 +107,7 @@ public final class SimulatedNetwork {
 
     private void arrive(Message message) {
         Receiver receiver = receivers.get(message.to());
-        if (receiver == null || cut.contains(new Link(message.from(), message.to()))) {
+        if (receiver == null || cut.contains(new Link(message.from(), message.to())) || !route.test(message.from(), message.to())) {
             note("undeliverable", message);
             Receiver sender = receivers.get(message.from());
             if (sender != null && random.happens(networkConditions.reports())) {
@@ -178,7 +185,7 @@ public final class SimulatedNetwork {
 
     /** Whether this direction is open and both ends are up. */
     private boolean passes(long from, long to) {
-        return receivers.containsKey(from) && receivers.containsKey(to) && !cut.contains(new Link(from, to));
+        return receivers.containsKey(from) && receivers.containsKey(to) && !cut.contains(new Link(from, to)) && route.test(from, to);
     }
 
     private void note(String what, Message message) {

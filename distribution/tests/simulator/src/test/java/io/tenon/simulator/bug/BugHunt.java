@@ -62,16 +62,18 @@ record BugHunt(Path root) {
     private Outcome one(PlantedBug bug) throws IOException, InterruptedException {
         long startNanos = System.nanoTime();
         try (PatchedSources patchedSources = PatchedSources.of(bug, root)) {
-            String printed = run(patchedSources, bug.seed(), 1);
+            String printed = run(patchedSources, bug, bug.seed(), 1);
             if (found(printed).isEmpty()) {
-                printed = run(patchedSources, 1, MOST_SEEDS);
+                printed = run(patchedSources, bug, 1, MOST_SEEDS);
             }
             return new Outcome(bug, found(printed), (System.nanoTime() - startNanos) / 1e9, printed);
         }
     }
 
-    private static String run(PatchedSources patchedSources, long from, int count) throws IOException, InterruptedException {
-        Process simulator = patchedSources.simulate(List.of("--from", Long.toString(from), "--count", Integer.toString(count)), ProcessBuilder.Redirect.PIPE);
+    private static String run(PatchedSources patchedSources, PlantedBug bug, long from, int count) throws IOException, InterruptedException {
+        List<String> arguments = new ArrayList<>(List.of("--from", Long.toString(from), "--count", Integer.toString(count)));
+        arguments.addAll(bug.options());
+        Process simulator = patchedSources.simulate(arguments, ProcessBuilder.Redirect.PIPE);
         simulator.toHandle().onExit().orTimeout(MOST_SECONDS, TimeUnit.SECONDS).exceptionally(late -> {
             simulator.destroyForcibly();
             return simulator.toHandle();

@@ -38,6 +38,11 @@ record PlantedBug(String name, String title, long seed, List<Edit> edits) {
         }
     }
 
+    /** The options of the simulation that runs the changed code. */
+    List<String> options() {
+        return edits.stream().anyMatch(edit -> edit.source().startsWith("bundles/membership/")) ? List.of("--managed") : List.of();
+    }
+
     /** All bugs in a folder, by number. */
     static List<PlantedBug> in(Path folder) throws IOException {
         List<PlantedBug> bugs = new ArrayList<>();
