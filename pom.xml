@@ -501,10 +501,10 @@
       <modules><module>distribution/packages</module></modules>
     </profile>
     <profile>
-      <!-- "mvn -Dserver -Dembedded install" installs the library for tests of other programs, and runs no tests. -->
+      <!-- "mvn -Dserver -Dembedded install" installs the library for tests of other programs and no other module, and runs no tests. -->
       <id>embedded</id>
       <activation><property><name>embedded</name></property></activation>
-      <properties><skipTests>true</skipTests><java.checks.off>-XepDisableAllChecks</java.checks.off></properties>
+      <properties><skipTests>true</skipTests><java.checks.off>-XepDisableAllChecks</java.checks.off><maven.install.skip>true</maven.install.skip></properties>
       <modules>
         <module>distribution/embedded/host</module>
         <module>distribution/embedded/api</module>

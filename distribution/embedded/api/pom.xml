@@ -18,13 +18,15 @@
   <developers><developer><name>The Tenon project</name><url>${tenon.url}</url></developer></developers>
 
   <properties>
+    <!-- The profile "embedded" skips the installation of all other modules. -->
+    <maven.install.skip>false</maven.install.skip>
     <maven.compiler.release>17</maven.compiler.release>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
   </properties>
 
   <dependencies>
     <dependency>
-      <!-- For @TenonTest alone; its users have their own version. -->
+      <!-- For @TenonTest and TenonExtension alone; their users have their own version. -->
       <groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId><scope>provided</scope>
     </dependency>
     <!-- These two are packed into the jar; only their place in the build order is used. -->
@@ -44,6 +46,7 @@
     <dependency><groupId>io.etcd</groupId><artifactId>jetcd-core</artifactId><scope>test</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId><scope>test</scope></dependency>
   </dependencies>
 
   <build>

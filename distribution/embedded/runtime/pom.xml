@@ -25,6 +25,8 @@
   </licenses>
 
   <properties>
+    <!-- The profile "embedded" skips the installation of all other modules. -->
+    <maven.install.skip>false</maven.install.skip>
     <runtime.classifier>linux-x64</runtime.classifier>
     <runtime.classes>${project.build.directory}/runtime-classes</runtime.classes>
   </properties>

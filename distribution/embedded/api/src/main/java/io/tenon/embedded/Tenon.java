@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
@@ -23,12 +24,15 @@ import java.util.stream.Stream;
  */
 public final class Tenon implements AutoCloseable {
     private static final AtomicLong STARTED = new AtomicLong();
+    /** The answer to a start has the name, the data directory, the client URL and the peer URL of each member. */
+    private static final int WORDS_PER_MEMBER = 4;
 
     private final SharedHost host;
     private final String name = "cluster-" + STARTED.incrementAndGet();
     private final Path scratch;
     private final Optional<Path> certificate;
     private final List<TenonMember> members = new ArrayList<>();
+    private final List<MemberIdentity> identities = new ArrayList<>();
     private final TenonClock clock = new TenonClock(this);
     private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -38,9 +42,18 @@ public final class Tenon implements AutoCloseable {
         List<String> answer = host.call("cannot start Tenon", Stream.concat(Stream.of("start", name), settings.stream()).toList());
         scratch = Path.of(answer.get(0));
         certificate = Optional.of(answer.get(1)).filter(file -> !file.isEmpty()).map(Path::of);
-        for (int at = 2; at < answer.size(); at += 2) {
-            members.add(new TenonMember(this, members.size() + 1, Path.of(answer.get(at)), answer.get(at + 1)));
+        for (int at = 2; at < answer.size(); at += WORDS_PER_MEMBER) {
+            identities.add(new MemberIdentity(answer.get(at), answer.get(at + 3)));
+            members.add(new TenonMember(this, members.size() + 1, Path.of(answer.get(at + 1)), answer.get(at + 2)));
         }
+    }
+
+    /** How the member list names a member. */
+    record MemberIdentity(String name, String peerUrl) {
+    }
+
+    MemberIdentity identityOf(int number) {
+        return identities.get(number - 1);
     }
 
     /**
@@ -174,6 +187,30 @@ public final class Tenon implements AutoCloseable {
     }
 
     /**
+     * Issues a certificate that all members accept from a client. It is valid through restarts and resets, and its files are removed by {@link #close()}.
+     *
+     * @param commonName not empty; if the cluster has users, a client that sends no password acts as the user with this name
+     * @return the same files at each call with this name
+     * @throws TenonException the cluster was started without {@link TenonBuilder#clientCertificates()}
+     */
+    public ClientCertificate clientCertificate(String commonName) {
+        if (commonName.isEmpty()) {
+            throw new IllegalArgumentException("a client certificate needs a common name");
+        }
+        List<String> files = call("client-certificate", List.of(commonName));
+        return new ClientCertificate(Path.of(files.get(0)), Path.of(files.get(1)));
+    }
+
+    /**
+     * The PEM files with which a client proves its identity.
+     *
+     * @param certificateFile the X.509 certificate
+     * @param keyFile         its private key: EC on the curve P-256, in PKCS #8, without a password
+     */
+    public record ClientCertificate(Path certificateFile, Path keyFile) {
+    }
+
+    /**
      * The clock by which leases, tokens and old revisions expire.
      *
      * @return the one clock of all members
@@ -193,6 +230,17 @@ public final class Tenon implements AutoCloseable {
             throw new IllegalArgumentException("there is no member " + number + ": members are numbered from 1 to " + members.size());
         }
         return members.get(number - 1);
+    }
+
+    /**
+     * The member with a name.
+     *
+     * @param name see {@link TenonMember#name()}
+     * @return the member, whether it runs or not
+     */
+    public TenonMember member(String name) {
+        return members.stream().filter(member -> member.name().equals(name)).findFirst().orElseThrow(() -> new IllegalArgumentException(
+                "there is no member " + name + ": the members are " + members.stream().map(TenonMember::name).toList()));
     }
 
     /**
@@ -260,14 +308,15 @@ public final class Tenon implements AutoCloseable {
 
     /** @return the answer, or empty text if the command has none */
     String call(String command, long... arguments) {
+        return String.join("", call(command, LongStream.of(arguments).mapToObj(Long::toString).toList()));
+    }
+
+    /** @return the words of the answer */
+    List<String> call(String command, List<String> arguments) {
         if (closed.get()) {
             throw new IllegalStateException("this cluster is closed");
         }
-        List<String> words = new ArrayList<>(List.of(command, name));
-        for (long argument : arguments) {
-            words.add(Long.toString(argument));
-        }
-        return String.join("", host.call(command + " failed", words));
+        return host.call(command + " failed", Stream.concat(Stream.of(command, name), arguments.stream()).toList());
     }
 
     @Override

@@ -2,8 +2,10 @@ package io.tenon.embedded;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** The settings of an embedded cluster. Used by one thread; it may start several clusters. */
 public final class TenonBuilder {
@@ -13,7 +15,7 @@ public final class TenonBuilder {
     /** In the words of the host's command; of two with one name the later one counts. */
     private final List<String> settings = new ArrayList<>(List.of("members=1", "port=0"));
     private Optional<Path> directory = Optional.empty();
-    private boolean inThisJvm;
+    private Location location = Location.PROCESS;
 
     TenonBuilder() {
     }
@@ -28,7 +30,26 @@ public final class TenonBuilder {
         if (count < 1 || count > MOST_MEMBERS) {
             throw new IllegalArgumentException("a cluster has 1 to " + MOST_MEMBERS + " members, not " + count);
         }
-        return with("members=" + count);
+        return with("members=" + count).with("names=");
+    }
+
+    /**
+     * Sets the size of the cluster and the names of its members, which are {@code m1}, {@code m2} and so on by default.
+     *
+     * @param names 1 to 7 different ones, of ASCII letters, digits, dots, hyphens and underscores
+     * @return this
+     */
+    public TenonBuilder members(String... names) {
+        Set<String> seen = new HashSet<>();
+        for (String name : names) {
+            if (!name.matches("[\\w.-]+")) {
+                throw new IllegalArgumentException("the name of a member has ASCII letters, digits, dots, hyphens and underscores, unlike \"" + name + "\"");
+            }
+            if (!seen.add(name)) {
+                throw new IllegalArgumentException("two members have the name " + name);
+            }
+        }
+        return members(names.length).with("names=" + String.join(",", names));
     }
 
     /**
@@ -65,6 +86,16 @@ public final class TenonBuilder {
     }
 
     /**
+     * Serves clients with TLS, and accepts only those with a certificate from {@link Tenon#clientCertificate}. For a CA of your own, use the flags
+     * {@code --client-cert-auth} and {@code --trusted-ca-file} instead.
+     *
+     * @return this
+     */
+    public TenonBuilder clientCertificates() {
+        return tls().with("client-certificates");
+    }
+
+    /**
      * Adds a user, and makes all clients log in. {@code root} may do everything; any other user may read and write all keys.
      *
      * @param name     not empty
@@ -82,18 +113,35 @@ public final class TenonBuilder {
      * Gives every member flags of etcd or Tenon. Those for addresses, directories and the log are refused at the start. Those for the TLS of clients, such as
      * {@code --cert-file}, imply {@link #tls()}.
      *
-     * @param flags each with its value, such as {@code --auto-compaction-retention=1h}, or followed by its value as the next word
+     * @param flags words of etcd's command line: {@code --name=value}, or {@code --name} and its value as two words; a boolean flag takes no second word
      * @return this
      */
     public TenonBuilder flags(String... flags) {
-        int at = 0;
-        while (at < flags.length) {
-            String flag = flags[at++];
-            if (!isFlag(flag)) {
-                throw new IllegalArgumentException("\"" + flag + "\" is no flag, and does not follow a flag without a value");
-            }
-            with(!flag.contains("=") && at < flags.length && !isFlag(flags[at]) ? flag + "=" + flags[at++] : flag);
+        return withFlags("flags", flags);
+    }
+
+    /**
+     * Gives one member flags, which override those of {@link #flags}. If they imply {@link #tls()}, all members serve TLS.
+     *
+     * @param number of the member, from 1; the start fails if the cluster is smaller
+     * @param flags  as for {@link #flags}
+     * @return this
+     */
+    public TenonBuilder memberFlags(int number, String... flags) {
+        if (number < 1) {
+            throw new IllegalArgumentException("there is no member " + number + ": members are numbered from 1");
         }
+        return withFlags("flags=" + number, flags);
+    }
+
+    /** Only the host knows which flags are boolean, so it pairs flags with values. A word that can be neither is refused here already. */
+    private TenonBuilder withFlags(String setting, String... words) {
+        for (int at = 0; at < words.length; at++) {
+            if (!isFlag(words[at]) && (at == 0 || !isFlag(words[at - 1]) || words[at - 1].contains("="))) {
+                throw new IllegalArgumentException("\"" + words[at] + "\" is no flag, and does not follow a flag without a value");
+            }
+        }
+        with(setting).with(Integer.toString(words.length)).settings.addAll(List.of(words));
         return this;
     }
 
@@ -128,7 +176,7 @@ public final class TenonBuilder {
      * @return this
      */
     public TenonBuilder inThisJvm() {
-        inThisJvm = true;
+        location = Location.THIS_JVM;
         return this;
     }
 
@@ -144,22 +192,36 @@ public final class TenonBuilder {
      * @throws TenonException it did not start; nothing of it is left
      */
     public Tenon start() {
-        SharedHost host = inThisJvm ? SharedHost.ofThisJvm() : SharedHost.ofProcess();
-        List<String> all = new ArrayList<>(settings);
-        all.add("temporary=" + Path.of(System.getProperty("java.io.tmpdir")).toAbsolutePath());
-        Tenon started;
-        try {
-            started = new Tenon(host, all);
-        } catch (RuntimeException | Error failure) {
-            host.release();
-            throw failure;
+        return snapshot().start();
+    }
+
+    Snapshot snapshot() {
+        return new Snapshot(List.copyOf(settings), directory, location);
+    }
+
+    /** Where members run. */
+    enum Location { PROCESS, THIS_JVM }
+
+    /** The settings of a builder at one moment. Builders that got the same calls have equal snapshots. */
+    record Snapshot(List<String> settings, Optional<Path> directory, Location location) {
+        Tenon start() {
+            SharedHost host = location == Location.THIS_JVM ? SharedHost.ofThisJvm() : SharedHost.ofProcess();
+            List<String> all = new ArrayList<>(settings);
+            all.add("temporary=" + Path.of(System.getProperty("java.io.tmpdir")).toAbsolutePath());
+            Tenon started;
+            try {
+                started = new Tenon(host, all);
+            } catch (RuntimeException | Error failure) {
+                host.release();
+                throw failure;
+            }
+            if (directory.isPresent()) {
+                System.out.println("Tenon serves at " + started.endpoint() + " with its data in " + directory.get() + "\n  shell:    "
+                        + host.toolCommand("shell", started.member(1).dataDirectory()) + "\n  console:  "
+                        + host.toolCommand("console", started.member(1).dataDirectory()));
+            }
+            return started;
         }
-        if (directory.isPresent()) {
-            System.out.println("Tenon serves at " + started.endpoint() + " with its data in " + directory.get() + "\n  shell:    "
-                    + host.toolCommand("shell", started.member(1).dataDirectory()) + "\n  console:  "
-                    + host.toolCommand("console", started.member(1).dataDirectory()));
-        }
-        return started;
     }
 
     /**

@@ -1,7 +1,9 @@
 package io.tenon.embedded;
 
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 
 /** One member of an embedded cluster, with its faults. Thread-safe. */
 public final class TenonMember {
@@ -22,10 +24,19 @@ public final class TenonMember {
     /**
      * Its place in the cluster.
      *
-     * @return from 1; clients know it as {@code m1}, {@code m2} and so on
+     * @return from 1
      */
     public int number() {
         return number;
+    }
+
+    /**
+     * Its name in the member list.
+     *
+     * @return {@code m1}, {@code m2} and so on, or the name that {@link TenonBuilder#members(String...)} was given
+     */
+    public String name() {
+        return cluster.identityOf(number).name();
     }
 
     /**
@@ -35,6 +46,42 @@ public final class TenonMember {
      */
     public String endpoint() {
         return endpoint;
+    }
+
+    /**
+     * The host of its {@link #endpoint()}.
+     *
+     * @return {@code 127.0.0.1}
+     */
+    public String host() {
+        return URI.create(endpoint).getHost();
+    }
+
+    /**
+     * The port of its {@link #endpoint()}.
+     *
+     * @return the same through kills and restarts
+     */
+    public int port() {
+        return URI.create(endpoint).getPort();
+    }
+
+    /**
+     * Its peer URL in the member list. Nothing listens there, because members exchange their messages within one process.
+     *
+     * @return such as {@code http://m1.invalid:2380}
+     */
+    public String peerUrl() {
+        return cluster.identityOf(number).peerUrl();
+    }
+
+    /**
+     * The lines that its threads have logged from INFO up. They stay through restarts and resets, and can be read while the member is stopped.
+     *
+     * @return the last 5,000, the oldest first; each has the time, the level and the text, which may include a stack trace
+     */
+    public List<String> log() {
+        return List.copyOf(cluster.call("log", List.of(Integer.toString(number))));
     }
 
     /**
@@ -49,7 +96,7 @@ public final class TenonMember {
     /**
      * Whether it runs.
      *
-     * @return false from {@link #kill()} until {@link #restart()}
+     * @return false from {@link #kill()} or {@link #stop()} until {@link #restart()}
      */
     public boolean isRunning() {
         return Boolean.parseBoolean(cluster.call("running", number));
@@ -58,6 +105,14 @@ public final class TenonMember {
     /** Ends it as a crash does: connections are reset, calls get no answer, and a leader does not hand over. It keeps its data and its port. Idempotent. */
     public void kill() {
         cluster.call("kill", number);
+    }
+
+    /**
+     * Stops it as SIGTERM stops a server: a leader hands over, and calls that have begun are answered. It keeps its data and its port for {@link #restart()}.
+     * Returns when the other members follow a leader, or without waiting for one if they are no majority. Idempotent.
+     */
+    public void stop() {
+        cluster.call("stop", number);
     }
 
     /** Starts it again, after a kill if it runs. Returns when it serves the leader's data, or at once if it reaches no majority. */

@@ -15,14 +15,14 @@ import org.junit.jupiter.api.parallel.ResourceLock;
  *
  * <p>All classes with equal settings share one cluster, which is {@linkplain Tenon#reset() reset} before each test, ahead of its {@code @BeforeEach} methods.
  * Its clock is paused. With parallel execution these classes run one after the other. A framework that caches its context, as Spring does, needs a context of
- * its own for each different setting. JUnit 5.9 is the oldest that works.
+ * its own for each different setting. JUnit 5.9 is the oldest that works. {@link TenonExtension} takes settings that are computed.
  */
 @Documented
 @Inherited
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)
-@ExtendWith(TenonExtension.class)
-@ResourceLock("io.tenon.embedded")
+@ExtendWith(ClusterCallbacks.OfAnnotation.class)
+@ResourceLock(TenonExtension.RESOURCE)
 public @interface TenonTest {
 
     /**
@@ -71,7 +71,7 @@ public @interface TenonTest {
     /**
      * See {@link TenonBuilder#flags}.
      *
-     * @return each as {@code --name=value}
+     * @return words of etcd's command line
      */
     String[] flags() default {};
 

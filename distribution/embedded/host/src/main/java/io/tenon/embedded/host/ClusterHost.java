@@ -60,6 +60,9 @@ public final class ClusterHost implements Function<List<String>, List<String>> {
             }
             HostedCluster cluster = open.orElseThrow(() -> new IllegalStateException("the cluster is closed"));
             synchronized (cluster) {
+                if (words.getFirst().equals("client-certificate")) {
+                    return cluster.clientCertificate(words.get(2));
+                }
                 return run(cluster, words.getFirst(), words.subList(2, words.size()).stream().mapToLong(Long::parseLong).toArray());
             }
         } catch (IOException | BundleException failure) {
@@ -106,10 +109,14 @@ public final class ClusterHost implements Function<List<String>, List<String>> {
             case "running" -> {
                 return List.of(Boolean.toString(cluster.member(numbers[0]).isRunning()));
             }
+            case "log" -> {
+                return cluster.member(numbers[0]).log().lines();
+            }
             case "advance" -> cluster.advance(Duration.ofNanos(numbers[0]));
             case "pause" -> cluster.clock().pause();
             case "resume" -> cluster.clock().resume();
             case "kill" -> cluster.member(numbers[0]).kill();
+            case "stop" -> cluster.stop(cluster.member(numbers[0]));
             case "restart" -> cluster.restart(cluster.member(numbers[0]));
             case "delay-disk" -> cluster.member(numbers[0]).delayDisk(Duration.ofNanos(numbers[1]));
             case "disconnect" -> cluster.network().disconnect(cluster.member(numbers[0]), cluster.member(numbers[1]));

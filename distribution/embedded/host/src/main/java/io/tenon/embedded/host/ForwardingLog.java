@@ -18,10 +18,10 @@ import org.slf4j.helpers.NOPMDCAdapter;
 import org.slf4j.spi.MDCAdapter;
 import org.slf4j.spi.SLF4JServiceProvider;
 
-/** The slf4j of embedded members: it hands each line from INFO up to the application, with the name of the member whose thread wrote it. */
+/** The slf4j of embedded members: each line from INFO up goes to the log of the member whose thread wrote it, and with its name to the application. */
 public final class ForwardingLog implements SLF4JServiceProvider {
-    /** Threads of a member inherit its name from the thread that starts it. */
-    static final InheritableThreadLocal<String> MEMBER = new InheritableThreadLocal<>();
+    /** Threads of a member inherit its log from the thread that starts it. */
+    static final InheritableThreadLocal<MemberLog> MEMBER = new InheritableThreadLocal<>();
     /** The JDK forgets a logger and its filter when no field refers to it. */
     private static final List<java.util.logging.Logger> CLIENT_ERRORS = Stream.of("io.grpc.netty.NettyServerHandler", "io.grpc.netty.NettyServerStream")
             .map(java.util.logging.Logger::getLogger).toList();
@@ -85,12 +85,13 @@ public final class ForwardingLog implements SLF4JServiceProvider {
         @Override
         protected void handleNormalizedLoggingCall(Level level, Marker marker, String pattern, Object[] arguments, Throwable failure) {
             var text = new StringWriter();
-            text.append(Optional.ofNullable(MEMBER.get()).orElse("host")).append(' ').append(name.substring(name.lastIndexOf('.') + 1)).append(": ")
-                    .append(MessageFormatter.basicArrayFormat(pattern, arguments));
+            text.append(name.substring(name.lastIndexOf('.') + 1)).append(": ").append(MessageFormatter.basicArrayFormat(pattern, arguments));
             if (failure != null) {
                 failure.printStackTrace(new PrintWriter(text.append('\n')));
             }
-            target.accept(level.name(), text.toString());
+            Optional<MemberLog> member = Optional.ofNullable(MEMBER.get());
+            member.ifPresent(log -> log.add(level.name(), text.toString()));
+            target.accept(level.name(), member.map(MemberLog::memberName).orElse("host") + " " + text);
         }
 
         @Override

@@ -58,6 +58,7 @@ final class HostedCluster implements AutoCloseable {
     private final HostedMember.Surroundings around;
     private ClusterContent content;
     private Optional<DirectoryLock> directoryLock = Optional.empty();
+    private Optional<ClientAuthority> authority = Optional.empty();
     private volatile boolean closing;
 
     HostedCluster(Path home, ClusterSettings settings) throws IOException {
@@ -68,11 +69,14 @@ final class HostedCluster implements AutoCloseable {
         content = new ClusterContent(settings.users());
     }
 
-    /** @return the temporary folder, the file of trusted certificates, and the data directory and URL of each member */
+    /** @return the temporary folder, the file of trusted certificates, and the name, data directory, client URL and peer URL of each member */
     List<String> start() throws IOException, BundleException, InterruptedException {
         restoreClock();
         if (settings.directory().isPresent()) {
             directoryLock = Optional.of(new DirectoryLock(settings.directory().get()));
+        }
+        if (settings.issuesClientCertificates()) {
+            authority = Optional.of(new ClientAuthority(scratch.path()));
         }
         for (int number = 1; number <= settings.memberCount(); number++) {
             ports.add(new ClientPort(settings.firstPort() == 0 ? 0 : settings.firstPort() + number - 1));
@@ -85,20 +89,24 @@ final class HostedCluster implements AutoCloseable {
         scratch.removeAbandoned();
         content.addUsers(settle().orElseThrow(() -> new IllegalStateException("the members have stopped")));
         List<String> answer = new ArrayList<>(List.of(scratch.path().toString(), settings.hasTls() ? writeCertificates().toString() : ""));
-        members.forEach(member -> answer.addAll(List.of(member.config().dataDirectory().toString(), member.config().text("advertise-client-urls"))));
+        members.forEach(member -> answer.addAll(List.of(member.config().name(), member.config().dataDirectory().toString(),
+                member.config().text("advertise-client-urls"), member.peerUrl().toString())));
         return answer;
     }
 
     private NodeConfig config(int number) {
         // Nothing listens at the URLs of peers. They and the token decide the ids of members and cluster, which are the same in each run.
-        String cluster = IntStream.rangeClosed(1, settings.memberCount()).mapToObj(each -> "m" + each + "=" + peerUrl(each)).collect(Collectors.joining(","));
+        String cluster = IntStream.rangeClosed(1, settings.memberCount()).mapToObj(each -> settings.nameOf(each) + "=" + peerUrl(each))
+                .collect(Collectors.joining(","));
         String scheme = settings.hasTls() ? "https" : "http";
         Map<String, String> flags = new HashMap<>(Map.of("bcrypt-cost", "4", "snapshot-count", "10000", "auto-tls", Boolean.toString(settings.hasTls())));
         if (settings.directory().isEmpty()) {
             flags.putAll(Map.of("tenon-storage-engine", "memory", "unsafe-no-fsync", "true"));
         }
-        flags.putAll(settings.flags());
-        flags.putAll(Map.of("name", "m" + number, "data-dir", settings.directory().orElse(scratch.path()).resolve("m" + number + ".etcd").toString(),
+        authority.ifPresent(own -> flags.putAll(Map.of("client-cert-auth", "true", "trusted-ca-file", own.certificateFile().toString())));
+        flags.putAll(settings.flagsOf(number));
+        flags.putAll(Map.of("name", settings.nameOf(number),
+                "data-dir", settings.directory().orElse(scratch.path()).resolve("m" + number + ".etcd").toString(),
                 "initial-cluster", cluster, "initial-advertise-peer-urls", peerUrl(number), "listen-client-urls", scheme + "://127.0.0.1:0",
                 "advertise-client-urls", scheme + "://127.0.0.1:" + ports.getLast().number()));
         NodeConfig config = Flags.parse(flags);
@@ -122,14 +130,21 @@ final class HostedCluster implements AutoCloseable {
         });
     }
 
-    /** Each member has signed its own. */
+    /** Each member has signed its own, or was given one, whose file may lack the last line break. */
     private Path writeCertificates() throws IOException {
         var all = new StringBuilder();
         for (HostedMember member : members) {
             String given = member.config().text("cert-file");
             all.append(Files.readString(given.isEmpty() ? member.config().dataDirectory().resolve("fixtures/client/cert.pem") : Path.of(given)));
+            all.append('\n');
         }
         return Files.writeString(scratch.path().resolve("trusted.pem"), all);
+    }
+
+    /** @return the files of the certificate and of its key */
+    List<String> clientCertificate(String commonName) throws IOException {
+        return authority.orElseThrow(() -> new IllegalStateException("this cluster was started without clientCertificates()")).issue(commonName).stream()
+                .map(Path::toString).toList();
     }
 
     ControlledClock clock() {
@@ -148,6 +163,21 @@ final class HostedCluster implements AutoCloseable {
         member.kill();
         member.launch(around);
         settle();
+    }
+
+    void stop(HostedMember member) throws BundleException, InterruptedException {
+        if (!member.isRunning()) {
+            member.kill();
+            return;
+        }
+        // A handover may need heartbeats, and Raft gives up a failed one after an election timeout.
+        around.elections().run(Duration.ZERO);
+        try {
+            member.stop();
+            settle();
+        } finally {
+            pauseControlledElections();
+        }
     }
 
     void reconnect() throws InterruptedException {
@@ -277,9 +307,13 @@ final class HostedCluster implements AutoCloseable {
                 Thread.sleep(hurries ? HURRIED_POLL : leader.isEmpty() ? POLL.multipliedBy(10) : POLL);
             }
         } finally {
-            if (settings.controlsElections()) {
-                around.elections().pause();
-            }
+            pauseControlledElections();
+        }
+    }
+
+    private void pauseControlledElections() {
+        if (settings.controlsElections()) {
+            around.elections().pause();
         }
     }
 

@@ -46,8 +46,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One member of an embedded cluster: a framework with the bundles of a server, which share their classes with those of other members. The cluster starts and
- * kills it, one command at a time; all else is thread-safe.
+ * One member of an embedded cluster: a framework with the bundles of a server, which share their classes with those of other members. The cluster starts,
+ * stops and kills it, one command at a time; all else is thread-safe.
  */
 final class HostedMember {
     private static final Logger LOG = LoggerFactory.getLogger(HostedMember.class);
@@ -58,9 +58,12 @@ final class HostedMember {
     private final int number;
     private final NodeConfig config;
     private final ClientPort port;
+    private final MemberLog log;
     private volatile Optional<Framework> framework = Optional.empty();
     /** False from the first instant of a kill, while the framework still stops. */
     private volatile boolean running;
+    /** True during an orderly stop, in which clients and peers still hear from the member. */
+    private volatile boolean stopsInOrder;
     private volatile long id;
     private volatile Optional<PeerInbox> inbox = Optional.empty();
     private volatile long diskDelayNanos;
@@ -81,6 +84,7 @@ final class HostedMember {
         this.number = number;
         this.config = config;
         this.port = port;
+        log = new MemberLog(config.name());
         port.serve(this::address);
     }
 
@@ -90,6 +94,10 @@ final class HostedMember {
 
     NodeConfig config() {
         return config;
+    }
+
+    MemberLog log() {
+        return log;
     }
 
     URI peerUrl() {
@@ -111,7 +119,7 @@ final class HostedMember {
 
     /** True after a fatal error, or after it was removed from its cluster. */
     boolean hasEndedByItself() {
-        return running && framework.filter(now -> now.getState() == Bundle.STOPPING || now.getState() == Bundle.RESOLVED).isPresent();
+        return running && !stopsInOrder && framework.filter(now -> now.getState() == Bundle.STOPPING || now.getState() == Bundle.RESOLVED).isPresent();
     }
 
     /** Where it serves clients; empty until it is ready. */
@@ -178,7 +186,7 @@ final class HostedMember {
     void launch(Surroundings around) throws IOException, BundleException {
         launches++;
         launchedNanos = System.nanoTime();
-        ForwardingLog.MEMBER.set(config.name());
+        ForwardingLog.MEMBER.set(log);
         try {
             List<Path> jars = jars(around);
             // Tools replace System.out and have other state in their classes, so these are not on the class path.
@@ -243,8 +251,27 @@ final class HostedMember {
     /** The framework stops in order, but unheard: its files are those of a process that was cut off, and killed a moment later. */
     void kill() throws BundleException, InterruptedException {
         cutOff();
+        stopFramework();
+    }
+
+    /**
+     * Stops as a server does at SIGTERM: the member keeps its links while it hands leadership over and answers open calls. It closes its connections itself,
+     * since a reset could discard its last answers.
+     */
+    void stop() throws BundleException, InterruptedException {
+        stopsInOrder = true;
+        try {
+            stopFramework();
+        } finally {
+            running = false;
+            inbox = Optional.empty();
+            stopsInOrder = false;
+        }
+    }
+
+    private void stopFramework() throws BundleException, InterruptedException {
         if (framework.isPresent()) {
-            ForwardingLog.MEMBER.set(config.name());
+            ForwardingLog.MEMBER.set(log);
             framework.get().stop();
             ForwardingLog.MEMBER.remove();
             if (framework.get().waitForStop(STOP_LIMIT.toMillis()).getType() == FrameworkEvent.WAIT_TIMEDOUT) {
