@@ -123,6 +123,7 @@
             <tenon.version>${project.version}</tenon.version>
             <tenon.time>${project.build.outputTimestamp}</tenon.time>
             <tenon.deb>target/tenon_${project.version}_${deb.architecture}.deb</tenon.deb>
+            <tenon.image>${project.basedir}/../target/tenon</tenon.image>
             <tenon.programs>${test.programs}</tenon.programs>
           </systemPropertyVariables>
         </configuration>

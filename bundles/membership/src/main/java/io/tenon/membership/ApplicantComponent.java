@@ -37,7 +37,7 @@ public final class ApplicantComponent extends StateEndpoint implements MetricSou
 
     @Override
     public void report(MetricSink sink) {
-        report(sink, rounds.notice());
+        report(sink, rounds.notice(), host);
     }
 
     @Deactivate

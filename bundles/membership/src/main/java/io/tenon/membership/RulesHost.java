@@ -23,6 +23,7 @@ final class RulesHost implements Surroundings.Scheduler, AutoCloseable {
     private final ScheduledExecutorService rules = thread("tenon-membership");
     private final ScheduledExecutorService lookups = thread("tenon-membership-list");
     private final Surroundings surroundings;
+    private volatile boolean failed;
     private volatile PeerList list = new PeerList(List.of(), "it has not been read yet");
 
     RulesHost(NodeConfig config, PeersChoice choice, PeerCalls calls) {
@@ -31,8 +32,18 @@ final class RulesHost implements Surroundings.Scheduler, AutoCloseable {
         if (choice.source() instanceof PeersChoice.Listed) {
             list = lookup.read();
         } else {
-            lookups.scheduleWithFixedDelay(() -> guarded(() -> update(lookup.read())), 0, LOOKUP_PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+            repeat(() -> update(lookup.read()));
         }
+    }
+
+    /** Runs work that may block about once a second. */
+    void repeat(Runnable work) {
+        lookups.scheduleWithFixedDelay(() -> guarded(work), 0, LOOKUP_PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /** True after a bug has ended the rounds. */
+    boolean hasFailed() {
+        return failed;
     }
 
     private static ScheduledExecutorService thread(String name) {
@@ -65,10 +76,11 @@ final class RulesHost implements Surroundings.Scheduler, AutoCloseable {
     }
 
     /** The member serves on without its rounds; a restart of the bundle begins them again. */
-    private static void guarded(Runnable work) {
+    private void guarded(Runnable work) {
         try {
             work.run();
-        } catch (RuntimeException bug) {
+        } catch (RuntimeException | Error bug) {
+            failed = true;
             LOG.error("a round of managed membership failed; restart the bundle membership", bug);
         }
     }

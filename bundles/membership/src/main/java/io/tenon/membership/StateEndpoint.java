@@ -34,7 +34,8 @@ abstract class StateEndpoint implements PeerEndpoint {
 
     abstract void answer(PeerRequest request, Reply<PeerAnswer> reply);
 
-    static void report(MetricSink sink, Notice notice) {
-        sink.gauge("tenon_membership_needs_operator", "1 while managed membership waits for a person; the log says why.", notice.needsOperator() ? 1 : 0);
+    static void report(MetricSink sink, Notice notice, RulesHost host) {
+        sink.gauge("tenon_membership_needs_operator", "1 while managed membership waits for a person; the log says why.",
+                notice.needsOperator() || host.hasFailed() ? 1 : 0);
     }
 }

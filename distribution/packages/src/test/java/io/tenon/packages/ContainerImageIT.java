@@ -45,8 +45,7 @@ class ContainerImageIT {
     @BeforeAll
     static void load() throws IOException {
         Packages.requireContainers("umoci", "busybox", "podman", "runc");
-        CommandResult.of("container/build", Packages.VERSION, System.getProperty("tenon.time"), Packages.etcdProgram("etcdctl").toString()).ok();
-        podman("load", "--input", Packages.TARGET.resolve("tenon-" + Packages.VERSION + "-oci.tar").toString()).ok();
+        podman("load", "--input", Packages.image().toString()).ok();
         network = Optional.of(new ServerProcess(List.of("unshare", "--net", "sh", "-c", "busybox ip link set lo up && busybox ip address add " + ADDRESS
                 + "/32 dev lo && echo up && exec sleep infinity"), Map.of(), folder.resolve("network.log")));
         network.get().launch();

@@ -4,7 +4,11 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import io.tenon.servers.CommandResult;
 import io.tenon.testkit.process.TestPrograms;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import org.junit.jupiter.api.Assumptions;
 
@@ -19,6 +23,20 @@ final class Packages {
     /** A file of the archive's build, by its ending. */
     static Path ofArchive(String ending) {
         return TARGET.resolve("tenon-" + VERSION + "-linux-" + System.getProperty("os.arch").replace("amd64", "x64") + ending);
+    }
+
+    /** The container image with etcdctl. The first test that needs it builds it; tests in other processes wait for that. */
+    static synchronized Path image() throws IOException {
+        Path image = TARGET.resolve("tenon-" + VERSION + "-oci.tar");
+        Path stamp = TARGET.resolve("test-image.built");
+        try (FileChannel lock = FileChannel.open(TARGET.resolve("test-image.lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            lock.lock();
+            if (!Files.exists(image) || stamp.toFile().lastModified() < Math.max(image.toFile().lastModified(), ofArchive(".sha256").toFile().lastModified())) {
+                CommandResult.of("container/build", VERSION, System.getProperty("tenon.time"), etcdProgram("etcdctl").toString()).ok();
+                Files.writeString(stamp, "");
+            }
+        }
+        return image;
     }
 
     static Path etcdProgram(String name) {

@@ -2,6 +2,7 @@ package io.tenon.launcher;
 
 import io.tenon.api.config.Flags;
 import io.tenon.api.config.NodeConfig;
+import io.tenon.api.config.PeersChoice;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -15,18 +16,17 @@ import java.util.stream.Stream;
 
 /** The steps on the data directory of a member with {@code --tenon-peers} that need the member to be stopped (ADR 52). */
 record ManagedDirectory(Path path) {
-    private static final String FORCE = "force-new-cluster";
     /** The kernel reads the cluster's id from the rest of this name. */
     private static final String REMOVED = "member.removed-";
 
     /** The configuration for this start. The operator's request for a new cluster is removed first, so that it never acts twice. */
     NodeConfig withRequests(NodeConfig config) throws IOException {
-        if (!Files.deleteIfExists(path.resolve(FORCE))) {
+        if (!Files.deleteIfExists(path.resolve(PeersChoice.FORCE_FILE))) {
             return config;
         }
         sync();
         Map<String, String> flags = new HashMap<>(config.flags());
-        flags.put(FORCE, "true");
+        flags.put("force-new-cluster", "true");
         return Flags.parse(flags);
     }
 

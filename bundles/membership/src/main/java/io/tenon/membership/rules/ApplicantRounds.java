@@ -178,7 +178,8 @@ public final class ApplicantRounds {
 
     private Notice whyNotAdded(PeerState.Peer self, List<PeerState.InCluster> members, Survey survey) {
         List<PeerState.Running> managed = members.stream().filter(PeerState.Running.class::isInstance).map(PeerState.Running.class::cast)
-                .sorted(Comparator.comparing((PeerState.Running state) -> state.leader() != state.peer().id()).thenComparing(state -> -state.applied()))
+                .sorted(Comparator.comparing((PeerState.Running state) -> state.leader() != state.peer().id())
+                        .thenComparingLong(state -> -state.applied()))
                 .toList();
         PeerState.Running best = managed.getFirst();
         String cluster = "cluster " + MemberIds.hex(best.clusterId());

@@ -49,6 +49,8 @@ final class ClientApiAdmission {
             wait.accept(Notice.waiting("a majority of the voters must be in the list, answer, and have the same members"));
         } else if (own.filter(member -> member.learner() && !member.started() && member.clientUrls().isEmpty()).isPresent()) {
             join.accept(new NodeIdentity(own.get().id(), first.clusterId()), first.members());
+        } else if (own.filter(member -> member.started() && !member.name().equals(self.name())).isPresent()) {
+            wait.accept(Notice.forOperator("the cluster has the member " + own.get().name() + " at this process's URL; update or remove that member"));
         } else {
             new Attempt(self, view, own, wait).begin();
         }

@@ -207,7 +207,19 @@ public final class MemberRounds {
                         .map(answer -> Notice.forOperator("this member belongs to cluster " + MemberIds.hex(now.clusterId()) + ", but " + answer.getKey()
                                 + " to cluster " + MemberIds.hex(answer.getValue().clusterId())
                                 + "; empty the data directories of the members whose cluster you do not want to keep")))
+                .or(() -> silentQuorum(now, view))
+                .or(() -> view.listed(PeerState.Running.class).entrySet().stream()
+                        .filter(answer -> now.consensus().isLeader() && !answer.getValue().peer().list().urls().equals(view.list().urls())).findFirst()
+                        .map(answer -> Notice.waiting("no member is removed while any list has it; this leader has " + view.list().urls() + ", and "
+                                + answer.getKey() + " has " + answer.getValue().peer().list().urls())))
                 .orElse(view.list().isComplete() ? Notice.NONE : Notice.waiting("the list of peers is incomplete: " + view.list().problem()));
+    }
+
+    private static Optional<Notice> silentQuorum(Progress now, ClusterView view) {
+        List<String> silent = view.members().stream().filter(known -> !known.learner() && view.answerOf(known).isEmpty()).map(ClusterMember::name).sorted()
+                .toList();
+        return now.consensus().leader() != 0 || silent.isEmpty() ? Optional.empty()
+                : Optional.of(Notice.waiting("there is no leader, and these voters do not answer: " + String.join(", ", silent)));
     }
 
     private void coordinate(Progress now, ClusterView view) {
@@ -221,14 +233,14 @@ public final class MemberRounds {
         MemberChange change = next.get();
         String kind = change.kind().name().toLowerCase(Locale.ROOT);
         LOG.info("changing the members change={} member={} name={} peer-urls={} reason=\"{}\"", kind, MemberIds.hex(change.member().id()),
-                change.member().name(), change.member().peerUrls(), change.reason());
+                Notice.oneLine(change.member().name()), change.member().peerUrls(), change.reason());
         member.carryOut(change, Reply.of(process.thread(), done -> {
             changes.get(change.kind()).incrementAndGet();
             asked = true;
             tickLater();
         }, refusal -> {
             LOG.warn("the change of the members failed, will look again change={} reason=\"{}\"", kind, refusal.text());
-            process.thread().schedule(BUSY_PAUSE.multipliedBy(2), this::tick);
+            process.thread().schedule(IDLE_PAUSE, this::tick);
         }));
     }
 }

@@ -21,7 +21,11 @@ public record Notice(String text, boolean needsOperator) {
 
     /** The text has names and reasons that peers have sent, and stays one short line. */
     public Notice {
-        text = text.substring(0, Math.min(text.length(), MAX_CHARS)).replaceAll("\\p{Cntrl}", " ").replace('"', '\'');
+        text = oneLine(text);
+    }
+
+    static String oneLine(String text) {
+        return text.substring(0, Math.min(text.length(), MAX_CHARS)).replaceAll("\\p{Cntrl}", " ").replace('"', '\'');
     }
 
     static Notice waiting(String text) {
@@ -42,11 +46,12 @@ public record Notice(String text, boolean needsOperator) {
         }
         List<String> silent = voters.stream().filter(voter -> !view.isLost(voter) && view.answerOf(voter).isEmpty()).map(ClusterMember::name).sorted().toList();
         String newest = survey.running(cluster.clusterId()).stream().filter(state -> voters.stream().anyMatch(voter -> voter.id() == state.peer().id()))
-                .max(Comparator.comparingLong(PeerState.Running::applied)).map(state -> state.peer().name()).orElse("the survivor with the newest data");
+                .max(Comparator.comparingLong(PeerState.Running::applied)).map(state -> state.peer().name()).orElse("");
         return Optional.of(forOperator("cluster " + MemberIds.hex(cluster.clusterId()) + " has no quorum, because " + lost.size() + " of its " + voters.size()
                 + " voters have lost their data: " + String.join(", ", lost) + ". If their volumes still exist, attach them again. Otherwise restore a backup, "
-                + "or accept that the last writes may be lost: " + (silent.isEmpty() ? "" : "first start " + String.join(", ", silent) + "; then ")
-                + "create the empty file force-new-cluster in the data directory of " + newest + " alone, and restart that member"));
+                + (!newest.isEmpty() && silent.isEmpty() ? "or accept that the last writes may be lost: create the empty file force-new-cluster in the data directory of " + newest
+                + " alone, and restart that member" : "or start all other voters, so that this message can name the one to go on with; without an answer: "
+                + silent)));
     }
 
     /** Logs a notice when it changes, and repeats it now and then, because a reader may see only the end of the log. Owned by the thread of the rules. */

@@ -57,7 +57,7 @@ record CommandLine(Map<String, String> flags, Optional<String> extra, boolean as
 
     private static String checked(Flag flag, String value) throws UsageException {
         String normalized = flag.normalized(value);
-        Optional<String> complaint = flag.complaint(normalized);
+        Optional<String> complaint = flag.complaint(ManagedFlags.withSampleHost(normalized));
         if (complaint.isPresent()) {
             throw new UsageException(flag.kind() == FlagKind.BOOL
                     ? "invalid boolean value \"" + value + "\" for -" + flag.name() + ": " + complaint.get()

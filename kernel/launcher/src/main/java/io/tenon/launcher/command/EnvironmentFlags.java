@@ -45,7 +45,7 @@ record EnvironmentFlags(Map<String, String> flags, List<LogLine> notices, Option
                 continue;
             }
             String normalized = flag.normalized(unquoted(flag, value));
-            Optional<String> complaint = flag.complaint(normalized);
+            Optional<String> complaint = flag.complaint(ManagedFlags.withSampleHost(normalized));
             if (complaint.isPresent()) {
                 String error = "invalid value \"" + Secrets.shown(flag.name(), value) + "\" for " + variable + ": " + complaint.get();
                 return new EnvironmentFlags(flags, notices, Optional.of(LogLine.unverified(error)));

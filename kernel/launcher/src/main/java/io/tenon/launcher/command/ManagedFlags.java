@@ -25,6 +25,11 @@ final class ManagedFlags {
     private ManagedFlags() {
     }
 
+    /** A value whose notation can be checked before it is known whether its placeholders are replaced. */
+    static String withSampleHost(String value) {
+        return value.replace(HOST_NAME, "localhost").replace(ADDRESS, "127.0.0.1");
+    }
+
     /**
      * Replaces the placeholders. Does nothing without {@code --tenon-peers}.
      *
@@ -45,7 +50,10 @@ final class ManagedFlags {
             throw BadFlagException.refused("--" + PeersChoice.FLAG + " needs --initial-advertise-peer-urls, such as http://" + HOST_NAME + ":2380");
         }
         shortenNameCache();
-        flags.putIfAbsent("name", HOST_NAME);
+        if (flags.putIfAbsent("name", HOST_NAME) == null) {
+            // The default directory follows the name, and a node that gets the flag later has its data in this one.
+            flags.putIfAbsent("data-dir", "default.etcd");
+        }
         for (String flag : OWN) {
             flags.computeIfPresent(flag, (_, value) -> value.contains(HOST_NAME) ? value.replace(HOST_NAME, hostName()) : value);
             flags.computeIfPresent(flag, (_, value) -> value.contains(ADDRESS) ? value.replace(ADDRESS, address()) : value);

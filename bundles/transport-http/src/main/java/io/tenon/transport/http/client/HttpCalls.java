@@ -55,6 +55,7 @@ public final class HttpCalls implements PeerCalls, AutoCloseable {
     static final int MOST_ANSWER_BYTES = 64 << 20;
     private static final int NO_CONTENT = 204;
     private static final int THREADS = 2;
+    private static final Duration BODY_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration IDLE = Duration.ofSeconds(30);
     private static final Duration STOP = Duration.ofSeconds(2);
     private static final String STOPPED = "the transport is stopped";
@@ -172,8 +173,14 @@ public final class HttpCalls implements PeerCalls, AutoCloseable {
     }
 
     private CompletableFuture<PeerAnswer> pooled(URI base, PeerRequest request, Duration limit) {
-        return client().sendAsync(build(base, request, limit), BodyHandlers.limiting(BodyHandlers.ofByteArray(), MOST_ANSWER_BYTES))
-                .thenApply(HttpCalls::answer);
+        var exchange = client().sendAsync(build(base, request, limit), BodyHandlers.limiting(BodyHandlers.ofByteArray(), MOST_ANSWER_BYTES));
+        // The timeout of the request ends with the head of the answer, and a peer may vanish within the body.
+        return exchange.thenApply(HttpCalls::answer).orTimeout(limit.plus(BODY_TIMEOUT).toNanos(), TimeUnit.NANOSECONDS)
+                .whenComplete((_, _) -> {
+                    if (!exchange.isDone()) {
+                        exchange.cancel(true);
+                    }
+                });
     }
 
     /**

@@ -10,6 +10,7 @@ import io.tenon.simulator.member.SimulatedMembers;
 import io.tenon.simulator.member.SimulatedProcess;
 import io.tenon.spi.log.LogBeginning;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,7 +31,8 @@ public final class MembershipChecks {
     private final Map<Long, Long> upNanos = new HashMap<>();
     private final Map<Integer, Long> unwantedNanos = new HashMap<>();
     private long clusterId;
-    private boolean foundedAgain;
+    /** The founders of a second cluster; empty without one. */
+    private final Set<Long> foundersAgain = new HashSet<>();
 
     MembershipChecks(Platform platform, SimulatedMembers members) {
         this.platform = platform;
@@ -60,11 +62,11 @@ public final class MembershipChecks {
         boolean second = beginning.identity().clusterId() != clusterId;
         Optional<Pod> withData = platform.pods().stream().filter(other -> other.member().isPresent()
                 && (first.stream().anyMatch(founder -> founder.name().equals(other.name())) || other.number() <= first.size())).findFirst();
-        if (second && withData.isPresent() || !second && foundedAgain && !beginning.entries().isEmpty()) {
+        if (second && withData.isPresent() || !second && foundersAgain.contains(id)) {
             throw new Violation("OneCluster", "%s begins a log of cluster %x, while %s".formatted(pod.name(), beginning.identity().clusterId(),
                     second ? withData.get().name() + " has one of the first cluster" : "it has helped to found another one"));
         }
-        foundedAgain |= second;
+        first.stream().filter(_ -> second).forEach(founder -> foundersAgain.add(founder.id()));
         platform.count(second ? "founded again after the loss of all listed disks" : beginning.entries().isEmpty() ? "joined" : "began as a founder");
         return second ? Optional.empty() : Optional.of(members.create(pod.number(), beginning));
     }
@@ -105,7 +107,7 @@ public final class MembershipChecks {
 
     /** True if a second cluster was founded, after the loss of all listed disks. */
     public boolean isFoundedAgain() {
-        return foundedAgain;
+        return !foundersAgain.isEmpty();
     }
 
     /**

@@ -1,0 +1,53 @@
+{{/* The name of the StatefulSet. It leaves space for the suffixes of pods, Services and revisions. */}}
+{{- define "tenon.name" -}}
+{{- $name := contains "tenon" .Release.Name | ternary .Release.Name (printf "%s-tenon" .Release.Name) -}}
+{{- .Values.fullnameOverride | default $name | replace "." "-" | trunc 44 | trimSuffix "-" -}}
+{{- end -}}
+
+{{- define "tenon.selector" -}}
+app.kubernetes.io/name: tenon
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end -}}
+
+{{- define "tenon.labels" -}}
+{{ include "tenon.selector" . }}
+app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
+app.kubernetes.io/managed-by: {{ .Release.Service }}
+{{- end -}}
+
+{{/* The domain below which each pod has its name. */}}
+{{- define "tenon.domain" -}}
+{{ include "tenon.name" . }}-members.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
+{{- end -}}
+
+{{- define "tenon.image" -}}
+{{- $tags := dict "3.5" "v3.5.33-nonroot" "3.6" "v3.6.14-nonroot" "3.7" "v3.7.1-nonroot" -}}
+{{ .Values.image.repository }}:{{ .Values.image.tag | default (get $tags (toString .Values.etcdVersion)) }}
+{{- end -}}
+
+{{- define "tenon.clientScheme" -}}{{ .Values.tls.client.enabled | ternary "https" "http" }}{{- end -}}
+{{- define "tenon.peerScheme" -}}{{ .Values.tls.peer.enabled | ternary "https" "http" }}{{- end -}}
+
+{{- define "tenon.clientSecret" -}}{{ .Values.tls.client.existingSecret | default (printf "%s-client-tls" (include "tenon.name" .)) }}{{- end -}}
+{{- define "tenon.peerSecret" -}}{{ .Values.tls.peer.existingSecret | default (printf "%s-peer-tls" (include "tenon.name" .)) }}{{- end -}}
+{{- define "tenon.rootSecret" -}}{{ .Values.auth.existingSecret | default (printf "%s-root" (include "tenon.name" .)) }}{{- end -}}
+
+{{/* The common name in the certificate of members, if the chart or cert-manager makes it. X.509 allows 64 characters. */}}
+{{- define "tenon.peerCommonName" -}}
+{{ include "tenon.name" . }}-peer-{{ .Release.Namespace | sha256sum | trunc 12 }}
+{{- end -}}
+
+{{/* Where the authority of the members comes from. Members with different authorities cannot reach each other. */}}
+{{- define "tenon.peerAuthority" -}}
+{{- if not .Values.tls.peer.enabled }}none
+{{- else if and .Values.tls.certManager.issuerRef (not .Values.tls.peer.existingSecret) }}issuer {{ .Values.tls.certManager.issuerRef.name }}
+{{- else }}secret {{ include "tenon.peerSecret" . }}
+{{- end -}}
+{{- end -}}
+
+{{/* The DNS names of the certificate for clients, as a JSON array. */}}
+{{- define "tenon.clientNames" -}}
+{{- $service := printf "%s.%s" (include "tenon.name" .) .Release.Namespace -}}
+{{- $names := list (include "tenon.name" .) $service (printf "%s.svc" $service) (printf "%s.svc.%s" $service .Values.clusterDomain) -}}
+{{- concat $names (list (printf "*.%s" (include "tenon.domain" .)) "localhost") .Values.tls.client.extraNames | toJson -}}
+{{- end -}}

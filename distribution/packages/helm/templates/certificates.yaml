@@ -1,0 +1,49 @@
+{{- $peer := dict "secret" (include "tenon.peerSecret" .) "commonName" (include "tenon.peerCommonName" .) "addresses" (list) "tls" .Values.tls.peer }}
+{{- $_ := set $peer "names" (list (printf "*.%s" (include "tenon.domain" .))) }}
+{{- $client := dict "secret" (include "tenon.clientSecret" .) "commonName" (include "tenon.name" .) "addresses" (list "127.0.0.1") "tls" .Values.tls.client }}
+{{- $_ := set $client "names" (include "tenon.clientNames" . | fromJsonArray) }}
+{{- range list $peer $client }}
+{{- if and .tls.enabled (not .tls.existingSecret) }}
+---
+{{- if $.Values.tls.certManager.issuerRef }}
+apiVersion: cert-manager.io/v1
+kind: Certificate
+metadata:
+  name: {{ .secret }}
+  namespace: {{ $.Release.Namespace | quote }}
+  labels:
+    {{- include "tenon.labels" $ | nindent 4 }}
+spec:
+  secretName: {{ .secret }}
+  commonName: {{ .commonName }}
+  dnsNames: {{ toJson .names }}
+  ipAddresses: {{ toJson .addresses }}
+  usages: [digital signature, key encipherment, server auth, client auth]
+  privateKey: {algorithm: ECDSA, size: 256}
+  issuerRef: {{ toJson $.Values.tls.certManager.issuerRef }}
+{{- else }}
+# Each certificate has an authority of its own, whose key is not kept. An upgrade keeps both.
+apiVersion: v1
+kind: Secret
+type: kubernetes.io/tls
+metadata:
+  name: {{ .secret }}
+  namespace: {{ $.Release.Namespace | quote }}
+  labels:
+    {{- include "tenon.labels" $ | nindent 4 }}
+  annotations:
+    # Clients trust this authority, and running pods mount it even after an upgrade has named another Secret.
+    helm.sh/resource-policy: keep
+data:
+  {{- with lookup "v1" "Secret" $.Release.Namespace .secret }}
+  {{- toYaml .data | nindent 2 }}
+  {{- else }}
+  {{- $authority := genCA (printf "%s-ca" .commonName) 3650 }}
+  {{- $certificate := genSignedCert .commonName .addresses .names 3650 $authority }}
+  ca.crt: {{ b64enc $authority.Cert }}
+  tls.crt: {{ b64enc $certificate.Cert }}
+  tls.key: {{ b64enc $certificate.Key }}
+  {{- end }}
+{{- end }}
+{{- end }}
+{{- end }}

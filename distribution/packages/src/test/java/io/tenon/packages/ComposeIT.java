@@ -1,0 +1,49 @@
+package io.tenon.packages;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+
+import io.tenon.servers.CommandResult;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The Compose file under Docker Compose and Podman. */
+class ComposeIT {
+
+    @Test
+    void membersFoundClusterAndReplaceLostVolume(@TempDir Path folder) throws IOException {
+        Packages.requireContainers("umoci");
+        try (ComposeProject project = new ComposeProject(folder, Path.of("compose/compose.yaml"))) {
+            project.loadImage(Packages.image());
+            project.compose("up", "--detach").ok();
+            IntStream.rangeClosed(1, 3).forEach(number -> project.awaitHealthy("tenon-tenon-" + number + "-1"));
+            etcdctl(project, "127.0.0.1:22379", "put", "key", "value").ok();
+            String before = ownRow(project);
+
+            project.compose("rm", "--stop", "--force", "tenon-1").ok();
+            project.podman("volume", "rm", "tenon_data-1").ok();
+            project.compose("up", "--detach", "tenon-1").ok();
+            project.awaitHealthy("tenon-tenon-1-1");
+
+            assertEquals("value", etcdctl(project, "127.0.0.1:2379", "get", "key", "--print-value-only").ok());
+            assertNotEquals(before, ownRow(project));
+        }
+    }
+
+    /** The row of the first member in a list of three voters. */
+    private static String ownRow(ComposeProject project) {
+        List<String> rows = project.compose("exec", "-T", "tenon-1", "etcdctl", "member", "list").ok().lines().toList();
+        assertEquals(3, rows.stream().filter(row -> row.endsWith(", false")).count(), rows::toString);
+        return rows.stream().filter(row -> row.contains(", tenon-1, http://tenon-1:2380, ")).findFirst().orElseThrow();
+    }
+
+    private static CommandResult etcdctl(ComposeProject project, String endpoint, String... arguments) {
+        return CommandResult.of(project.inNetwork(Stream.concat(Stream.of(Packages.etcdProgram("etcdctl").toString(), "--dial-timeout=15s",
+                "--endpoints=" + endpoint), Stream.of(arguments)).toList()));
+    }
+}
