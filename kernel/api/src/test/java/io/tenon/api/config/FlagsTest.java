@@ -55,6 +55,8 @@ class FlagsTest {
         for (String interval : List.of("tenon-backup-keep", "tenon-backup-base-every", "tenon-backup-verify-every")) {
             places.put(interval, new Place("2d", config -> Flags.durationWithDays(config.text(interval)), Duration.ofDays(2)));
         }
+        // Other sizes need --tenon-peers; PeersChoiceTest has them.
+        places.put("tenon-cluster-size", new Place("0", config -> config.number("tenon-cluster-size"), 0L));
         places.put("tenon-backup-url", new Place("s3://b", config -> config.text("tenon-backup-url"), "s3://b"));
         places.put("tenon-backup-buffer-bytes", new Place("2000000", config -> config.number("tenon-backup-buffer-bytes"), 2_000_000L));
         for (String name : List.copyOf(places.keySet())) {
