@@ -5,5 +5,4 @@
     <encoder><pattern>%level %logger{20} %msg%n</pattern></encoder>
   </appender>
   <root level="${simulator.log:-OFF}"><appender-ref ref="OUT"/></root>
-  <logger name="io.tenon.membership" level="${simulator.log:-ERROR}"/>
 </configuration>

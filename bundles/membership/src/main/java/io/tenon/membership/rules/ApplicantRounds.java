@@ -11,6 +11,7 @@ import io.tenon.spi.transport.PeerAnswer;
 import io.tenon.spi.transport.PeerRequest;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -136,7 +137,7 @@ public final class ApplicantRounds {
         // A founder that is still applying the first entries has only some of the founders, and no member has published itself then.
         Optional<PeerState.InCluster> grown = listing.stream()
                 .filter(state -> state.members().stream().anyMatch(member -> !member.clientUrls().isEmpty())).findFirst();
-        if (founders.isPresent() && commitTo(founders.get())) {
+        if (founders.isPresent() && commitTo(self, founders.get())) {
             begin(self, founders.get());
         } else if (founders.isEmpty() && grown.isPresent()) {
             join(new NodeIdentity(self.id(), grown.get().clusterId()), grown.get().members());
@@ -148,16 +149,20 @@ public final class ApplicantRounds {
     private void found(PeerState.Peer self, Survey survey) {
         Optional<Notice> obstacle = Founding.obstacle(self, survey);
         List<ClusterMember> founders = Founding.founders(survey);
-        if (obstacle.isEmpty() && isFirst(self) && founders.stream().anyMatch(founder -> founder.id() == self.id()) && commitTo(founders)) {
+        if (obstacle.isEmpty() && isFirst(self) && founders.stream().anyMatch(founder -> founder.id() == self.id()) && commitTo(self, founders)) {
             begin(self, founders);
         } else {
             waitFor(obstacle.orElse(Notice.waiting("all peers have empty disks, and " + self.list().urls().getFirst() + " founds the cluster")));
         }
     }
 
-    /** False if a founder outside this cluster has just heard that this disk is empty: it may found another cluster with it. */
-    private synchronized boolean commitTo(List<ClusterMember> founders) {
-        decided = founders.stream().map(ClusterMember::id).toList().containsAll(toldFounders);
+    /**
+     * False if another founder than that of this cluster has just heard that this disk is empty: it may found a second cluster with it. That happens when the
+     * first founder has lost its disk, or its place at the head of the list.
+     */
+    private synchronized boolean commitTo(PeerState.Peer self, List<ClusterMember> founders) {
+        long first = founders.stream().min(Comparator.comparing(founder -> Collections.min(PeerList.keys(founder.peerUrls())))).orElseThrow().id();
+        decided = toldFounders.stream().allMatch(id -> id == first || id == self.id());
         return decided;
     }
 

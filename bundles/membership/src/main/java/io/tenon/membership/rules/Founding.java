@@ -62,7 +62,8 @@ final class Founding {
 
     /** The first voters of a cluster, if it still has exactly these. */
     static Optional<List<ClusterMember>> foundersOf(PeerState.InCluster cluster) {
-        return Optional.of(asFounders(cluster.members())).filter(founders -> clusterId(founders) == cluster.clusterId());
+        return Optional.of(asFounders(cluster.members()))
+                .filter(founders -> clusterId(founders) == cluster.clusterId() && founders.stream().noneMatch(founder -> founder.peerUrls().isEmpty()));
     }
 
     private static List<ClusterMember> asFounders(List<ClusterMember> members) {

@@ -33,6 +33,8 @@ public final class MembershipChecks {
     private long clusterId;
     /** The founders of a second cluster; empty without one. */
     private final Set<Long> foundersAgain = new HashSet<>();
+    /** The first cluster had a log outside the founders' list then. A later list may show that member to them. */
+    private boolean outlivedUnlisted;
 
     MembershipChecks(Platform platform, SimulatedMembers members) {
         this.platform = platform;
@@ -62,11 +64,14 @@ public final class MembershipChecks {
         boolean second = beginning.identity().clusterId() != clusterId;
         Optional<Pod> withData = platform.pods().stream().filter(other -> other.member().isPresent()
                 && (first.stream().anyMatch(founder -> founder.name().equals(other.name())) || other.number() <= first.size())).findFirst();
-        if (second && withData.isPresent() || !second && foundersAgain.contains(id)) {
+        if (second && withData.isPresent() || !second && foundersAgain.contains(id) && !outlivedUnlisted) {
             throw new Violation("OneCluster", "%s begins a log of cluster %x, while %s".formatted(pod.name(), beginning.identity().clusterId(),
                     second ? withData.get().name() + " has one of the first cluster" : "it has helped to found another one"));
         }
-        first.stream().filter(_ -> second).forEach(founder -> foundersAgain.add(founder.id()));
+        if (second && foundersAgain.isEmpty()) {
+            first.forEach(founder -> foundersAgain.add(founder.id()));
+            outlivedUnlisted = platform.pods().stream().anyMatch(other -> other.member().isPresent());
+        }
         platform.count(second ? "founded again after the loss of all listed disks" : beginning.entries().isEmpty() ? "joined" : "began as a founder");
         return second ? Optional.empty() : Optional.of(members.create(pod.number(), beginning));
     }
