@@ -34,8 +34,10 @@ extraEnv: []
 auth:
   # Enables authentication before the first request is served, with the user root.
   enabled: true
-  # A Secret with root's password under the key "password". Without it, the chart makes one.
+  # A Secret with root's password under "password", and for jwt 32 or more random characters under "token-key". Without it, the chart makes one.
   existingSecret: ""
+  # jwt: a token lasts eight hours, also over restarts. simple: it lasts while it is used, until its member restarts.
+  tokens: jwt
 
 tls:
   # Each existingSecret has tls.crt, tls.key and ca.crt. Without one, cert-manager or the chart makes it.

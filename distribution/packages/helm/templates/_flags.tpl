@@ -26,6 +26,9 @@
 {{- end }}
 {{- if .Values.auth.enabled }}
 - --tenon-root-password-file=/etc/tenon/root/password
+{{- if eq .Values.auth.tokens "jwt" }}
+- --auth-token=jwt,priv-key=/etc/tenon/root/token-key,sign-method=HS256,ttl=8h
+{{- end }}
 {{- end }}
 {{- if .Values.tls.client.enabled }}
 - --cert-file=/etc/tenon/client-tls/tls.crt

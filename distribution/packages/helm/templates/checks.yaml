@@ -16,7 +16,7 @@
 {{- with lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-peers" (include "tenon.name" .)) -}}
 {{- $running := .data.list | trim | splitList "\n" -}}
 {{- if le (mul $pods 2) (len $running) -}}
-{{- fail (printf "%d pods are no majority of the %d members. First upgrade with --set members=%d and the present replicaCount, and wait until etcdctl member list shows only these. Then set replicaCount=%d and members=0" $pods (len $running) $pods $pods) -}}
+{{- fail (printf "replicaCount=%d is no majority of the %d members. First upgrade with --set members=%d and the present replicaCount, and wait until etcdctl member list shows only these. Then set replicaCount=%d and members=0" $pods (len $running) $pods $pods) -}}
 {{- end -}}
 {{- $ready := lookup "apps/v1" "StatefulSet" $.Release.Namespace (include "tenon.name" $) | dig "status" "readyReplicas" 0 | int -}}
 {{- if and (lt $pods (len $running)) (lt $ready (len $running)) -}}

@@ -12,4 +12,5 @@ metadata:
     helm.sh/resource-policy: keep
 data:
   password: {{ dig "data" "password" (randAlphaNum 32 | b64enc) $present | quote }}
+  token-key: {{ dig "data" "token-key" (randAlphaNum 64 | b64enc) $present | quote }}
 {{- end }}

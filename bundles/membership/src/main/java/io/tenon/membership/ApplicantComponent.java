@@ -12,36 +12,69 @@ import io.tenon.spi.transport.PeerAnswer;
 import io.tenon.spi.transport.PeerCalls;
 import io.tenon.spi.transport.PeerEndpoint;
 import io.tenon.spi.transport.PeerRequest;
+import java.util.HashMap;
+import java.util.Hashtable;
+import java.util.Map;
+import java.util.Optional;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
-import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
 
-/** Runs the rounds of an applicant for as long as the kernel offers one. */
-@Component(service = {PeerEndpoint.class, MetricSource.class}, property = Applicant.ENDPOINT + "=true", immediate = true)
-public final class ApplicantComponent extends StateEndpoint implements MetricSource {
-    private final RulesHost host;
-    private final ApplicantRounds rounds;
+/** Runs the rounds of an applicant for as long as the kernel offers one. The applicant is optional, because a running member lacks nothing without it. */
+@Component(service = {}, immediate = true)
+public final class ApplicantComponent {
+    private final BundleContext bundles;
+    private final NodeConfig config;
+    private final PeerCalls calls;
+    /** Guarded by this object. */
+    private final Map<Applicant, Runnable> ends = new HashMap<>();
 
     @Activate
-    public ApplicantComponent(@Reference Applicant applicant, @Reference NodeConfig config, @Reference(target = Slot.TARGET) PeerCalls calls) {
-        host = new RulesHost(config, PeersChoice.of(config.flags()).orElseThrow(), calls);
-        rounds = new ApplicantRounds(host.surroundings(), applicant);
+    public ApplicantComponent(BundleContext bundles, @Reference NodeConfig config, @Reference(target = Slot.TARGET) PeerCalls calls) {
+        this.bundles = bundles;
+        this.config = config;
+        this.calls = calls;
+    }
+
+    /** The rounds begin when the transport has opened the port, so that this process answers its own first question. */
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    synchronized void bindApplicant(Applicant applicant) {
+        RulesHost host = new RulesHost(config, PeersChoice.of(config.flags()).orElseThrow(), calls);
+        ApplicantRounds rounds = new ApplicantRounds(host.surroundings(), applicant);
+        ServiceRegistration<?> endpoint = bundles.registerService(new String[] {PeerEndpoint.class.getName(), MetricSource.class.getName()},
+                new ApplicantEndpoint(rounds, host), new Hashtable<>(Map.of(Applicant.ENDPOINT, true)));
+        ends.put(applicant, () -> {
+            endpoint.unregister();
+            host.close();
+        });
         rounds.start();
     }
 
-    @Override
-    void answer(PeerRequest request, Reply<PeerAnswer> reply) {
-        rounds.answer(request, reply);
+    synchronized void unbindApplicant(Applicant applicant) {
+        Optional.ofNullable(ends.remove(applicant)).ifPresent(Runnable::run);
     }
 
-    @Override
-    public void report(MetricSink sink) {
-        report(sink, rounds.notice(), host);
-    }
+    private static final class ApplicantEndpoint extends StateEndpoint implements MetricSource {
+        private final ApplicantRounds rounds;
+        private final RulesHost host;
 
-    @Deactivate
-    void close() {
-        host.close();
+        ApplicantEndpoint(ApplicantRounds rounds, RulesHost host) {
+            this.rounds = rounds;
+            this.host = host;
+        }
+
+        @Override
+        void answer(PeerRequest request, Reply<PeerAnswer> reply) {
+            rounds.answer(request, reply);
+        }
+
+        @Override
+        public void report(MetricSink sink) {
+            report(sink, rounds.notice(), host);
+        }
     }
 }

@@ -56,7 +56,7 @@ class ChartKubeletIT extends ChartStory {
         awaitVoters(4);
         assertTrue(exec("ls", "data").contains("member.removed-"));
         CommandResult refused = helm("extraArgs={--max-txn-ops=256}", "replicaCount=2");
-        assertTrue(refused.err().contains("2 pods are no majority of the 4 members"), refused.output());
+        assertTrue(refused.err().contains("replicaCount=2 is no majority of the 4 members"), refused.output());
         assertTrue(helm("replicaCount=4", "tls.peer.enabled=false").err().contains("the authority of the members cannot change"));
         assertTrue(exec("etcdctl", "endpoint", "status").contains("3.6"));
         exec("sh", "-ec", "etcdctl snapshot save /tmp/s.db; etcdutl snapshot status /tmp/s.db");
