@@ -82,6 +82,9 @@ class ChartKubeletIT extends ChartStory {
 
         upgrade(options, "maintenance=true", "foundCluster=false");
         first("sh", "-ec", "mv data data.old; etcdutl snapshot restore saved.db --data-dir data --initial-cluster-token restored").ok();
+        helm(options, "replicaCount=2", "foundCluster=false").ok();
+        // A rolling update would wait for pod 1, which waits for pod 0.
+        restartAll();
         upgrade(options, "replicaCount=2", "foundCluster=false");
         awaitVoters(2);
         assertEquals("yes", etcdctl(List.of("get", "kept", "--print-value-only")).ok());
