@@ -49,6 +49,7 @@ final class SingleMember implements AutoCloseable {
                 new ObservedCluster());
         SimulatedSettings settings = SimulatedSettings.drawn(1, EngineKind.STRICT, random.split());
         members = new SimulatedMembers(settings, context, new EngineMatchesLog(index -> revision), random.split());
+        members.createInitial();
         member = members.all().getFirst();
         firstRows = new EtcdMemberRows(member.id());
         member.start();
