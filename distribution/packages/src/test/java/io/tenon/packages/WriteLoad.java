@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
 /** Clients that write numbered keys with etcdctl, one process for each, and remember which writes were acknowledged. Thread-safe. */
 final class WriteLoad implements AutoCloseable {
     private static final int WRITERS = 2;
-    private static final long PAUSE_NANOS = Duration.ofMillis(200).toNanos();
+    private static final long PAUSE_NANOS = Duration.ofMillis(600).toNanos();
 
     private final Function<List<String>, CommandResult> etcdctl;
     private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();

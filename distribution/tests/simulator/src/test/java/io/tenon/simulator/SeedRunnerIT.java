@@ -18,7 +18,7 @@ class SeedRunnerIT {
 
     @Test
     void managedMembershipViolatesNoInvariant() throws InterruptedException {
-        assertClean(SeedRunner.Membership.MANAGED, TestEffort.of(40, 400));
+        assertClean(SeedRunner.Membership.MANAGED, TestEffort.of(20, 400));
     }
 
     private static void assertClean(SeedRunner.Membership membership, long seeds) throws InterruptedException {

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -143,6 +144,7 @@ class ManagedMembershipIT {
     }
 
     @Test
+    @Tag("long")
     void refusalOfEtcdNamesTheCommandForOperator() throws IOException {
         List<String> urls = freeUrls(2);
         EtcdServer etcd = EtcdServer.start(folder.resolve("go"), "--name=go", "--listen-peer-urls=" + urls.getFirst(),
