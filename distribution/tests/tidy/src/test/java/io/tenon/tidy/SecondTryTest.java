@@ -1,0 +1,92 @@
+package io.tenon.tidy;
+
+import static java.nio.file.StandardCopyOption.COPY_ATTRIBUTES;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.tenon.servers.CommandResult;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Runs a copy of {@code .ci/run} in a small source tree, in which Maven only writes a report, and no program is installed. */
+class SecondTryTest {
+    private static final String LIST = ".ci/second-try";
+    private static final String LISTED = "io.tenon.browser.KeyPagesIT";
+    private static final String FLAKY_FAILURE = "<flakyFailure message=\"lost\" type=\"java.lang.AssertionError\"></flakyFailure>";
+
+    @TempDir
+    private Path tree;
+
+    @BeforeEach
+    void createTree() throws IOException {
+        for (String file : List.of(".ci/run", LIST, "distribution/tests/build.sh", "distribution/src/image/lib/find-java.sh")) {
+            Files.createDirectories(tree.resolve(file).getParent());
+            Files.copy(SourceTree.here().root().resolve(file), tree.resolve(file), COPY_ATTRIBUTES);
+        }
+        for (String name : List.of("jdk/bin/java", "jdk/bin/javac", "bin/apt-get", "bin/sudo", "distribution/tests/times", "distribution/tests/tidy/lint/run")) {
+            program(name, "");
+        }
+        Files.writeString(tree.resolve("jdk/release"), "JAVA_VERSION=\"25\"\n");
+    }
+
+    private void program(String name, String commands) throws IOException {
+        Files.createDirectories(tree.resolve(name).getParent());
+        Files.setPosixFilePermissions(Files.writeString(tree.resolve(name), "#!/bin/sh\n" + commands + "\n"), PosixFilePermissions.fromString("rwx------"));
+    }
+
+    /** Maven succeeds, as it does after a test has passed at its second try. */
+    private CommandResult runWithReport(String testClass, String result) throws IOException {
+        Files.writeString(tree.resolve("report"), "<testsuite tests=\"1\">\n<testcase name=\"works\">\n" + result + "\n</testcase>\n</testsuite>\n");
+        program("bin/mvn", "mkdir -p a/target/failsafe-reports; cp report 'a/target/failsafe-reports/TEST-" + testClass + ".xml'");
+        return CommandResult.of(List.of(tree.resolve(".ci/run").toString()),
+                Map.of("PATH", tree.resolve("bin") + ":" + System.getenv("PATH"), "TENON_JAVA_HOME", tree.resolve("jdk").toString()), "");
+    }
+
+    @Test
+    void runPassesWithoutASecondTry() throws IOException {
+        assertFalse(runWithReport("io.tenon.wal.CrashTest", "").ok().contains("tried twice"));
+    }
+
+    @Test
+    void listedTestMayPassAtItsSecondTry() throws IOException {
+        assertTrue(runWithReport(LISTED, FLAKY_FAILURE).ok().contains("tried twice: " + LISTED));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"io.tenon.wal.CrashTest", "io.tenon.packages.ChartProcessesIT", "io.tenon.browser.NewIT", LISTED + "$Nested", "KeyPagesIT"})
+    void secondTryOfAnyOtherTestFailsTheRun(String testClass) throws IOException {
+        CommandResult result = runWithReport(testClass, FLAKY_FAILURE);
+        assertEquals(1, result.exitCode(), result.output());
+        assertTrue(result.err().contains("first try:\n" + testClass), result.err());
+    }
+
+    @Test
+    void secondTryAfterAnErrorFailsTheRun() throws IOException {
+        assertEquals(1, runWithReport("io.tenon.embedded.FaultsIT", "<flakyError type=\"java.io.IOException\"/>").exitCode());
+    }
+
+    @Test
+    void missingListAllowsNoSecondTry() throws IOException {
+        Files.delete(tree.resolve(LIST));
+        assertEquals(1, runWithReport(LISTED, FLAKY_FAILURE).exitCode());
+    }
+
+    @Test
+    void listNamesOnlyTestsOfBrowsersAndPackages() throws IOException {
+        SourceTree here = SourceTree.here();
+        for (String name : Files.readAllLines(here.root().resolve(LIST)).stream().filter(line -> line.startsWith("io.")).toList()) {
+            assertTrue(name.matches("io\\.tenon\\.(browser|packages|embedded\\.runtime)\\.(?!Chart|Compose)\\w+IT"), name);
+            assertTrue(here.sources().stream().anyMatch(file -> file.endsWith(name.replace('.', '/') + ".java")), "there is no class " + name);
+        }
+    }
+}
