@@ -61,6 +61,11 @@
             <goals><goal>cmp</goal></goals>
             <configuration><oldVersion><file><path>${project.basedir}/src/released/tenon-api-cc6c32ad.jar</path></file></oldVersion></configuration>
           </execution>
+          <execution>
+            <id>contracts of f4b029e7 only grow, see CONTRIBUTING.md</id>
+            <goals><goal>cmp</goal></goals>
+            <configuration><oldVersion><file><path>${project.basedir}/src/released/tenon-api-f4b029e7.jar</path></file></oldVersion></configuration>
+          </execution>
         </executions>
       </plugin>
     </plugins>

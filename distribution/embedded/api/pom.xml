@@ -108,6 +108,11 @@
             <goals><goal>cmp</goal></goals>
             <configuration><oldVersion><file><path>${project.basedir}/src/released/tenon-embedded-cc6c32ad.jar</path></file></oldVersion></configuration>
           </execution>
+          <execution>
+            <id>public types of f4b029e7 only grow, see CONTRIBUTING.md</id>
+            <goals><goal>cmp</goal></goals>
+            <configuration><oldVersion><file><path>${project.basedir}/src/released/tenon-embedded-f4b029e7.jar</path></file></oldVersion></configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>

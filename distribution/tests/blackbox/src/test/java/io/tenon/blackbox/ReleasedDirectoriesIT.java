@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonParser;
 import io.tenon.servers.CommandResult;
+import io.tenon.testkit.TestEffort;
 import io.tenon.wire.etcdserverpb.AuthUserListRequest;
 import io.tenon.wire.etcdserverpb.AuthUserListResponse;
 import io.tenon.wire.etcdserverpb.DefragmentRequest;
@@ -17,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,22 +33,48 @@ class ReleasedDirectoriesIT {
     @TempDir
     private Path folder;
 
-    /** These directories have a user, a lease, v2 keys, and 50 keys below {@code /gone/} that were deleted and compacted. */
+    /** The process that wrote the mvstore directory was killed. Each directory has 20 values of 9 KB, which mvstore holds as large rows. */
+    @ParameterizedTest
+    @CsvSource({"mvstore, 4255313970", "rocksdb, 2478690787", "bolt, 136512693", "memory, 296999832"})
+    void directoryOfTheNewestReleaseIsServedAndUndeleted(String engine, long hash) throws Exception {
+        assertServedAndUndeleted(unpack("f4b029e7", engine), 75, hash, 30);
+    }
+
+    @Tag("long")
     @ParameterizedTest
     @CsvSource({"mvstore, 498144764", "rocksdb, 3084945052", "bolt, 2609083444", "memory, 3446295975"})
     void directoryWithRecycleBinIsServedAndUndeleted(String engine, long hash) throws Exception {
-        try (TenonServer server = TenonServer.start(unpack("cc6c32ad", engine), "--name", engine, "--enable-v2", "--tenon-recycle-bin-age=876000h");
+        assertServedAndUndeleted(unpack("cc6c32ad", engine), 356, hash, 50);
+    }
+
+    /** The directory has a user, a lease, v2 keys, and keys below {@code /gone/} that were deleted and compacted. */
+    private static void assertServedAndUndeleted(Path data, long revision, long hash, int goneKeys) throws Exception {
+        try (TenonServer server = TenonServer.start(data, "--name", data.getFileName().toString(), "--enable-v2", "--tenon-recycle-bin-age=876000h");
                 EtcdClient client = new EtcdClient(server);
                 V2Client v2 = new V2Client(server.endpoint())) {
-            assertState(client, 356, hash);
+            assertState(client, revision, hash);
             assertEquals(1, AuthUserListResponse.parseFrom(client.ok("Auth/UserList", AuthUserListRequest.getDefaultInstance())).getUsersCount());
             assertEquals(1, LeaseLeasesResponse.parseFrom(client.ok("Lease/LeaseLeases", LeaseLeasesRequest.getDefaultInstance())).getLeasesCount());
             assertEquals(200, v2.send(V2Client.Call.get("/v2/keys/dir/k3")).status());
 
             assertEquals(0, countGoneKeys(client));
             String result = server.shell().run("undelete 1 --yes --json").ok();
-            assertEquals(50, JsonParser.parseString(result).getAsJsonObject().get("restored").getAsInt(), result);
-            assertEquals(50, countGoneKeys(client));
+            assertEquals(goneKeys, JsonParser.parseString(result).getAsJsonObject().get("restored").getAsInt(), result);
+            assertEquals(goneKeys, countGoneKeys(client));
+        }
+    }
+
+    /** The continuous backup of the mvstore member. Each build recovers its base, a revision in the middle and the last one. */
+    @Test
+    void backupOfTheNewestReleaseGivesItsRevisions() throws IOException {
+        Path backup = unpack("f4b029e7", "backup");
+        List<String> hashes = Files.readAllLines(Path.of("src/test/resources/released/f4b029e7/backup-hashes.txt")).stream()
+                .filter(line -> !line.startsWith("#")).toList();
+        int step = TestEffort.of(37, 1);
+        for (int revision : IntStream.iterate(1, next -> next <= 75, next -> next + step).toArray()) {
+            Path snapshot = folder.resolve(revision + ".db");
+            TenonUtil.ok("backup", "restore", backup, "--revision=" + revision, "--output", snapshot);
+            assertEquals(hashes.get(revision - 1), TenonUtil.ok("hashkv", snapshot).strip());
         }
     }
 
