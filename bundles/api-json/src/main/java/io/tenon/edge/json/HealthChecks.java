@@ -8,6 +8,7 @@ import io.tenon.api.Refusals;
 import io.tenon.api.Reply;
 import io.tenon.api.Slot;
 import io.tenon.api.consensus.LeaderView;
+import io.tenon.api.consensus.Stall;
 import io.tenon.api.kv.KeyValues;
 import io.tenon.api.maintenance.LocalHealth;
 import io.tenon.api.metrics.MetricSink;
@@ -131,15 +132,25 @@ public final class HealthChecks implements MetricSource {
         if (kind == Read.LINEARIZABLE && !serving) {
             return CompletableFuture.completedFuture(Optional.of(NOT_SERVING));
         }
-        if (kind == Read.LINEARIZABLE && local.isLogStalled()) {
-            // A read needs no disk, so it would succeed on a member whose writes all time out.
-            return CompletableFuture.completedFuture(Optional.of("etcdserver: request timed out, the write-ahead log waits for the disk"));
+        // A read needs neither the disk nor the watch loop, so it would succeed on a member whose writes or watches all hang.
+        Optional<Stall.Cause> stall = kind == Read.LINEARIZABLE ? blockingStall() : Optional.empty();
+        if (stall.isPresent()) {
+            return CompletableFuture.completedFuture(Optional.of("etcdserver: request timed out, " + stall.get().text()));
         }
         var error = new CompletableFuture<Optional<String>>();
         var request = RangeRequest.newBuilder().setKey(HEALTH_KEY).setLimit(1).setSerializable(kind == Read.SERIALIZABLE).build();
         keyValues.range(request, new CallContext(executor, ""), Reply.of(executor, answer -> error.complete(Optional.empty()),
                 refusal -> error.complete(isAboutRights(refusal) ? Optional.empty() : Optional.of(refusal.text()))));
         return error;
+    }
+
+    private Optional<Stall.Cause> blockingStall() {
+        return local.isLogStalled() ? Optional.of(Stall.Cause.LOG) : local.stalls().stream().map(Stall::cause).filter(Stall.Cause::blocksRequests).findFirst();
+    }
+
+    /** The error if a part of this member hangs. Needs no other member. */
+    Optional<String> hang() {
+        return local.hang().map(Stall::text);
     }
 
     private static boolean isAboutRights(Refusal refusal) {

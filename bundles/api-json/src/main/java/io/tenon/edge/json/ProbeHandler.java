@@ -27,12 +27,19 @@ import org.osgi.service.component.annotations.Reference;
  */
 abstract class ProbeHandler extends GetHandler {
 
+    /** The check that etcd lacks. It is listed only when it fails or is asked for by its path, so that a healthy member answers as etcd does. */
+    private static final String PROGRESS = "progress";
+
     /** A check; its answer may be handled on the executor. */
     interface Check extends Function<Executor, CompletableFuture<Optional<String>>> {
     }
 
     /** The outcome of a check. */
     private record Outcome(String name, Optional<String> error) {
+
+        boolean isListed() {
+            return error.isPresent() || !name.equals(PROGRESS);
+        }
 
         String line() {
             return error.map(text -> "[-]" + name + " failed: " + text + "\n").orElse("[+]" + name + " ok\n");
@@ -57,7 +64,7 @@ abstract class ProbeHandler extends GetHandler {
         if (asked.equals(path)) {
             var excluded = Set.copyOf(parameters.getValuesOrEmpty("exclude"));
             var names = checks.keySet().stream().filter(name -> !excluded.contains(name)).toList();
-            check(names, request).thenAccept(outcomes -> answer(outcomes, verbose, response, callback));
+            check(names, request).thenAccept(outcomes -> answer(outcomes.stream().filter(Outcome::isListed).toList(), verbose, response, callback));
         } else if (checks.containsKey(asked.substring(path.length() + 1))) {
             check(List.of(asked.substring(path.length() + 1)), request)
                     .thenAccept(outcomes -> answer(outcomes, verbose, response, callback));
@@ -98,7 +105,9 @@ abstract class ProbeHandler extends GetHandler {
 
         @Activate
         public LivezHandler(@Reference HealthChecks checks) {
-            super("/livez", Map.of("serializable_read", reading(checks, HealthChecks.Read.SERIALIZABLE)), checks);
+            super("/livez", Map.of(
+                    "serializable_read", reading(checks, HealthChecks.Read.SERIALIZABLE),
+                    PROGRESS, executor -> CompletableFuture.completedFuture(checks.hang())), checks);
         }
     }
 

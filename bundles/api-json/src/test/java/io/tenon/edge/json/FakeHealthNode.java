@@ -7,6 +7,7 @@ import io.tenon.api.config.Compat;
 import io.tenon.api.config.Flags;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.consensus.LeaderView;
+import io.tenon.api.consensus.Stall;
 import io.tenon.api.kv.RangeResult;
 import io.tenon.api.maintenance.LocalHealth;
 import io.tenon.wire.etcdserverpb.AlarmMember;
@@ -24,6 +25,8 @@ public final class FakeHealthNode implements LeaderView, LocalHealth {
     volatile Optional<String> version = Optional.of("3.5.0");
     volatile List<AlarmType> alarms = List.of();
     volatile boolean leaderKnown = true;
+    volatile List<Stall> stalls = List.of();
+    volatile Optional<Stall> hang = Optional.empty();
     /** The refusal of ranges and of the status. */
     volatile Optional<Refusal> refusal = Optional.empty();
 
@@ -64,6 +67,16 @@ public final class FakeHealthNode implements LeaderView, LocalHealth {
     @Override
     public List<AlarmMember> activeAlarms() {
         return alarms.stream().map(type -> AlarmMember.newBuilder().setMemberID(5).setAlarm(type).build()).toList();
+    }
+
+    @Override
+    public List<Stall> stalls() {
+        return stalls;
+    }
+
+    @Override
+    public Optional<Stall> hang() {
+        return hang;
     }
 
     public void range(RangeRequest request, CallContext context, Reply<RangeResult> reply) {

@@ -6,6 +6,7 @@ import io.tenon.api.ClientAddresses;
 import io.tenon.api.Refusals;
 import io.tenon.api.cluster.Cluster;
 import io.tenon.api.config.Compat;
+import io.tenon.api.consensus.Stall;
 import io.tenon.api.kv.KeyValues;
 import io.tenon.api.maintenance.Maintenance;
 import io.tenon.listener.ClientPorts;
@@ -15,6 +16,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
@@ -130,6 +132,25 @@ class HealthHandlersTest {
         assertEquals(OK + "ok\n", get("/readyz/data_corruption"));
         assertEquals("404 text/plain; charset=utf-8 404 page not found\n", get("/readyz/foo"));
         assertEquals("404 text/plain; charset=utf-8 404 page not found\n", get("/version/"));
+    }
+
+    @Test
+    void stalledMemberIsLiveButNotReady() throws Exception {
+        node.stalls = List.of(new Stall(Stall.Cause.STORE_WRITE, Duration.ofSeconds(20)));
+        assertEquals(OK + "ok\n", get("/readyz"));
+        node.stalls = List.of(new Stall(Stall.Cause.STORE, Duration.ofSeconds(6)));
+        assertEquals("503 text/plain; charset=utf-8 [-]linearizable_read failed: range error: etcdserver: request timed out, "
+                + "the apply loop waits for the storage engine\n\n", get("/readyz/linearizable_read"));
+        assertEquals(503, send("GET", "/health").statusCode());
+        assertEquals(OK + "[+]progress ok\nok\n", get("/livez/progress?verbose"));
+    }
+
+    @Test
+    void hungMemberIsNotLive() throws Exception {
+        node.hang = Optional.of(new Stall(Stall.Cause.APPLY_LOOP, Duration.ofSeconds(31)));
+        assertEquals("503 text/plain; charset=utf-8 [-]progress failed: the apply loop does not respond (for 31 s)\n\n",
+                get("/livez?exclude=serializable_read"));
+        assertEquals(OK + "ok\n", get("/livez?exclude=progress"));
     }
 
     @Test

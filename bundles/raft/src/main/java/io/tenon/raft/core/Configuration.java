@@ -4,6 +4,7 @@ import io.tenon.api.consensus.ConfState;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 
 /**
@@ -61,6 +62,11 @@ public record Configuration(JointConfig voters, List<Long> learners, List<Long> 
 
     public boolean isVoter(long id) {
         return voters.contains(id);
+    }
+
+    /** True if the voters that pass the test are a quorum. */
+    public boolean isQuorum(LongPredicate members) {
+        return voters.isQuorum(members);
     }
 
     public boolean isLearner(long id) {

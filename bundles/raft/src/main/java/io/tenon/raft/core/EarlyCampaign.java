@@ -39,7 +39,7 @@ final class EarlyCampaign {
     }
 
     void tick() {
-        if (member.electionElapsedTicks() < nextTick) {
+        if (member.electionElapsedTicks() < nextTick || member.yieldsToOthers()) {
             return;
         }
         List<Long> others = otherVoters();

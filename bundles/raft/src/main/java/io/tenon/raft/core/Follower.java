@@ -85,7 +85,11 @@ final class Follower implements Role {
             }
             case TRANSFER_LEADER -> transferLeader(message.from());
             // A member that was removed, or not yet added, may hear of a transfer that began before.
-            case TIMEOUT_NOW -> member.campaign(CampaignType.TRANSFER);
+            case TIMEOUT_NOW -> {
+                if (!member.yieldsToOthers()) {
+                    member.campaign(CampaignType.TRANSFER);
+                }
+            }
             case READ_INDEX -> {
                 return passOn(message.from(), message.entries().getFirst().data());
             }

@@ -78,6 +78,14 @@ public sealed interface Input {
     record EndLeaving() implements Input {
     }
 
+    /** The member could not do a leader's work: until {@link EndStall} it refuses a transfer, and campaigns only when no other member has won for long. */
+    record BeginStall() implements Input {
+    }
+
+    /** The member makes progress again. */
+    record EndStall() implements Input {
+    }
+
     /** Campaign now, as if the election timer had fired. */
     record Campaign() implements Input {
     }

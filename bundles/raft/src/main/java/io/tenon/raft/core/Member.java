@@ -14,6 +14,9 @@ import java.util.SplittableRandom;
 
 /** The state that all roles share: term and vote, log, configuration, rules and the election timer; and the changes between roles. */
 final class Member {
+    /** A stalled member campaigns later by this many election timeouts: the others have two attempts before it. */
+    private static final int STALL_DELAY_ELECTIONS = 4;
+
     private final CoreOptions options;
     private final RaftLog log;
     private final Outbox.Builder out;
@@ -35,6 +38,8 @@ final class Member {
     private int electionTimeoutTicks;
     /** The member is about to stop, or to replace a part that a leader needs. */
     private boolean leaving;
+    /** The member could not do a leader's work at the moment. */
+    private boolean stalled;
 
     Member(CoreOptions options, InitialState start, RaftLog log) {
         this.options = options;
@@ -209,7 +214,7 @@ final class Member {
 
     void tickElection() {
         electionElapsedTicks++;
-        if (isPromotable() && electionElapsedTicks >= electionTimeoutTicks) {
+        if (isPromotable() && electionElapsedTicks >= electionTimeoutTicks && !yieldsToOthers()) {
             restartElectionTimer();
             campaign();
         }
@@ -251,6 +256,20 @@ final class Member {
             // The vote for itself stays, so it votes for no other member in this term.
             becomeFollower(term, 0);
         }
+    }
+
+    void beginStall() {
+        stalled = true;
+    }
+
+    void endStall() {
+        stalled = false;
+    }
+
+    /** A stalled member still campaigns if no other member is elected for long: all may be stalled, or it may have the only log that can win. */
+    boolean yieldsToOthers() {
+        return stalled && !configuration.isSoleVoter(id())
+                && electionElapsedTicks < electionTimeoutTicks + (long) STALL_DELAY_ELECTIONS * options.electionTicks();
     }
 
     void endLeaving() {

@@ -52,6 +52,8 @@ public final class RaftCore {
             case Input.Campaign campaign -> member.campaign();
             case Input.BeginLeaving _ -> member.beginLeaving();
             case Input.EndLeaving _ -> member.endLeaving();
+            case Input.BeginStall _ -> member.beginStall();
+            case Input.EndStall _ -> member.endStall();
             case Input.TransferLeader transfer -> member.role().transferLeader(transfer.target());
             case Input.ElectionTimeout timeout -> member.setElectionTimeout(timeout.ticks());
             case Input.SnapshotTaken taken -> member.snapshotTaken(taken.snapshot());

@@ -26,6 +26,7 @@ import io.tenon.spi.election.ElectionRule;
 import io.tenon.spi.log.LogException;
 import io.tenon.spi.log.LogSession;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Set;
@@ -244,6 +245,8 @@ public final class RaftDriver implements Consensus {
                 loop.forwarded().keptBytes());
         sink.counter("tenon_raft_forwarded_dropped_total", "Proposals of other members that were dropped here; their clients time out.",
                 loop.forwarded().dropped());
+        sink.counter("tenon_raft_stall_transfers_total", "Transfers of leadership that this member began because it made no progress.",
+                loop.stall.transfers());
         waiting(sink, "proposals", inboxes.proposals);
         waiting(sink, "reads", inboxes.reads);
         waiting(sink, "messages", inboxes.messages);
@@ -262,7 +265,12 @@ public final class RaftDriver implements Consensus {
 
     @Override
     public boolean isLogStalled() {
-        return loop.stall.isStalled();
+        return loop.stall.isLogStalled();
+    }
+
+    @Override
+    public Duration logWait() {
+        return loop.stall.logWait();
     }
 
     @Override

@@ -70,7 +70,7 @@ final class RaftLoop implements Loop {
     private final Consumer<ReadIndexReply> gatherRead;
     private final LongAdder lateHeartbeats = new LongAdder();
     private final int electionTicks;
-    final DiskStallMonitor stall;
+    final StallMonitor stall;
     private final TraceLog trace;
     private final SoleVoter soleVoter;
     private Runnable wake = () -> { };
@@ -120,7 +120,7 @@ final class RaftLoop implements Loop {
         receiveMessage = forwarded::receive;
         gatherRead = reads::gather;
         ticker = new Ticker(start.loops(), start.heartbeatMillis());
-        stall = new DiskStallMonitor(core, writer, start.electionTicks());
+        stall = new StallMonitor(core, writer, start);
         electionTicks = start.electionTicks();
         trace = new TraceLog(id);
         soleVoter = new SoleVoter(id);

@@ -15,6 +15,7 @@ import io.tenon.api.consensus.MessageType;
 import io.tenon.api.consensus.Proposal;
 import io.tenon.api.consensus.ReadIndexReply;
 import io.tenon.api.consensus.Snapshot;
+import io.tenon.api.consensus.Stall;
 import io.tenon.spi.consensus.CommitSink;
 import io.tenon.spi.consensus.ConsensusStart;
 import io.tenon.spi.consensus.MessageSink;
@@ -22,6 +23,7 @@ import io.tenon.testkit.ManualLoopHost;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
@@ -40,6 +42,8 @@ final class DriverHarness implements CommitSink, MessageSink {
     final List<Message> sent = new ArrayList<>();
     boolean sinkFull;
     int offers;
+    /** The stall that the apply side reports. */
+    Optional<Stall> stall = Optional.empty();
     Forwarding forwarding = Forwarding.WITHOUT_TERM;
 
     RaftDriver start(ConfState confState, LogMark applied) {
@@ -133,6 +137,11 @@ final class DriverHarness implements CommitSink, MessageSink {
     @Override
     public void statusChanged(ConsensusStatus status) {
         statuses.add(status);
+    }
+
+    @Override
+    public Optional<Stall> stall() {
+        return stall;
     }
 
     @Override

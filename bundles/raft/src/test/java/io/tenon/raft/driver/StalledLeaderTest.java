@@ -70,6 +70,7 @@ class StalledLeaderTest {
     private static void tickHeard(DriverHarness driverHarness, RaftDriver driver) {
         driverHarness.tick();
         driver.receive(Message.of(MessageType.HEARTBEAT_RESPONSE, DriverHarness.SELF, 2, driver.status().term()));
+        driver.receive(Message.of(MessageType.HEARTBEAT_RESPONSE, DriverHarness.SELF, 3, driver.status().term()));
         driverHarness.steps();
     }
 
@@ -97,15 +98,41 @@ class StalledLeaderTest {
         assertEquals(List.of(3L), driverHarness.sent(MessageType.TIMEOUT_NOW).stream().map(Message::to).toList());
     }
 
+    /** The followers answer heartbeats, but acknowledge no entry. No election could succeed, and this leader still serves reads and renewals. */
     @Test
-    void stalledLeaderWithoutSuccessorStepsDown() {
+    void leaderKeepsLeadingWhileAllDisksHang() {
         var driver = leadOnADiskThatStands();
-        for (int tick = 0; tick < 21; tick++) {
+        for (int tick = 0; tick < 200; tick++) {
+            tickHeard(driverHarness, driver);
+            assertTrue(driver.status().isLeader());
+        }
+    }
+
+    @Test
+    void stalledLeaderThatTakesNoMessagesStepsDown() {
+        var driver = leadOnADiskThatStands();
+        for (int stores = 0; stores < OutboxWriter.MOST_IN_FLIGHT; stores++) {
+            driver.propose(new RecordedProposal("more"));
+            driverHarness.steps();
+        }
+        for (int tick = 0; tick < 23; tick++) {
             assertTrue(driver.status().isLeader());
             driverHarness.tick();
         }
         assertEquals(Role.FOLLOWER, driver.status().role());
         assertEquals(0, driver.status().leader());
+    }
+
+    @Test
+    void leaderWhoseVoteIsNeededKeepsLeading() {
+        var driver = driverHarness.lead();
+        driver.propose(new RecordedProposal("on the way"));
+        driverHarness.steps();
+        driver.receive(DriverHarness.accepted(2, driver.status().term(), 2));
+        for (int tick = 0; tick < 50; tick++) {
+            driverHarness.tick();
+        }
+        assertEquals(List.of(), driverHarness.sent(MessageType.TIMEOUT_NOW));
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.tenon.api.consensus;
 
 import io.tenon.spi.election.ElectionRule;
+import java.time.Duration;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Consumer;
@@ -100,6 +101,11 @@ public interface Consensus extends AutoCloseable {
     /** True while a write of the log has waited for the disk for several election timeouts. A volatile read. */
     default boolean isLogStalled() {
         return false;
+    }
+
+    /** How long the oldest write of the log has waited for the disk; zero with providers older than this method. A volatile read. */
+    default Duration logWait() {
+        return Duration.ZERO;
     }
 
     /** The newest published status; a volatile read. */

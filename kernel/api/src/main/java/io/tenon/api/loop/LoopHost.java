@@ -27,6 +27,11 @@ public interface LoopHost {
         return nowNanos + intervalNanos;
     }
 
+    /** How long the longest running step of a loop with this role has lasted, roughly; 0 on a host that does not measure it. Thread-safe. */
+    default long runningStepNanos(LoopRole role) {
+        return 0;
+    }
+
     /**
      * Runs work that blocks on a disk or a network, on a thread that no loop uses. The caller limits how much work there is. Work must not
      * throw: it reports failures itself. Thread-safe.

@@ -1,7 +1,9 @@
 package io.tenon.api.maintenance;
 
+import io.tenon.api.consensus.Stall;
 import io.tenon.wire.etcdserverpb.AlarmMember;
 import java.util.List;
+import java.util.Optional;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
@@ -17,5 +19,18 @@ public interface LocalHealth {
     /** As {@link io.tenon.api.consensus.Consensus#isLogStalled}; false while no consensus runs. */
     default boolean isLogStalled() {
         return false;
+    }
+
+    /** The stalls that have lasted for several election timeouts. Empty while this member is not running. */
+    default List<Stall> stalls() {
+        return List.of();
+    }
+
+    /**
+     * A stall for which the process should be restarted: it blocks requests, has lasted very long, and is neither work that is known to take long nor a
+     * state that a restart would keep.
+     */
+    default Optional<Stall> hang() {
+        return Optional.empty();
     }
 }

@@ -3,7 +3,9 @@ package io.tenon.spi.consensus;
 import io.tenon.api.consensus.ConsensusStatus;
 import io.tenon.api.consensus.Entry;
 import io.tenon.api.consensus.Snapshot;
+import io.tenon.api.consensus.Stall;
 import java.util.List;
+import java.util.Optional;
 
 /** Where committed entries go. Called on the raft loop; returns at once. Provided by the kernel. */
 public interface CommitSink {
@@ -21,4 +23,12 @@ public interface CommitSink {
 
     /** Role, leader or term changed. */
     void statusChanged(ConsensusStatus status);
+
+    /**
+     * The stall that keeps this member from a leader's work apart from the log: applying entries, renewing and expiring leases, sending snapshots.
+     * Consensus asks at every tick, and keeps leadership away from a member whose stall lasts (ADR 55).
+     */
+    default Optional<Stall> stall() {
+        return Optional.empty();
+    }
 }

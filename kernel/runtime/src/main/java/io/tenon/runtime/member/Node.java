@@ -7,6 +7,7 @@ import io.tenon.api.consensus.ConsensusStatus;
 import io.tenon.api.consensus.Entry;
 import io.tenon.api.consensus.HardState;
 import io.tenon.api.consensus.Snapshot;
+import io.tenon.api.consensus.Stall;
 import io.tenon.api.loop.LoopHost;
 import io.tenon.runtime.member.apply.StateMachines;
 import io.tenon.runtime.member.bootstrap.Bootstrap;
@@ -67,9 +68,17 @@ public final class Node {
      * @param peerAddresses       addresses of the members, for transports
      * @param databaseFiles of etcd
      * @param onFailure  called with the reason of a fatal error
+     * @param maxUnsavedBytes rows that may wait for the engine before the apply loop pauses
      */
     public record Environment(LoopHost host, EngineDirectory engines, LongSupplier wallMillis, LongSupplier seeds,
-                         Bootstrap bootstrap, PeerAddresses peerAddresses, EtcdDatabaseFiles databaseFiles, Consumer<String> onFailure) {
+                         Bootstrap bootstrap, PeerAddresses peerAddresses, EtcdDatabaseFiles databaseFiles, Consumer<String> onFailure,
+                         long maxUnsavedBytes) {
+
+        /** With the limit of unsaved rows that suits the heap. */
+        public Environment(LoopHost host, EngineDirectory engines, LongSupplier wallMillis, LongSupplier seeds,
+                           Bootstrap bootstrap, PeerAddresses peerAddresses, EtcdDatabaseFiles databaseFiles, Consumer<String> onFailure) {
+            this(host, engines, wallMillis, seeds, bootstrap, peerAddresses, databaseFiles, onFailure, NodeParts.defaultMaxUnsavedBytes());
+        }
     }
 
     public Node(NodeConfig config, Environment environment) {
@@ -275,6 +284,11 @@ public final class Node {
         public void statusChanged(ConsensusStatus status) {
             parts.headers().term(status.term());
             parts.applyLoop().statusChanged(status);
+        }
+
+        @Override
+        public Optional<Stall> stall() {
+            return parts.stalls().ofLeaderWork();
         }
     }
 }

@@ -47,6 +47,7 @@ public final class NodeMetrics implements MetricSource {
         now.ifPresent(parts -> {
             proposals(sink, parts.pipeline());
             applies(sink, parts);
+            parts.stalls().report(sink);
             reads(sink, parts.applyLoop().reads());
             alarms(sink, parts.machines().alarms());
         });

@@ -64,6 +64,7 @@ public final class NodeParts {
     private final ProposalPipeline pipeline;
     private final ApplyLoop applyLoop;
     private final Snapshots snapshots;
+    private final StallDetector stalls;
 
     /** @param session of the engine, as it was opened beside the log */
     NodeParts(NodeConfig config, Node.Environment environment, LogSession openLog, EngineGenerations generations, EngineSession session) {
@@ -77,7 +78,7 @@ public final class NodeParts {
         long requestTimeoutNanos = config.timing().requestTimeout().toNanos();
         NodeConfig.Storage options = config.storage();
         storage = new StorageCoordinator(host, new StorageCoordinator.BatchLimits(options.batchInterval().toNanos(), options.batchLimit(), BATCH_BYTES,
-                Math.min(heapBytes / TAIL_SHARE_OF_HEAP, MAX_TAIL_BYTES)), this::runOnApplyLoop,
+                environment.maxUnsavedBytes()), this::runOnApplyLoop,
                 new ChangeBuffer(identity, backupBufferBytes(config, heapBytes), environment.wallMillis()));
         messageRouter = new MessageRouter(this::sendSnapshot, this::peerUnreachable);
         // The rows count against the quota, not the space that the engine will reuse.
@@ -98,6 +99,12 @@ public final class NodeParts {
         storage.attach(session);
         snapshots = new Snapshots(new Snapshots.Dependencies(host, log, storage, machines, applyLoop, messageRouter, pipeline.consensus(),
                 environment.databaseFiles(), generations, onFailure));
+        stalls = new StallDetector(new StallDetector.Parts(host, applyLoop, storage, pipeline.consensus()), config.timing());
+    }
+
+    /** The limit of unsaved rows that suits the heap of this process. */
+    static long defaultMaxUnsavedBytes() {
+        return Math.min(Runtime.getRuntime().maxMemory() / TAIL_SHARE_OF_HEAP, MAX_TAIL_BYTES);
     }
 
     /** 0 without a continuous backup. A flag may give it half of the heap at most. */
@@ -209,6 +216,10 @@ public final class NodeParts {
 
     public Snapshots snapshots() {
         return snapshots;
+    }
+
+    public StallDetector stalls() {
+        return stalls;
     }
 
     /** Stops the node after a fatal error. Thread-safe. */

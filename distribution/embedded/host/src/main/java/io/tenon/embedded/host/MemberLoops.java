@@ -43,6 +43,11 @@ record MemberLoops(LoopHost threads, ElectionClock elections, LongSupplier diskD
     }
 
     @Override
+    public long runningStepNanos(LoopRole role) {
+        return threads.runningStepNanos(role);
+    }
+
+    @Override
     public void runBlocking(String name, Runnable work) {
         threads.runBlocking(name, work);
     }

@@ -8,6 +8,7 @@ import io.tenon.api.consensus.EntryType;
 import io.tenon.api.consensus.HardState;
 import io.tenon.api.consensus.Message;
 import io.tenon.api.consensus.Snapshot;
+import io.tenon.api.consensus.Stall;
 import io.tenon.api.loop.Loop;
 import io.tenon.api.loop.LoopHandle;
 import io.tenon.api.loop.LoopHost;
@@ -164,6 +165,11 @@ final class ObservedConsensus implements ConsensusProvider {
         @Override
         public void statusChanged(ConsensusStatus now) {
             start.sink().statusChanged(now);
+        }
+
+        @Override
+        public Optional<Stall> stall() {
+            return start.sink().stall();
         }
     }
 

@@ -6,6 +6,7 @@ import io.tenon.api.consensus.ConsensusStatus;
 import io.tenon.api.consensus.Entry;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.api.consensus.Snapshot;
+import io.tenon.api.consensus.Stall;
 import io.tenon.api.loop.Inbox;
 import io.tenon.api.loop.Loop;
 import io.tenon.api.loop.LoopHandle;
@@ -61,6 +62,7 @@ public final class ApplyLoop implements Loop, CommitSink {
     private final LinearizableReads reads;
     private final LoopHost host;
     private final ApplyTimes times = new ApplyTimes();
+    private final ApplyProgress progress = new ApplyProgress();
     private final LongAdder leaderChanges = new LongAdder();
     private volatile long leaderSinceNanos;
     private final EntryApplier applier;
@@ -198,6 +200,11 @@ public final class ApplyLoop implements Loop, CommitSink {
         return times;
     }
 
+    /** Whether this loop does its work. Thread-safe. */
+    public ApplyProgress progress() {
+        return progress;
+    }
+
     /** Number of leader changes seen. Thread-safe. */
     public long leaderChanges() {
         return leaderChanges.sum();
@@ -253,6 +260,7 @@ public final class ApplyLoop implements Loop, CommitSink {
 
     /** Runs work that reads a whole store in the place of this loop's next step, on a thread that may block. Called on this loop only. */
     public void lend(String name, Runnable work) {
+        progress.onLend();
         handle.orElseThrow().lend(name, work);
     }
 
@@ -415,6 +423,7 @@ public final class ApplyLoop implements Loop, CommitSink {
     @Override
     public int step(long stepNanos) {
         nowNanos = stepNanos;
+        progress.onStepBegin();
         if (isAsked()) {
             busyAtNanos = nowNanos;
             tickAtNanos = resting ? nowNanos : tickAtNanos;
@@ -442,7 +451,27 @@ public final class ApplyLoop implements Loop, CommitSink {
         if (applying > 0) {
             consensus.forEntries().ifPresent(now -> now.applied(applied.index()));
         }
+        progress.onStepEnd(tickAtNanos, applying > 0 ? Optional.empty() : obstacle());
         return done + applying + applier.sendAnswers() + reads.release(stopped() ? 0 : applied.index());
+    }
+
+    /** Why a step has applied no entry, unless there was none. */
+    private Optional<Stall.Cause> obstacle() {
+        if (replacing || announced > applied.index()) {
+            return Optional.of(Stall.Cause.RESTORE);
+        } else if (paused) {
+            return Optional.of(Stall.Cause.MISSING_BUNDLE);
+        } else if (applier.awaitsConfState()) {
+            return Optional.of(Stall.Cause.RAFT_LOOP);
+        } else if (next == current.size() && committed.size() == 0) {
+            return Optional.empty();
+        } else if (held || !storage.attached()) {
+            return Optional.of(Stall.Cause.MISSING_BUNDLE);
+        } else if (!storage.hasRoom()) {
+            return Optional.of(Stall.Cause.STORE);
+        }
+        // Entries in the queue have arrived during this step.
+        return next < current.size() ? Optional.of(Stall.Cause.UNKNOWN_ENTRY) : Optional.empty();
     }
 
     private boolean isAsked() {

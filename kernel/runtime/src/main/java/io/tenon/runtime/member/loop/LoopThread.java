@@ -34,6 +34,8 @@ final class LoopThread implements Runnable {
     private static final long LONGEST_STOP_MILLIS = 5_000;
     /** Looks that may find the same round, before other loops stop waiting for its step. */
     private static final int MOST_LOOKS_A_ROUND = 3;
+    /** A longer time between two looks is a pause of the whole process, which does not count as the time of a step. */
+    private static final long MAX_LOOK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
     /** Result of a step or round after which its thread steps no loop any more. */
     private static final int ENDED = -1;
 
@@ -81,6 +83,8 @@ final class LoopThread implements Runnable {
      * @return true if the thread has stepped a loop since the last look, or is in a step
      */
     boolean look() {
+        long nowNanos = System.nanoTime();
+        loops.forEach(attached -> attached.measureStep(nowNanos));
         long round = rounds.get();
         AttachedLoop stuck = stepping.get();
         boolean active = stuck != null || round != roundLookedAt;
@@ -91,6 +95,11 @@ final class LoopThread implements Runnable {
             takeOver(stuck);
         }
         return active;
+    }
+
+    /** As of the last {@link #look}. Thread-safe. */
+    long runningStepNanos(LoopRole role) {
+        return loops.stream().filter(attached -> attached.role == role).mapToLong(attached -> attached.runningStepNanos).max().orElse(0);
     }
 
     private synchronized void takeOver(AttachedLoop stuck) {
@@ -301,11 +310,25 @@ final class LoopThread implements Runnable {
         private Thread stepper;
         /** The deadline that the loop gave after its last step. */
         private long wakeAtNanos = Loop.NEVER;
+        /** Counts the beginnings and the ends of steps, so it is odd during one. */
+        private final AtomicLong stepEdges = new AtomicLong();
+        /** These three are written by the thread that looks. */
+        private long seenEdges;
+        private long seenAtNanos;
+        private volatile long runningStepNanos;
 
         AttachedLoop(LoopRole role, String name, Loop loop) {
             this.role = role;
             this.name = name;
             this.loop = loop;
+        }
+
+        void measureStep(long nowNanos) {
+            long edges = stepEdges.getAcquire();
+            long before = runningStepNanos;
+            runningStepNanos = edges != seenEdges || edges % 2 == 0 ? 0 : before + Math.min(nowNanos - seenAtNanos, MAX_LOOK_INTERVAL_NANOS);
+            seenEdges = edges;
+            seenAtNanos = nowNanos;
         }
 
         boolean isDue(long nowNanos) {
@@ -316,7 +339,9 @@ final class LoopThread implements Runnable {
             // Before the loop reads its inbox: work that arrives from now on wakes it again.
             woken = false;
             stepper = Thread.currentThread();
+            stepEdges.setRelease(stepEdges.getPlain() + 1);
             int work = loop.step(nowNanos);
+            stepEdges.setRelease(stepEdges.getPlain() + 1);
             foundWork = work > 0;
             wakeAtNanos = foundWork ? wakeAtNanos : loop.wakeAtNanos();
             return work;

@@ -63,6 +63,12 @@ public final class LoopThreads implements LoopHost, AutoCloseable {
         return active;
     }
 
+    @Override
+    public synchronized long runningStepNanos(LoopRole role) {
+        LoopThread thread = threads.get(plan.threadOf(role));
+        return thread == null ? 0 : thread.runningStepNanos(role);
+    }
+
     /** Reports the threads, for which clients wait. Thread-safe. */
     public void report(MetricSink sink) {
         Map<String, Long> ids = new TreeMap<>();

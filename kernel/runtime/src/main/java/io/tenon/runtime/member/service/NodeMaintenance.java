@@ -10,6 +10,7 @@ import io.tenon.api.config.Compat;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.consensus.Consensus;
 import io.tenon.api.consensus.ConsensusStatus;
+import io.tenon.api.consensus.Stall;
 import io.tenon.api.loop.WorkerPool;
 import io.tenon.api.maintenance.DatabaseSnapshot;
 import io.tenon.api.maintenance.LocalHealth;
@@ -19,6 +20,7 @@ import io.tenon.runtime.member.leader.MoveLeaderCalls;
 import io.tenon.runtime.member.snapshot.ClientSnapshots;
 import io.tenon.runtime.member.storage.BucketHash;
 import io.tenon.runtime.member.storage.StorageCoordinator;
+import io.tenon.spi.state.KeyspacePort;
 import io.tenon.spi.state.Rows;
 import io.tenon.spi.storage.EngineException;
 import io.tenon.spi.storage.EngineSize;
@@ -90,7 +92,15 @@ public final class NodeMaintenance implements Maintenance, LocalHealth {
 
     @Override
     public void status(CallContext context, Reply<StatusResponse> reply) {
-        withNode(reply, parts -> onApplyLoop(parts, reply, () -> reply.accept(statusOf(parts))));
+        withNode(reply, parts -> {
+            List<Stall> stalls = parts.stalls().stalls();
+            if (stalls.stream().anyMatch(stall -> stall.cause() == Stall.Cause.APPLY_LOOP)) {
+                // The loop would not answer, and the operator needs the reason.
+                reply.accept(statusOf(parts, stalls));
+            } else {
+                onApplyLoop(parts, reply, () -> reply.accept(statusOf(parts, stalls)));
+            }
+        });
     }
 
     private static void onApplyLoop(NodeParts parts, Reply<?> reply, Runnable work) {
@@ -99,9 +109,11 @@ public final class NodeMaintenance implements Maintenance, LocalHealth {
         }
     }
 
-    private StatusResponse statusOf(NodeParts parts) {
+    /** Thread-safe; the values belong to one entry only on the apply loop. */
+    private StatusResponse statusOf(NodeParts parts, List<Stall> stalls) {
         EngineSize size = parts.storage().size().uncompressed();
-        long revision = parts.machines().complete() ? parts.machines().keyspace().revision() : 0;
+        long revision = parts.machines().inPlace().stream().filter(KeyspacePort.class::isInstance).map(KeyspacePort.class::cast)
+                .mapToLong(KeyspacePort::revision).findFirst().orElse(0);
         StatusResponse.Builder status = StatusResponse.newBuilder().setHeader(parts.headers().of(revision))
                 .setVersion(config.compat().serverVersion()).setDbSize(size.allocatedBytes()).setDbSizeInUse(size.inUseBytes())
                 .setRaftAppliedIndex(parts.applyLoop().applied().index());
@@ -114,6 +126,7 @@ public final class NodeMaintenance implements Maintenance, LocalHealth {
         for (AlarmMember alarm : parts.machines().alarms().alarms()) {
             status.addErrors("memberID:" + Long.toUnsignedString(alarm.getMemberID()) + " alarm:" + alarm.getAlarm() + " ");
         }
+        stalls.forEach(stall -> status.addErrors("etcdserver: no progress, " + stall.text()));
         if (config.compat().atLeast(Compat.V3_6)) {
             long quota = config.storage().quotaBytes();
             status.setDbSizeQuota(quota == Long.MAX_VALUE ? NO_QUOTA : quota).setDowngradeInfo(cluster.downgradeInfo())
@@ -145,6 +158,16 @@ public final class NodeMaintenance implements Maintenance, LocalHealth {
     @Override
     public boolean isLogStalled() {
         return node.flatMap(parts -> parts.consensus().get()).filter(Consensus::isLogStalled).isPresent();
+    }
+
+    @Override
+    public List<Stall> stalls() {
+        return node.map(parts -> parts.stalls().stalls()).orElse(List.of());
+    }
+
+    @Override
+    public Optional<Stall> hang() {
+        return node.flatMap(parts -> parts.stalls().hang());
     }
 
     @Override

@@ -33,6 +33,8 @@ final class EngineLoop implements Loop {
     private Optional<Spool> spool = Optional.empty();
     private long reclaimAtNanos;
     private boolean reclaimable;
+    /** Written by this loop alone. */
+    private volatile EngineWork work = EngineWork.NONE;
 
     /** The tasks of the engine, in order. */
     sealed interface Task {
@@ -104,6 +106,12 @@ final class EngineLoop implements Loop {
         return inbox.size();
     }
 
+    /** A task that waits for its step is work, too. Thread-safe. */
+    EngineWork work() {
+        EngineWork now = work;
+        return now.kind() == EngineWork.Kind.IDLE && inbox.size() > 0 ? new EngineWork(EngineWork.Kind.WRITE, now.finished()) : now;
+    }
+
     boolean hasRoom() {
         return hasRoomFor(1);
     }
@@ -144,8 +152,12 @@ final class EngineLoop implements Loop {
     public int step(long nowNanos) {
         int done = inbox.drain(this::perform, 1);
         if (done == 0 && reclaimable && nowNanos - reclaimAtNanos >= 0) {
+            work = new EngineWork(EngineWork.Kind.WRITE, work.finished());
             reclaim(nowNanos);
-            return 1;
+            done = 1;
+        }
+        if (done > 0) {
+            work = new EngineWork(EngineWork.Kind.IDLE, work.finished() + 1);
         }
         return done;
     }
@@ -156,6 +168,8 @@ final class EngineLoop implements Loop {
     }
 
     private void perform(Task task) {
+        boolean rewrites = task instanceof Task.Defragment || task instanceof Task.Replace;
+        work = new EngineWork(rewrites ? EngineWork.Kind.REWRITE : EngineWork.Kind.WRITE, work.finished());
         try {
             switch (task) {
                 case Task.Commit(MemTable memTable) -> commit(memTable);

@@ -311,6 +311,11 @@ public final class StorageCoordinator {
         return engine.map(EngineLoop::waiting).orElse(0);
     }
 
+    /** Thread-safe. */
+    public EngineWork engineWork() {
+        return engine.map(EngineLoop::work).orElse(EngineWork.NONE);
+    }
+
     /** How long the engines took, over all swaps. Thread-safe. */
     public StorageTimes times() {
         return times;

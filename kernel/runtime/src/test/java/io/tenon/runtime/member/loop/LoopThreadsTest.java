@@ -82,6 +82,31 @@ class LoopThreadsTest {
     }
 
     @Test
+    void runningStepIsMeasuredUntilItEnds() throws Exception {
+        CompletableFuture<Void> begun = new CompletableFuture<>();
+        CompletableFuture<Void> released = new CompletableFuture<>();
+        try (LoopThreads threads = new LoopThreads(ThreadPlan.SHARED, (loop, failure) -> { })) {
+            threads.attach(LoopRole.WATCH, "hung", now -> {
+                begun.complete(null);
+                released.join();
+                return 0;
+            });
+            begun.get(20, TimeUnit.SECONDS);
+            threads.look();
+            threads.look();
+            long whileHung = threads.runningStepNanos(LoopRole.WATCH);
+            released.complete(null);
+            assertTrue(whileHung > 0);
+            assertEquals(0, threads.runningStepNanos(LoopRole.RAFT));
+            long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
+            while (threads.runningStepNanos(LoopRole.WATCH) > 0) {
+                assertTrue(System.nanoTime() - deadlineNanos < 0, "the step still counts as running");
+                threads.look();
+            }
+        }
+    }
+
+    @Test
     void aClosedLoopIsNotSteppedAnyMore() throws Exception {
         AtomicLong steps = new AtomicLong();
         CountDownLatch stepped = new CountDownLatch(1);

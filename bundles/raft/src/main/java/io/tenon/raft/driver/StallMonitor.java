@@ -1,0 +1,181 @@
+package io.tenon.raft.driver;
+
+import io.tenon.api.consensus.ConsensusStatus;
+import io.tenon.api.consensus.Stall;
+import io.tenon.raft.core.Input;
+import io.tenon.raft.core.RaftCore;
+import io.tenon.spi.consensus.CommitSink;
+import io.tenon.spi.consensus.ConsensusStart;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.LongAdder;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps leadership away from a member whose log or whose apply side makes no progress: its heartbeats would keep the others following, although it
+ * renews and expires no lease. A stalled follower refuses leadership. A stalled leader offers it to one voter after the other, and goes on leading if all
+ * refuse, so members that are all slow keep their leader (ADR 55).
+ *
+ * <p>Stalls are counted in ticks, which are lost while the process is paused, so a pause is no stall. Called on the raft loop, at every tick.
+ */
+final class StallMonitor {
+    private static final Logger LOG = LoggerFactory.getLogger(StallMonitor.class);
+    /** Less than the request timeout, so that a member whose writes time out is reported. */
+    private static final int STALLED_ELECTIONS = 5;
+    /** Longer than the timeout of the log, because updates of bundles and large entries delay the apply loop of a healthy member. */
+    private static final int APPLY_TIMEOUT_ELECTIONS = 3;
+    /** The core gives a transfer up after an election timeout. In these further ticks the peers answer a heartbeat, and count as active again. */
+    private static final int ANSWER_TICKS = 2;
+    /** The wait after all voters have refused. */
+    private static final int RETRY_ELECTIONS = 2;
+    /** The same for a leader that still serves, because proposals wait during each attempt. */
+    private static final int SERVING_RETRY_ELECTIONS = 60;
+
+    private final RaftCore core;
+    private final OutboxWriter writer;
+    private final CommitSink sink;
+    private final int electionTicks;
+    private final Duration tickInterval;
+    private final StallTimer log;
+    private final StallTimer apply;
+    private final LongAdder transfers = new LongAdder();
+    private Optional<Object> awaitedStore = Optional.empty();
+    private boolean yields;
+    /** Present while this member leads although it is stalled. */
+    private Optional<Handover> handover = Optional.empty();
+
+    StallMonitor(RaftCore core, OutboxWriter writer, ConsensusStart start) {
+        this.core = core;
+        this.writer = writer;
+        sink = start.sink();
+        electionTicks = start.electionTicks();
+        tickInterval = Duration.ofMillis(start.heartbeatMillis());
+        log = new StallTimer(electionTicks, electionTicks);
+        apply = new StallTimer((long) APPLY_TIMEOUT_ELECTIONS * electionTicks, electionTicks);
+    }
+
+    void tick() {
+        Optional<Object> oldest = writer.oldestInFlight();
+        // A different store than at the last tick: the disk works.
+        log.tick(oldest.isPresent() && oldest.equals(awaitedStore) ? Long.MAX_VALUE : 0);
+        awaitedStore = oldest;
+        Optional<Stall> reported = sink.stall();
+        apply.tick(reported.map(stall -> stall.duration().dividedBy(tickInterval)).orElse(0L));
+        // Well before the timeouts, so that a stall which all members have at once moves no leadership.
+        boolean stalled = 2 * log.ticks() >= electionTicks || apply.ticks() >= electionTicks;
+        if (stalled != yields) {
+            yields = stalled;
+            core.step(stalled ? new Input.BeginStall() : new Input.EndStall());
+        }
+        if (log.isOverdue()) {
+            handOver(new Stall(Stall.Cause.LOG, logWait()));
+        } else if (apply.isOverdue()) {
+            handOver(reported.orElseThrow());
+        } else {
+            handover.ifPresent(Handover::cancel);
+            handover = Optional.empty();
+        }
+    }
+
+    private void handOver(Stall stall) {
+        ConsensusStatus status = core.status();
+        if (status.isLeader()) {
+            handover = handover.filter(begun -> begun.term == status.term()).or(() -> Optional.of(new Handover(status.term())));
+            handover.orElseThrow().tick(stall);
+        } else {
+            handover = Optional.empty();
+        }
+    }
+
+    /** Thread-safe. */
+    boolean isLogStalled() {
+        return log.ticks() >= (long) STALLED_ELECTIONS * electionTicks;
+    }
+
+    /** Thread-safe. */
+    Duration logWait() {
+        return tickInterval.multipliedBy(log.ticks());
+    }
+
+    /** Transfers that were begun because of a stall. Thread-safe. */
+    long transfers() {
+        return transfers.sum();
+    }
+
+    /** The attempts of a stalled leader to end its term. */
+    private final class Handover {
+        private final long term;
+        /** The voters that were offered leadership in this round. */
+        private final Set<Long> tried = new HashSet<>();
+        private long ticksSinceAttempt;
+        private boolean repeats;
+
+        Handover(long term) {
+            this.term = term;
+        }
+
+        void tick(Stall stall) {
+            ticksSinceAttempt++;
+            if (!tried.isEmpty() && ticksSinceAttempt < electionTicks + ANSWER_TICKS || !othersCouldLead()) {
+                return;
+            }
+            if (!tried.isEmpty() && writer.isBehind()) {
+                // The loop takes no messages now, so it would never learn that a successor has caught up.
+                LOG.warn("stepped down: {} member={} term={}", stall.text(), Long.toHexString(core.id()), term);
+                core.step(new Input.StepDown());
+                return;
+            }
+            long retryElections = stall.cause().blocksRequests() ? RETRY_ELECTIONS : SERVING_RETRY_ELECTIONS;
+            if (bestSuccessor() == 0 && ticksSinceAttempt >= (1 + retryElections) * electionTicks && !tried.isEmpty()) {
+                if (!repeats) {
+                    LOG.warn("no other member takes leadership, so this member goes on leading member={} term={}", Long.toHexString(core.id()), term);
+                }
+                repeats = true;
+                tried.clear();
+            }
+            long successor = bestSuccessor();
+            if (successor != 0) {
+                transferTo(successor, stall);
+            }
+        }
+
+        private void transferTo(long successor, Stall stall) {
+            if (!repeats) {
+                LOG.warn("leadership is handed over: {} member={} term={} to={}", stall.text(), Long.toHexString(core.id()), term,
+                        Long.toHexString(successor));
+            }
+            tried.add(successor);
+            ticksSinceAttempt = 0;
+            transfers.increment();
+            core.step(new Input.TransferLeader(successor));
+        }
+
+        /** The stall has ended: proposals need not wait for the end of the transfer. */
+        void cancel() {
+            if (!tried.isEmpty() && ticksSinceAttempt < electionTicks && core.status().isLeader()) {
+                core.step(new Input.TransferLeader(core.id()));
+            }
+        }
+
+        /** Without its log this member cannot vote. If a successor needed that vote, a transfer would only leave the cluster without a leader. */
+        private boolean othersCouldLead() {
+            return core.configuration().isQuorum(id -> id == core.id() ? log.ticks() < electionTicks
+                    : core.progress().find(id).filter(progress -> progress.isRecentlyActive()).isPresent());
+        }
+
+        /** The voter that has acknowledged most, of those that were heard lately and not tried; 0 if there is none. */
+        private long bestSuccessor() {
+            long[] best = {0, -1};
+            core.progress().forEachBut(core.id(), (id, progress) -> {
+                if (core.configuration().isVoter(id) && !tried.contains(id) && progress.isRecentlyActive() && progress.match() > best[1]) {
+                    best[0] = id;
+                    best[1] = progress.match();
+                }
+            });
+            return best[0];
+        }
+    }
+}
