@@ -4,9 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import io.tenon.api.config.Compat;
+import io.tenon.api.consensus.Entry;
+import io.tenon.api.consensus.EntryType;
 import io.tenon.api.consensus.Message;
 import io.tenon.api.consensus.MessageType;
+import io.tenon.api.consensus.Snapshot;
 import io.tenon.api.consensus.SnapshotOutcome;
 import io.tenon.spi.transport.PeerAddress;
 import io.tenon.spi.transport.PeerMessages;
@@ -87,6 +91,26 @@ class HttpTransportTest {
             assertEquals("canonical", snapshotFrom(first));
         }
         assertEquals(List.of(), control.told());
+    }
+
+    /** A member that leaves takes the answer to this read as the proof that its proposals have arrived. */
+    @Test
+    void readRequestStaysBehindProposalsWithoutAStream() throws IOException {
+        FakePeerBook behind = new FakePeerBook(network.addresses().getFirst());
+        try (TestNetwork.Member first = network.start(1, firstInbox, control, behind); TestNetwork.Member _ = network.start(2, secondInbox, control)) {
+            firstInbox.await("the unknown member is learned", _ -> first.transport().reaches(2));
+            List<Message> sent = List.of(request(MessageType.PROPOSE, "a"), request(MessageType.PROPOSE, "b"), request(MessageType.READ_INDEX, "c"));
+
+            first.transport().send(sent);
+
+            secondInbox.await("all messages", inbox -> inbox.messages().size() == sent.size());
+            assertEquals(sent, secondInbox.messages());
+        }
+    }
+
+    private static Message request(MessageType type, String data) {
+        return new Message(type, 2, 1, 0, 0, 0, List.of(new Entry(0, 0, EntryType.NORMAL, ByteString.copyFromUtf8(data))), 0, Snapshot.EMPTY, false, 0,
+                ByteString.EMPTY);
     }
 
     /** Its state names the form. */
