@@ -98,7 +98,7 @@ abstract class PasswordCalls implements Auth {
     private void log(Login login, AuthView seen) {
         ByteString name = login.request.getNameBytes();
         InternalAuthenticateRequest entry = InternalAuthenticateRequest.newBuilder().setNameBytes(name).setSimpleToken(tokenProvider.fresh()).build();
-        proposals.propose(login.context.entry().setAuthenticate(entry).build(), Reply.<AuthenticateResponse>of(answer -> {
+        proposals.propose(login.context.entry().setAuthenticate(entry).build(), login.reply.<AuthenticateResponse>step(answer -> {
             // The entry was applied after the comparison, so the user's password may have changed in between.
             if (gate.view().revision() == seen.revision()) {
                 issue(login, answer, seen.revision());
@@ -107,7 +107,7 @@ abstract class PasswordCalls implements Auth {
             } else {
                 check(login.again());
             }
-        }, login.reply::refuse));
+        }));
     }
 
     /** Answers with the logged token, or signs one on another thread: signing would block the apply loop for too long. */

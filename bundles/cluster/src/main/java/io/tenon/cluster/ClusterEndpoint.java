@@ -151,7 +151,22 @@ public final class ClusterEndpoint implements PeerEndpoint {
     /** The forwarding member sends its client's token along: the leader checks it itself. */
     private void promote(long id, CallContext context, Reply<MemberPromoteResponse> reply) {
         gate.admit(new Demand.Admin(), context, Reply.of(
-                admission -> cluster.memberPromote(MemberPromoteRequest.newBuilder().setID(id).build(), admission.call(), reply), reply::refuse));
+                admission -> cluster.memberPromote(MemberPromoteRequest.newBuilder().setID(id).build(), admission.call(), new PeerReply(reply)),
+                reply::refuse));
+    }
+
+    /** Marks a promotion as forwarded by a peer, on its way through the slot. */
+    record PeerReply(Reply<MemberPromoteResponse> reply) implements Reply<MemberPromoteResponse> {
+
+        @Override
+        public void accept(MemberPromoteResponse answer) {
+            reply.accept(answer);
+        }
+
+        @Override
+        public void refuse(Refusal refusal) {
+            reply.refuse(refusal);
+        }
     }
 
     private static String token(String authorization) {

@@ -86,6 +86,7 @@ public final class ClusterMachine extends MemberCalls implements StateMachine, A
     }
 
     private void refuseWaiting() {
+        retired = true;
         promotions.end(Refusals.SERVER_STOPPED);
         downgrades.end(Refusals.SERVER_STOPPED);
     }

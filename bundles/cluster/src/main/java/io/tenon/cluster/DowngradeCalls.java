@@ -5,6 +5,7 @@ import io.tenon.api.Refusals;
 import io.tenon.api.Reply;
 import io.tenon.api.config.Compat;
 import io.tenon.api.config.NodeConfig;
+import io.tenon.api.proposal.Precondition;
 import io.tenon.api.proposal.Proposals;
 import io.tenon.wire.etcdserverpb.DowngradeRequest;
 import io.tenon.wire.etcdserverpb.DowngradeResponse;
@@ -26,6 +27,8 @@ final class DowngradeCalls {
     private final Proposals proposals;
     private final Compat compat;
     private final long timeoutNanos;
+    /** True once the membership of this version of the bundle is not kept up to date any more. */
+    private boolean ended;
     private final Supplier<Membership> membership;
     private final LongSupplier revision;
     /** Calls that 3.5 does not answer although their entry is applied; the time at which they end comes with the next tick. */
@@ -47,8 +50,9 @@ final class DowngradeCalls {
     void call(DowngradeRequest request, Reply<DowngradeResponse> reply) {
         switch (request.getAction()) {
             case VALIDATE -> afterValidation(request, reply, target -> answer(reply));
-            case ENABLE -> afterValidation(request, reply, target -> propose(new Membership.Downgrade(target.toString(), true), reply));
-            case CANCEL -> proposals.awaitLinearizable(then(reply, this::refusalOfEnd, () -> propose(Membership.Downgrade.NONE, reply)));
+            case ENABLE -> afterValidation(request, reply, target -> propose(new Membership.Downgrade(target.toString(), true), () -> refusalOf(target),
+                    reply));
+            case CANCEL -> proposals.awaitLinearizable(then(reply, this::refusalOfEnd, () -> propose(Membership.Downgrade.NONE, this::refusalOfEnd, reply)));
             case UNRECOGNIZED -> reply.refuse(Refusals.UNKNOWN_METHOD);
         }
     }
@@ -98,15 +102,17 @@ final class DowngradeCalls {
                 .accept(membership.get().clusterVersion());
     }
 
-    private void propose(Membership.Downgrade downgrade, Reply<DowngradeResponse> reply) {
-        proposals.propose(new ClusterEntry.DowngradeSet(downgrade).proposal(compat, proposals.nextId()), Reply.<EmptyResponse>of(applied -> {
+    /** @param check of the first attempt, to be repeated before later ones */
+    private void propose(Membership.Downgrade downgrade, Supplier<Optional<Refusal>> check, Reply<DowngradeResponse> reply) {
+        Precondition again = Precondition.of(() -> ended ? Optional.of(Refusals.LEADER_CHANGED) : check.get());
+        proposals.propose(new ClusterEntry.DowngradeSet(downgrade).proposal(compat, proposals.nextId()), again, reply.<EmptyResponse>step(applied -> {
             if (compat.atLeast(Compat.V3_6)) {
                 answer(reply);
             } else {
                 // etcd 3.5 applies this entry without a result, so its caller runs into a timeout.
                 unanswered.add(new Unanswered(reply, OptionalLong.empty()));
             }
-        }, reply::refuse));
+        }));
     }
 
     boolean isIdle() {
@@ -122,6 +128,7 @@ final class DowngradeCalls {
 
     /** Refuses all waiting calls: this version of the bundle will not answer them. */
     void end(Refusal refusal) {
+        ended = true;
         List<Unanswered> all = List.copyOf(unanswered);
         unanswered.clear();
         all.forEach(call -> call.reply.refuse(refusal));

@@ -42,7 +42,7 @@ final class MemberMessages {
 
     /** A reply that converts the answer and passes it on. A node that has just stopped has no header for it, and so refuses. */
     static <T, A> Reply<T> mapped(Reply<A> reply, Function<T, A> made) {
-        return Reply.of(answer -> {
+        return reply.step(answer -> {
             A message;
             try {
                 message = made.apply(answer);
@@ -51,6 +51,6 @@ final class MemberMessages {
                 return;
             }
             reply.accept(message);
-        }, reply::refuse);
+        });
     }
 }

@@ -25,6 +25,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -32,7 +33,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Promotes learners to voters. A leader checks the progress of the learner and changes the configuration; other members forward the call to the
- * leader, and retry until the request's deadline. Owned by the apply loop but for {@link #promote}.
+ * leader, and retry until the request's deadline or until their client gives up. Each attempt begins with the leader's check. Owned by the apply loop but for
+ * {@link #promote}.
  */
 final class Promotions {
     /** Promotions that may be in progress at once. */
@@ -54,6 +56,11 @@ final class Promotions {
     private long nowNanos;
     private long applied;
     private long self;
+    /** True once this version of the bundle gets no more ticks. */
+    private boolean ended;
+
+    /** Who asks. A peer's call gets one attempt, because only the peer knows whether its client still waits; it asks again itself. */
+    enum Origin { CLIENT, PEER }
 
     /** @param strict empty without the strict check */
     record Rules(Optional<StrictReconfigCheck> strict, Duration timeout) {
@@ -76,8 +83,8 @@ final class Promotions {
     }
 
     /** Thread-safe. */
-    void promote(long id, String token, Reply<List<ClusterMember>> reply) {
-        Runnable begin = () -> begin(id, token, reply);
+    void promote(long id, String token, Origin origin, Reply<List<ClusterMember>> reply) {
+        Runnable begin = () -> begin(id, token, origin, reply);
         boolean taken = proposals.onApplyLoop(() -> {
             if (ticked) {
                 begin.run();
@@ -90,12 +97,12 @@ final class Promotions {
         }
     }
 
-    private void begin(long id, String token, Reply<List<ClusterMember>> reply) {
+    private void begin(long id, String token, Origin origin, Reply<List<ClusterMember>> reply) {
         if (underway.size() >= MOST_UNDER_WAY) {
             reply.refuse(Refusals.TOO_MANY_REQUESTS);
             return;
         }
-        Promotion promotion = new Promotion(id, token, reply);
+        Promotion promotion = new Promotion(id, token, origin, reply);
         underway.add(promotion);
         promotion.begin();
     }
@@ -124,6 +131,7 @@ final class Promotions {
 
     /** Ends this version of the bundle: refuses waiting calls; those in the log are answered when they are applied. */
     void end(Refusal refusal) {
+        ended = true;
         takeIn();
         underway.stream().filter(promotion -> !(promotion.stage instanceof Stage.Logged)).toList()
                 .forEach(promotion -> promotion.end(() -> promotion.reply.refuse(refusal)));
@@ -152,14 +160,17 @@ final class Promotions {
     private final class Promotion {
         private final long id;
         private final String token;
+        private final Origin origin;
         private final Reply<List<ClusterMember>> reply;
         private final long deadlineNanos = nowNanos + rules.timeout().toNanos();
         private Stage stage = new Stage.Idle();
-        private boolean over;
+        /** Also read by the threads of the transport. */
+        private volatile boolean over;
 
-        Promotion(long id, String token, Reply<List<ClusterMember>> reply) {
+        Promotion(long id, String token, Origin origin, Reply<List<ClusterMember>> reply) {
             this.id = id;
             this.token = token;
+            this.origin = origin;
             this.reply = reply;
         }
 
@@ -169,6 +180,10 @@ final class Promotions {
         }
 
         void proceed() {
+            if (!reply.isWanted() && !(stage instanceof Stage.Logged)) {
+                end(() -> reply.refuse(Refusals.REQUEST_CANCELED));
+                return;
+            }
             switch (stage) {
                 case Stage.Idle idle when nowNanos - deadlineNanos < 0 -> begin();
                 case Stage.Applying(LeaderProgress progress, long untilNanos) when applied < progress.commit() -> {
@@ -201,13 +216,23 @@ final class Promotions {
                 return;
             }
             stage = new Stage.Logged();
-            services.reconfiguration().change(new Step(Kind.ADD_VOTER, id), MemberJson.writePromotion(id), Reply.of(members -> {
+            services.reconfiguration().change(new Step(Kind.ADD_VOTER, id), MemberJson.writePromotion(id), reply.step(members -> {
                 metrics.succeeded();
                 end(() -> reply.accept(members));
-            }, refused -> {
-                metrics.failed(refused);
-                end(() -> reply.refuse(refused));
-            }));
+            }, this::notLogged));
+        }
+
+        private void notLogged(Refusal refusal) {
+            if (refusal.equals(Refusals.LEADER_CHANGED) && origin == Origin.CLIENT && !ended) {
+                stage = new Stage.Idle();
+            } else {
+                metrics.failed(refusal);
+                end(() -> reply.refuse(refusal));
+            }
+        }
+
+        private boolean isWanted() {
+            return !over && reply.isWanted();
         }
 
         /** A member that is a voter already is refused when the change is applied, as in etcd, where the change takes a place in the log. */
@@ -231,13 +256,17 @@ final class Promotions {
             if (over) {
                 return;
             }
+            if (origin == Origin.PEER) {
+                end(() -> reply.refuse(Refusals.NOT_LEADER));
+                return;
+            }
             Optional<ClusterMember> leader = membership.get().member(proposals.leader());
             long leftNanos = deadlineNanos - nowNanos;
             if (leader.isEmpty() || leader.get().id() == self || leftNanos <= 0) {
                 stage = new Stage.Idle();
                 return;
             }
-            new PromotionCall(services.calls(), id, token).ask(MemberUrls.callable(leader.get()), Duration.ofNanos(leftNanos),
+            new PromotionCall(services.calls(), id, token, this::isWanted).ask(MemberUrls.callable(leader.get()), Duration.ofNanos(leftNanos),
                     answer -> bring(() -> answered(answer)));
         }
 
@@ -261,8 +290,8 @@ final class Promotions {
         }
     }
 
-    /** {@code POST /members/promote/<id>} to the leader, at one of its addresses after the other until one gives a final answer. */
-    record PromotionCall(PeerCalls calls, long id, String token) {
+    /** {@code POST /members/promote/<id>} to the leader, at one of its addresses after the other until one gives a final answer, while that is wanted. */
+    record PromotionCall(PeerCalls calls, long id, String token, BooleanSupplier wanted) {
         private static final Logger LOG = LoggerFactory.getLogger(PromotionCall.class);
         static final String PATH = "/members/promote/";
         static final String NOT_FOUND = "membership: ID not found";
@@ -284,7 +313,7 @@ final class Promotions {
 
         /** @param answered called on a thread of the transport, or by this call */
         void ask(List<URI> urls, Duration limit, Consumer<Answer> answered) {
-            if (urls.isEmpty()) {
+            if (urls.isEmpty() || !wanted.getAsBoolean()) {
                 answered.accept(new Answer.Unknown());
                 return;
             }

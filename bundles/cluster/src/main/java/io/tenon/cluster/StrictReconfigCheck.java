@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * {@code --strict-reconfig-check}: refuses changes after which no quorum of members would be started, or would be reached from here. Asked before a
- * change is logged, by the member that was asked for it. Thread-safe.
+ * {@code --strict-reconfig-check}: refuses changes after which no quorum of members would be started, or would be reached from here. Asked before each
+ * attempt to log a change, by the member that was asked for it. Thread-safe.
  */
 final class StrictReconfigCheck {
     /** A member has to be connected this long to count. */
@@ -59,7 +59,7 @@ final class StrictReconfigCheck {
         return enough ? Optional.empty() : Optional.of(Refusals.NOT_ENOUGH_STARTED_MEMBERS);
     }
 
-    private static int quorum(int members) {
+    static int quorum(int members) {
         return members / 2 + 1;
     }
 

@@ -13,6 +13,7 @@ import io.tenon.api.config.Flags;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.consensus.ConfChange;
 import io.tenon.api.consensus.PeerProgress;
+import io.tenon.api.proposal.Precondition;
 import io.tenon.spi.state.MembershipPort;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.transport.PeerAnswer;
@@ -28,7 +29,9 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -166,6 +169,9 @@ final class ClusterFixture {
         final List<String> logged = new ArrayList<>();
         /** Empty while this member does not lead. */
         Optional<LeaderProgress> progress = Optional.of(new LeaderProgress(0, new TreeMap<>()));
+        /** If set, first attempts are lost in a change of leader, and their next steps are added to {@link #lost}. */
+        boolean loses;
+        final Deque<Runnable> lost = new ArrayDeque<>();
         private final Applier applier;
 
         /** Applies a change and answers. */
@@ -186,8 +192,20 @@ final class ClusterFixture {
 
         @Override
         public void change(ConfChange.Step step, String context, Reply<List<ClusterMember>> reply) {
-            logged.add(step.kind() + " " + context);
-            applier.apply(step, context, reply);
+            change(step, context, (_, refuse) -> refuse.accept(Refusals.LEADER_CHANGED), reply);
+        }
+
+        @Override
+        public void change(ConfChange.Step step, String context, Precondition precondition, Reply<List<ClusterMember>> reply) {
+            Runnable log = () -> {
+                logged.add(step.kind() + " " + context);
+                applier.apply(step, context, reply);
+            };
+            if (loses) {
+                lost.add(() -> precondition.check(log, reply::refuse));
+            } else {
+                log.run();
+            }
         }
 
         @Override

@@ -70,6 +70,40 @@ class PromotionsTest {
     }
 
     @Test
+    void lostPromotionChecksTheProgressAgain() {
+        learner();
+        matches(100, 100);
+        fixture.reconfiguration.loses = true;
+        RecordedReply<MemberPromoteResponse> reply = promote(LEARNER);
+        fixture.tick(1);
+        matches(200, 100);
+        fixture.reconfiguration.lost.remove().run();
+        fixture.tick(2);
+        assertEquals(Refusals.CAN_ONLY_PROMOTE_A_LEARNER_MEMBER_WHICH_IS_IN_SYNC_WITH_LEADER, reply.refusal());
+    }
+
+    @Test
+    void cancelledPromotionIsNotForwardedAgain() {
+        otherLeads();
+        RecordedReply<MemberPromoteResponse> reply = promote(LEARNER);
+        fixture.tick(1);
+        reply.cancel();
+        fixture.calls.requests.clear();
+        fixture.tick(2);
+        assertEquals(List.of(), fixture.calls.requests.stream().filter(request -> request.path().equals(PATH)).toList());
+        assertEquals(Refusals.REQUEST_CANCELED, reply.refusal());
+    }
+
+    @Test
+    void promotionOfAPeerIsNotForwardedFurther() {
+        otherLeads();
+        RecordedReply<MemberPromoteResponse> reply = new RecordedReply<>();
+        fixture.machine.memberPromote(MemberPromoteRequest.newBuilder().setID(LEARNER).build(), ClusterFixture.CALL, new ClusterEndpoint.PeerReply(reply));
+        fixture.tick(1);
+        assertEquals(Refusals.NOT_LEADER, reply.refusal());
+    }
+
+    @Test
     void learnerWithoutProgressIsNotReady() {
         learner();
         fixture.reconfiguration.match(StateNode.MEMBER_ID, 100);

@@ -174,6 +174,11 @@ abstract class LeaseCalls implements Leases {
 
     private void keepAlive(Call<LeaseKeepAliveRequest, LeaseKeepAliveResponse> call) {
         LeaseKeepAliveRequest request = call.request;
+        if (!call.reply.isWanted()) {
+            // The call may have waited for a leader. A late renewal would keep the keys of a client that is gone.
+            call.reply.refuse(Refusals.REQUEST_CANCELED);
+            return;
+        }
         if (retired) {
             services.slot.keepAlive(request, call.context, call.reply);
             return;
@@ -228,7 +233,7 @@ abstract class LeaseCalls implements Leases {
     /** Renewing in memory alone would let the next leader count from the checkpoint. */
     private void clearCheckpoint(long id, Reply<?> reply, Runnable then) {
         LeaseCheckpointRequest clear = LeaseCheckpointRequest.newBuilder().addCheckpoints(LeaseCheckpoint.newBuilder().setID(id)).build();
-        services.proposals.propose(InternalRaftRequest.newBuilder().setLeaseCheckpoint(clear).build(), Reply.of(cleared -> then.run(), reply::refuse));
+        services.proposals.propose(InternalRaftRequest.newBuilder().setLeaseCheckpoint(clear).build(), reply.step(cleared -> then.run()));
     }
 
     @Override

@@ -216,6 +216,9 @@ final class LeaseForwarder implements Loop {
         if (nowNanos - call.deadlineNanos >= 0) {
             held.decrementAndGet();
             call.forwarded.reply().refuse(leader == 0 ? Refusals.NO_LEADER : Refusals.REQUEST_TIMED_OUT);
+        } else if (!call.forwarded.reply().isWanted()) {
+            held.decrementAndGet();
+            call.forwarded.reply().refuse(Refusals.REQUEST_CANCELED);
         } else if (leader == 0) {
             call.pause(nowNanos);
         } else if (leader == services.proposals().header(0).getMemberId()) {

@@ -75,6 +75,17 @@ class LeaseForwarderTest {
     }
 
     @Test
+    void cancelledRenewalIsNotSentAgain() {
+        RecordedReply<LeaseKeepAliveResponse> reply = node.keepAlive(7);
+        node.forward();
+        reply.cancel();
+        node.peers.asked.remove().reply().refuse(UNREACHABLE);
+        node.forward();
+        assertEquals(List.of(), List.copyOf(node.peers.asked));
+        assertEquals(Refusals.REQUEST_CANCELED, reply.refusal());
+    }
+
+    @Test
     void leaderDuringHandoverIsAskedAgain() {
         RecordedReply<LeaseKeepAliveResponse> reply = node.keepAlive(7);
         for (PeerAnswer away : List.of(PeerAnswer.text(404, "404 page not found"), PeerAnswer.text(503, "not served at the moment"))) {

@@ -13,6 +13,7 @@ import io.tenon.api.config.NodeConfig;
 import io.tenon.api.kv.KeyValues;
 import io.tenon.api.kv.RangePages;
 import io.tenon.api.kv.RangeResult;
+import io.tenon.api.proposal.Precondition;
 import io.tenon.api.proposal.Proposals;
 import io.tenon.mvcc.read.LongRead;
 import io.tenon.mvcc.read.MvccView;
@@ -55,6 +56,8 @@ import java.util.stream.Stream;
 abstract class KeyValueService implements KeyValues {
     /** Reads of at most this many keys run on the caller's thread. */
     private static final int SHORT_KEYS = 16;
+    /** Ends a proposal whose call continues at the next version of this bundle. No client gets it. */
+    private static final Refusal HANDED_OVER = Refusal.of(StatusCode.UNAVAILABLE, "etcdserver: the keyspace was handed over");
     final Ranges ranges;
     final Reads reads;
     final MvccCounts counts;
@@ -157,6 +160,11 @@ abstract class KeyValueService implements KeyValues {
         }
 
         @Override
+        public boolean isWanted() {
+            return reply.isWanted();
+        }
+
+        @Override
         public void refuse(Refusal refusal) {
             reply.refuse(refusal);
         }
@@ -177,9 +185,36 @@ abstract class KeyValueService implements KeyValues {
 
     @Override
     public void deleteRange(DeleteRangeRequest request, CallContext context, Reply<DeleteRangeResponse> reply) {
-        if (!isRefused(() -> checks.check(request), reply) && mayDelete(request, context, reply)) {
-            proposals.propose(context.entry().setDeleteRange(request).build(), new AppliedReply<>(this, reply));
+        if (!isRefused(() -> checks.check(request), reply) && mayDelete(request, context, reply::refuse)) {
+            propose(context.entry().setDeleteRange(request).build(), deletePrecondition(request, context), reply,
+                    () -> successor.deleteRange(request, context, reply));
         }
+    }
+
+    /** @param elsewhere begins the call again at the next version of this bundle: after the handover, only that one can check the precondition */
+    private <T extends MessageLite> void propose(InternalRaftRequest entry, Precondition precondition, Reply<T> reply, Runnable elsewhere) {
+        Reply<Object> applied = new AppliedReply<>(this, reply);
+        if (precondition == Precondition.NONE) {
+            proposals.propose(entry, applied);
+            return;
+        }
+        Precondition current = Precondition.of(() -> reads.retired() ? Optional.of(HANDED_OVER) : Optional.empty());
+        proposals.propose(entry, current.andThen(precondition), applied.step(applied::accept, refusal -> {
+            if (refusal.equals(HANDED_OVER)) {
+                elsewhere.run();
+            } else {
+                applied.refuse(refusal);
+            }
+        }));
+    }
+
+    /** Keys may have been added since the first attempt. */
+    private Precondition deletePrecondition(MessageLite request, CallContext context) {
+        return deleteChecks.isEmpty() ? Precondition.NONE : (holds, refuse) -> {
+            if (mayDelete(request, context, refuse)) {
+                holds.run();
+            }
+        };
     }
 
     /** Adds a check of later requests. Thread-safe. */
@@ -192,14 +227,13 @@ abstract class KeyValueService implements KeyValues {
     }
 
     /** If this is false, the check that refuses answers. */
-    private boolean mayDelete(MessageLite request, CallContext context, Reply<?> reply) {
+    private boolean mayDelete(MessageLite request, CallContext context, Consumer<Refusal> refuse) {
         List<DeleteCheck> now = deleteChecks;
         if (now.isEmpty()) {
             return true;
         }
         MvccView view = reads.newest();
-        return now.stream().allMatch(check -> check.admits(request, (key, rangeEnd) -> view.count(Span.of(key, rangeEnd), view.revision()), context,
-                reply::refuse));
+        return now.stream().allMatch(check -> check.admits(request, (key, rangeEnd) -> view.count(Span.of(key, rangeEnd), view.revision()), context, refuse));
     }
 
     @Override
@@ -213,15 +247,17 @@ abstract class KeyValueService implements KeyValues {
                     new Reads.Request<>(view -> readTxn(request, view), new DeferredReply<>(reply), elsewhere));
             return;
         }
-        if (!mayDelete(request, context, reply)) {
+        if (!mayDelete(request, context, reply::refuse)) {
             return;
         }
-        Runnable proposal = () -> proposals.propose(context.entry().setTxn(request).build(), new AppliedReply<>(this, reply));
+        InternalRaftRequest entry = context.entry().setTxn(request).build();
+        Precondition deletes = deletePrecondition(request, context);
         // etcd checks permissions before revisions, but only when the entry is applied: a transaction of a user is not checked here.
         if (RequestChecks.readsAtRevision(request) && !context.hasUser()) {
-            proposeIfReadable(request, reply, proposal, elsewhere);
+            Precondition readable = (holds, refuse) -> proposeIfReadable(request, refuse, holds, () -> refuse.accept(HANDED_OVER));
+            proposeIfReadable(request, reply::refuse, () -> propose(entry, deletes.andThen(readable), reply, elsewhere), elsewhere);
         } else {
-            proposal.run();
+            propose(entry, deletes, reply, elsewhere);
         }
     }
 
@@ -229,15 +265,15 @@ abstract class KeyValueService implements KeyValues {
      * Proposes a transaction that writes and also reads at given revisions, if these can be read: once it is logged, it may write although they cannot
      * ({@link Compares.TakenBranch#unreadable}).
      */
-    private void proposeIfReadable(TxnRequest request, Reply<?> reply, Runnable proposal, Runnable elsewhere) {
+    private void proposeIfReadable(TxnRequest request, Consumer<Refusal> refuse, Runnable proposal, Runnable elsewhere) {
         proposals.awaitLinearizable(Reply.of(index -> {
             if (reads.retired()) {
                 elsewhere.run();
             } else {
                 reads.runOnWorker(new Reads.Request<>(view -> Precheck.of(request, view),
-                        Reply.of(checked -> proposeOrRefuse(checked, reply, proposal), reply::refuse), elsewhere));
+                        Reply.of(checked -> proposeOrRefuse(checked, refuse, proposal), refuse), elsewhere));
             }
-        }, reply::refuse));
+        }, refuse));
     }
 
     /** Why a transaction cannot be read, unless it names a missing lease: etcd reports that first. */
@@ -260,20 +296,20 @@ abstract class KeyValueService implements KeyValues {
         }
     }
 
-    private void proposeOrRefuse(Precheck checked, Reply<?> reply, Runnable proposal) {
+    private void proposeOrRefuse(Precheck checked, Consumer<Refusal> refuse, Runnable proposal) {
         if (checked.refusal.isEmpty()) {
             proposal.run();
             return;
         }
         boolean queued = proposals.onApplyLoop(() -> {
             if (leasesExist(checked.leases)) {
-                reply.refuse(checked.refusal.get());
+                refuse.accept(checked.refusal.get());
             } else {
                 proposal.run();
             }
         });
         if (!queued) {
-            reply.refuse(Refusals.TOO_MANY_REQUESTS);
+            refuse.accept(Refusals.TOO_MANY_REQUESTS);
         }
     }
 
@@ -316,8 +352,7 @@ abstract class KeyValueService implements KeyValues {
             proposals.propose(entry, reply);
             return;
         }
-        proposals.propose(entry, Reply.<CompactionResponse>of(answer -> answerWhenRemoved(new Compaction.Waiter(request.getRevision(), answer, reply)),
-                reply::refuse));
+        proposals.propose(entry, reply.<CompactionResponse>step(answer -> answerWhenRemoved(new Compaction.Waiter(request.getRevision(), answer, reply))));
     }
 
     @Override

@@ -4,8 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.Refusal;
+import io.tenon.api.Refusals;
 import io.tenon.spi.kv.DeleteCheck;
+import io.tenon.testkit.state.RecordedReply;
+import io.tenon.wire.etcdserverpb.CompactionRequest;
 import io.tenon.wire.etcdserverpb.DeleteRangeRequest;
+import io.tenon.wire.etcdserverpb.DeleteRangeResponse;
 import io.tenon.wire.etcdserverpb.PutRequest;
 import io.tenon.wire.etcdserverpb.RangeRequest;
 import io.tenon.wire.etcdserverpb.RequestOp;
@@ -61,5 +65,55 @@ class DeleteCheckTest {
     void checkEndsWithItsBundle() {
         node.mvcc.unbindDeleteCheck(check);
         assertEquals(3, node.delete(ALL).answer().getDeleted());
+    }
+
+    @Test
+    void lostDeletesAreCheckedAgainstTheNewKeys() {
+        node.mvcc.unbindDeleteCheck(check);
+        node.mvcc.bindDeleteCheck((_, keys, _, refuse) -> {
+            boolean few = keys.count(ALL.getKey(), ALL.getRangeEnd()) <= 3;
+            if (!few) {
+                refuse.accept(REFUSAL);
+            }
+            return few;
+        });
+        List<RecordedReply<?>> replies = new ArrayList<>();
+        Runnable retry = node.proposals.lose(() -> {
+            replies.add(node.delete(ALL));
+            replies.add(node.txn(TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestDeleteRange(ALL)).build()));
+        });
+        node.put("e", "1");
+        retry.run();
+        assertEquals(List.of(REFUSAL, REFUSAL), replies.stream().map(RecordedReply::refusal).toList());
+        assertEquals(4, keys());
+    }
+
+    @Test
+    void lostDeleteContinuesAtTheNextVersion() {
+        node.mvcc.unbindDeleteCheck(check);
+        node.mvcc.bindDeleteCheck((_, _, _, _) -> true);
+        RecordedReply<DeleteRangeResponse> reply = new RecordedReply<>();
+        Runnable retry = node.proposals.lose(() -> node.mvcc.deleteRange(ALL, MvccNode.CALLER, reply));
+        MvccNode next = node.restarted();
+        next.mvcc.bindDeleteCheck(check);
+        node.successor.set(next.mvcc);
+        node.mvcc.handOver();
+        retry.run();
+        assertEquals(REFUSAL, reply.refusal());
+    }
+
+    @Test
+    void lostTransactionChecksItsRevisionsAgain() {
+        node.mvcc.unbindDeleteCheck(check);
+        TxnRequest readsThePast = TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestDeleteRange(ALL))
+                .addSuccess(RequestOp.newBuilder().setRequestRange(RangeRequest.newBuilder().setKey(ALL.getKey()).setRevision(2))).build();
+        List<RecordedReply<?>> replies = new ArrayList<>();
+        Runnable retry = node.proposals.lose(() -> replies.add(node.txn(readsThePast)));
+        node.compact(CompactionRequest.newBuilder().setRevision(4).build()).answer();
+        int proposed = node.proposals.proposed().size();
+        retry.run();
+        node.workers.runAll();
+        assertEquals(Refusals.COMPACTED, replies.getFirst().refusal());
+        assertEquals(proposed, node.proposals.proposed().size());
     }
 }

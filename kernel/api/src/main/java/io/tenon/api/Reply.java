@@ -1,6 +1,7 @@
 package io.tenon.api;
 
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -14,7 +15,46 @@ public interface Reply<T> {
 
     void refuse(Refusal refusal);
 
-    /** A reply that calls one of these functions. */
+    /**
+     * False once the caller has given up: it has cancelled the call, its deadline has passed, or its connection has closed. No attempt to carry the request out
+     * begins after that (ADR 54). The reply is still answered, often with {@link Refusals#REQUEST_CANCELED}. Thread-safe, and as cheap as reading a field.
+     */
+    default boolean isWanted() {
+        return true;
+    }
+
+    /** The reply of one step of this call: it is wanted as long as this one, and its refusal ends the call. */
+    default <S> Reply<S> step(Consumer<? super S> onAnswer) {
+        return step(onAnswer, this::refuse);
+    }
+
+    /** The reply of one step of this call: it calls one of these functions, and is wanted as long as this one. */
+    default <S> Reply<S> step(Consumer<? super S> onAnswer, Consumer<Refusal> onRefusal) {
+        return Reply.<S>of(onAnswer, onRefusal).wantedWhile(this::isWanted);
+    }
+
+    /** The same reply, for a caller that waits as long as this condition holds. The condition must be thread-safe. */
+    default Reply<T> wantedWhile(BooleanSupplier waits) {
+        Reply<T> target = this;
+        return new Reply<>() {
+            @Override
+            public void accept(T answer) {
+                target.accept(answer);
+            }
+
+            @Override
+            public void refuse(Refusal refusal) {
+                target.refuse(refusal);
+            }
+
+            @Override
+            public boolean isWanted() {
+                return waits.getAsBoolean() && target.isWanted();
+            }
+        };
+    }
+
+    /** A reply that calls one of these functions, and is always wanted. For a part of a client's call, use {@link #step}. */
     static <T> Reply<T> of(Consumer<? super T> onAnswer, Consumer<Refusal> onRefusal) {
         return new Reply<>() {
 

@@ -15,16 +15,21 @@ public record ReplyFuture<T>(CompletableFuture<T> answer) {
     /** Longer than any request of a client may take with default flags. */
     private static final long PATIENCE_SECONDS = 15;
 
-    /** Sends the request and does not wait for the answer. */
+    /** Sends the request and does not wait for the answer. A caller that gives up cancels {@link #answer}, so that the request is not attempted again. */
     public static <T> ReplyFuture<T> begin(Consumer<Reply<T>> question) {
         var answer = new CompletableFuture<T>();
-        question.accept(Reply.of(answer::complete, refusal -> answer.completeExceptionally(refusal.asException())));
+        question.accept(Reply.<T>of(answer::complete, refusal -> answer.completeExceptionally(refusal.asException())).wantedWhile(() -> !answer.isDone()));
         return new ReplyFuture<>(answer);
     }
 
-    /** Sends the request and waits for the answer, as {@link #await()} does. */
+    /** Sends the request and waits for the answer, as {@link #await()} does. The request is not attempted again after a timeout or an interrupt. */
     public static <T> T of(Consumer<Reply<T>> question) throws InterruptedException {
-        return begin(question).await();
+        ReplyFuture<T> reply = begin(question);
+        try {
+            return reply.await();
+        } finally {
+            reply.answer.cancel(false);
+        }
     }
 
     /**

@@ -17,8 +17,9 @@ import java.util.concurrent.atomic.LongAdder;
 /**
  * Proposals that other members forwarded while this one transferred leadership, or knew no leader; etcd loses them. They are offered again as soon as they can
  * be taken. One that names a term is for the leader of that term alone: it is logged if the transfer is given up, and otherwise its sender proposes it
- * again. One without a term, from Go etcd or an earlier version, is passed on to the next leader. A new leader also keeps a change of members
- * until it has applied the entries of earlier leaders. Owned by the raft loop.
+ * again. One without a term, from Go etcd or an earlier version, is passed on to the next leader, unless it changes the members: only its
+ * sender could check that again (ADR 54). A new leader also keeps a change of members until it has applied the entries of earlier leaders. Owned by the raft
+ * loop.
  */
 final class ForwardedProposals {
     /** The limit of the kept entries, each with {@link #ENTRY_OVERHEAD_BYTES}; exceeded by one message at most. */
@@ -26,9 +27,11 @@ final class ForwardedProposals {
     private static final int ENTRY_OVERHEAD_BYTES = 128;
     /** Longer than a transfer and the elections after it. With the default timing, the senders' clients time out at this age. */
     private static final int MAX_AGE_ELECTIONS = 7;
+    /** A transfer and the wait for the successor. This member cannot know whether the client still waits, and any later leader would log the proposal. */
+    private static final int MAX_AGE_WITHOUT_TERM_ELECTIONS = 3;
 
     private final RaftCore core;
-    private final long maxAgeTicks;
+    private final long electionTicks;
     private final ArrayDeque<Kept> kept = new ArrayDeque<>();
     private final LongAdder dropped = new LongAdder();
     private volatile long keptBytes;
@@ -39,7 +42,7 @@ final class ForwardedProposals {
 
     ForwardedProposals(RaftCore core, int electionTicks) {
         this.core = core;
-        maxAgeTicks = (long) MAX_AGE_ELECTIONS * electionTicks;
+        this.electionTicks = electionTicks;
     }
 
     /** Gives any message to the core, and keeps a proposal that it refuses for now. */
@@ -62,6 +65,7 @@ final class ForwardedProposals {
         long sizeBytes = entries.stream().mapToLong(entry -> entry.data().size() + ENTRY_OVERHEAD_BYTES).sum();
         Message plain = new Message(MessageType.PROPOSE, proposal.to(), proposal.from(), proposal.term(), 0, 0, entries, 0, Snapshot.EMPTY, false, 0,
                 ByteString.EMPTY);
+        long maxAgeTicks = electionTicks * (proposal.term() == 0 ? MAX_AGE_WITHOUT_TERM_ELECTIONS : MAX_AGE_ELECTIONS);
         kept.add(new Kept(plain, sizeBytes, tick + maxAgeTicks));
         keptBytes += sizeBytes;
     }
@@ -75,7 +79,7 @@ final class ForwardedProposals {
                 return true;
             }
         }
-        if (core.awaitsInheritedEntries() && proposal.entries().stream().anyMatch(entry -> entry.type() != EntryType.NORMAL)) {
+        if (core.awaitsInheritedEntries() && changesMembers(proposal)) {
             return false;
         }
         return switch (core.step(new Input.Receive(proposal))) {
@@ -88,20 +92,33 @@ final class ForwardedProposals {
         };
     }
 
+    private static boolean changesMembers(Message proposal) {
+        return proposal.entries().stream().anyMatch(entry -> entry.type() != EntryType.NORMAL);
+    }
+
     /** Offers the kept proposals, up to the first that still has to wait. */
     void offerKept() {
-        while (!kept.isEmpty() && offer(kept.peek().message)) {
+        while (!kept.isEmpty()) {
+            Message next = kept.peek().message;
+            if (next.term() == 0 && !core.status().isLeader() && changesMembers(next)) {
+                dropped.add(next.entries().size());
+            } else if (!offer(next)) {
+                return;
+            }
             keptBytes -= kept.remove().sizeBytes;
         }
     }
 
     void tick() {
         tick++;
-        while (!kept.isEmpty() && kept.peek().untilTick <= tick) {
-            Kept expired = kept.remove();
-            keptBytes -= expired.sizeBytes;
-            dropped.add(expired.message.entries().size());
-        }
+        kept.removeIf(proposal -> {
+            boolean expired = proposal.untilTick <= tick;
+            if (expired) {
+                keptBytes -= proposal.sizeBytes;
+                dropped.add(proposal.message.entries().size());
+            }
+            return expired;
+        });
     }
 
     /** Thread-safe. */

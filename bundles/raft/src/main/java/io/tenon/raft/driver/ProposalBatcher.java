@@ -7,8 +7,8 @@ import io.tenon.api.consensus.EntryType;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.api.consensus.Message;
 import io.tenon.api.consensus.MessageType;
-import io.tenon.api.consensus.Proposal.DropReason;
 import io.tenon.api.consensus.Proposal;
+import io.tenon.api.consensus.Proposal.DropReason;
 import io.tenon.api.consensus.Snapshot;
 import io.tenon.api.loop.Inbox;
 import io.tenon.raft.core.Input;
@@ -57,6 +57,10 @@ final class ProposalBatcher {
     }
 
     private void gather(Proposal proposal) {
+        if (proposal.isAbandoned()) {
+            proposal.dropped(DropReason.ABANDONED);
+            return;
+        }
         OptionalLong term = proposal.onlyInTerm();
         if (term.isPresent() && !(core.status().isLeader() && core.status().term() == term.getAsLong())) {
             proposal.dropped(DropReason.DEPOSED);

@@ -162,6 +162,7 @@ final class DriverHarness implements CommitSink, MessageSink {
         private final EntryType type;
         private final ByteString data;
         OptionalLong onlyInTerm = OptionalLong.empty();
+        boolean abandoned;
 
         RecordedProposal(String text) {
             this(EntryType.NORMAL, ByteString.copyFromUtf8(text));
@@ -180,6 +181,11 @@ final class DriverHarness implements CommitSink, MessageSink {
         @Override
         public ByteString data() {
             return data;
+        }
+
+        @Override
+        public boolean isAbandoned() {
+            return abandoned;
         }
 
         @Override

@@ -95,6 +95,37 @@ class LeaderChangeTest {
     }
 
     @Test
+    void proposalAbandonedInTheQueueIsNotForwarded() {
+        RaftDriver driver = follow(4);
+        RecordedProposal proposal = new RecordedProposal("a");
+        driver.propose(proposal);
+        proposal.abandoned = true;
+        harness.settle();
+        assertEquals(List.of(Proposal.DropReason.ABANDONED), proposal.dropped);
+        assertEquals(List.of(), harness.sent(MessageType.PROPOSE));
+    }
+
+    @Test
+    void keptChangeOfMembersIsNotPassedOn() {
+        RaftDriver driver = transferring();
+        ByteString removal = ConfChange.newBuilder().setType(ConfChangeType.ConfChangeRemoveNode).setNodeId(2).build().toByteString();
+        receive(driver, new Message(MessageType.PROPOSE, SELF, 2, 0, 0, 0, List.of(new Entry(0, 0, EntryType.CONF_CHANGE, removal)), 0, Snapshot.EMPTY,
+                false, 0, ByteString.EMPTY));
+        receive(driver, proposal(0, 1));
+        receive(driver, Message.of(MessageType.HEARTBEAT, SELF, 3, driver.status().term() + 1));
+        assertEquals(List.of(EntryType.NORMAL), harness.sent(MessageType.PROPOSE).stream().map(sent -> sent.entries().getFirst().type()).toList());
+    }
+
+    @Test
+    void proposalWithoutATermIsNotKeptThroughAnOutage() {
+        RaftDriver driver = harness.start(DriverHarness.THREE, LogMark.ZERO);
+        receive(driver, proposal(0, 1));
+        assertTrue(driver.holdsForwardedProposals());
+        ticks(3 * ELECTION_TICKS);
+        assertFalse(driver.holdsForwardedProposals());
+    }
+
+    @Test
     void leaderIgnoresAProposalOfItsEarlierTerm() {
         RaftDriver driver = follow(4);
         while (driver.status().role() != Role.CANDIDATE) {

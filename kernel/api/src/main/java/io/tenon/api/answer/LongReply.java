@@ -14,5 +14,6 @@ public interface LongReply<T> extends Reply<T> {
     void acceptLong(LongAnswer answer);
 
     /** False once the client has disconnected: the answer is no longer needed. Thread-safe. */
+    @Override
     boolean isWanted();
 }

@@ -3,6 +3,7 @@ package io.tenon.api.cluster;
 import io.tenon.api.Reply;
 import io.tenon.api.consensus.ConfChange;
 import io.tenon.api.consensus.PeerProgress;
+import io.tenon.api.proposal.Precondition;
 import java.util.List;
 import java.util.SortedMap;
 
@@ -11,12 +12,18 @@ public interface Reconfiguration {
 
     /**
      * Logs a change of one member and answers with the new list of members once the change is applied here. Refused by the membership rules
-     * when it is applied, or like other requests when that takes too long.
+     * when it is applied, or like other requests when that takes too long. Makes one attempt: a change that is lost in a change of leader, or finds none, is
+     * refused with {@link io.tenon.api.Refusals#LEADER_CHANGED} when there is a leader again. It has had no effect then, and the caller decides anew.
      *
      * @param context the member as JSON; empty for a removal
      * @param reply   called on the apply loop
      */
     void change(ConfChange.Step step, String context, Reply<List<ClusterMember>> reply);
+
+    /** As {@link #change(ConfChange.Step, String, Reply)}, but a lost change is proposed again while the precondition holds and the reply is wanted. */
+    default void change(ConfChange.Step step, String context, Precondition precondition, Reply<List<ClusterMember>> reply) {
+        change(step, context, reply);
+    }
 
     /**
      * How far the logs of all members are known to reach. Refuses unless this member leads.

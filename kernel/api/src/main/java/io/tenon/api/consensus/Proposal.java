@@ -18,6 +18,11 @@ public interface Proposal {
         return OptionalLong.empty();
     }
 
+    /** True if no caller waits for it any more. Asked just before it is logged or forwarded, because it may have waited in the queue of a stalled member. */
+    default boolean isAbandoned() {
+        return false;
+    }
+
     /** Taken into this leader's log at this place, or sent to the leader ({@link LogMark#ZERO}). Not yet durable, not yet committed. */
     void accepted(LogMark mark);
 
@@ -45,6 +50,8 @@ public interface Proposal {
         /** The driver's queue is full. */
         BUSY,
         /** The driver was closed before it took the proposal. */
-        CLOSED
+        CLOSED,
+        /** {@link #isAbandoned} was true. */
+        ABANDONED
     }
 }

@@ -9,7 +9,8 @@ public interface Proposals {
 
     /**
      * Logs a request and answers with what its state machine returned when it was applied. The kernel adds the header, checks the size and
-     * the gap between commit and apply, and answers with a timeout after etcd's request timeout.
+     * the gap between commit and apply, and answers with a timeout after etcd's request timeout. A proposal that is lost in a change of leader is
+     * proposed again, as long as its reply {@linkplain Reply#isWanted is wanted}.
      *
      * @param request exactly one body; a header, if there is one, names user and auth revision
      * @param reply   called on the apply loop
@@ -17,9 +18,14 @@ public interface Proposals {
      */
     <T> void propose(InternalRaftRequest request, Reply<T> reply);
 
+    /** As {@link #propose(InternalRaftRequest, Reply)}, for a request whose caller has checked something that must also hold for a later attempt. */
+    default <T> void propose(InternalRaftRequest request, Precondition precondition, Reply<T> reply) {
+        propose(request, reply);
+    }
+
     /**
-     * As {@link #propose}, for decisions that only a leader may make: logged in the term of leadership that {@code leadershipChanged} last
-     * announced to the state machines, or refused. Called on the apply loop.
+     * As {@link #propose(InternalRaftRequest, Reply)}, for decisions that only a leader may make: logged in the term of leadership that
+     * {@code leadershipChanged} last announced to the state machines, or refused. Called on the apply loop.
      */
     <T> void proposeWhileLeading(InternalRaftRequest request, Reply<T> reply);
 

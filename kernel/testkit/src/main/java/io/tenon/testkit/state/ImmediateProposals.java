@@ -4,6 +4,7 @@ import io.tenon.api.Refusal;
 import io.tenon.api.Refusals;
 import io.tenon.api.RefusedException;
 import io.tenon.api.Reply;
+import io.tenon.api.proposal.Precondition;
 import io.tenon.api.proposal.Proposals;
 import io.tenon.wire.etcdserverpb.InternalRaftRequest;
 import io.tenon.wire.etcdserverpb.ResponseHeader;
@@ -17,6 +18,8 @@ import java.util.List;
  */
 public class ImmediateProposals implements Proposals {
     private final List<InternalRaftRequest> proposed = new ArrayList<>();
+    private final List<Runnable> lost = new ArrayList<>();
+    private boolean losing;
     private StateNode node;
     /** Ids of etcd may be negative, too. */
     private long lastId = Long.MIN_VALUE + 1000;
@@ -40,6 +43,25 @@ public class ImmediateProposals implements Proposals {
     public <T> void propose(InternalRaftRequest request, Reply<T> reply) {
         proposed.add(request);
         start(() -> answer(request, reply), reply);
+    }
+
+    @Override
+    public <T> void propose(InternalRaftRequest request, Precondition precondition, Reply<T> reply) {
+        if (losing) {
+            lost.add(() -> precondition.check(() -> propose(request, reply), reply::refuse));
+        } else {
+            propose(request, reply);
+        }
+    }
+
+    /** Runs calls whose proposals with a precondition are lost, as in a change of leader. Returns the work that makes their next attempts. */
+    public final Runnable lose(Runnable calls) {
+        losing = true;
+        calls.run();
+        losing = false;
+        List<Runnable> attempts = List.copyOf(lost);
+        lost.clear();
+        return () -> attempts.forEach(Runnable::run);
     }
 
     /** Starts a proposal; here at once. */

@@ -14,6 +14,7 @@ import java.util.function.Consumer;
 public final class RecordedReply<T> implements Reply<T> {
     private static final Duration DEADLINE = Duration.ofSeconds(20);
     private final CompletableFuture<Outcome<T>> outcome = new CompletableFuture<>();
+    private volatile boolean cancelled;
 
     /** @param answer has no meaning beside a refusal */
     private record Outcome<T>(T answer, Optional<Refusal> refusal) {
@@ -34,6 +35,16 @@ public final class RecordedReply<T> implements Reply<T> {
     @Override
     public void refuse(Refusal refusal) {
         end(new Outcome<>(null, Optional.of(refusal)));
+    }
+
+    /** The caller gives up. */
+    public void cancel() {
+        cancelled = true;
+    }
+
+    @Override
+    public boolean isWanted() {
+        return !cancelled;
     }
 
     private void end(Outcome<T> now) {

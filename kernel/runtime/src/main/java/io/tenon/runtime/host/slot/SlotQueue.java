@@ -1,6 +1,7 @@
 package io.tenon.runtime.host.slot;
 
 import io.tenon.api.Refusal;
+import io.tenon.api.Refusals;
 import io.tenon.api.Reply;
 import io.tenon.api.StatusCode;
 import io.tenon.api.status.Lack;
@@ -73,10 +74,14 @@ final class SlotQueue<T> {
         }
     }
 
-    /** Sets the provider; the calls that waited go first. */
+    /** Sets the provider; the calls that waited go first, unless their callers have given up. */
     synchronized void provide(T now) {
         for (Call<T> call = calls.poll(); call != null; call = calls.poll()) {
-            call.work.accept(now);
+            if (call.reply.isWanted()) {
+                call.work.accept(now);
+            } else {
+                refuse(call, Refusals.REQUEST_CANCELED);
+            }
         }
         provider = Optional.of(now);
         notifyAll();
@@ -100,15 +105,15 @@ final class SlotQueue<T> {
                 late.add(calls.poll());
             }
         }
-        late.forEach(this::refuse);
+        late.forEach(call -> refuse(call, unavailable()));
     }
 
     /** The caller's bundle may have stopped, and the code of the reply with it; the other calls must still be answered. */
-    private void refuse(Call<T> call) {
+    private void refuse(Call<T> call, Refusal refusal) {
         try {
-            call.reply.refuse(unavailable());
+            call.reply.refuse(refusal);
         } catch (RuntimeException | LinkageError failure) {
-            LOG.warn("a call that waited too long for {} cannot be answered", contract, failure);
+            LOG.warn("a call that waited for {} cannot be answered", contract, failure);
         }
     }
 

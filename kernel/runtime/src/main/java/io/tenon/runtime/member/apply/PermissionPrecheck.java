@@ -4,9 +4,11 @@ import io.tenon.api.Refusal;
 import io.tenon.api.Refusals;
 import io.tenon.api.Reply;
 import io.tenon.api.loop.Inbox;
+import io.tenon.api.proposal.Precondition;
 import io.tenon.runtime.member.proposal.ProposalPipeline;
 import io.tenon.wire.etcdserverpb.InternalRaftRequest;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -21,7 +23,7 @@ public final class PermissionPrecheck {
     private final ProposalPipeline pipeline;
     private final Inbox<QueuedRequest> waiting = new Inbox<>(MOST_WAITING);
 
-    private record QueuedRequest(InternalRaftRequest request, Reply<Object> reply) {
+    private record QueuedRequest(InternalRaftRequest request, Runnable permitted, Consumer<Refusal> refuse) {
     }
 
     /** @param wake called when a request waits */
@@ -31,14 +33,19 @@ public final class PermissionPrecheck {
         waiting.onOffer(wake);
     }
 
-    /** Proposes a request, at once or after the check of its user. Thread-safe. */
-    public void propose(InternalRaftRequest request, Reply<Object> reply) {
+    /** Proposes a request, at once or after the check of its user, which is then repeated before each later attempt. Thread-safe. */
+    public void propose(InternalRaftRequest request, Precondition precondition, Reply<Object> reply) {
         boolean needed = machines.alarms().mayOverridePermissions() && !machines.permissions().asRoot().getUsername().isEmpty();
         if (!needed) {
-            pipeline.propose(request, reply);
-        } else if (!waiting.offer(new QueuedRequest(request, reply))) {
-            reply.refuse(Refusals.TOO_MANY_REQUESTS);
+            pipeline.propose(request, precondition, reply);
+            return;
         }
+        Precondition permission = (holds, refuse) -> {
+            if (!waiting.offer(new QueuedRequest(request, holds, refuse))) {
+                refuse.accept(Refusals.TOO_MANY_REQUESTS);
+            }
+        };
+        permission.check(() -> pipeline.propose(request, permission.andThen(precondition), reply), reply::refuse);
     }
 
     /**
@@ -47,9 +54,7 @@ public final class PermissionPrecheck {
      * @param check why the user of a request may not have it applied now
      */
     int step(Function<InternalRaftRequest, Optional<Refusal>> check) {
-        return waiting.drain(queuedRequest -> check.apply(queuedRequest.request)
-                .ifPresentOrElse(queuedRequest.reply::refuse, () -> pipeline.propose(queuedRequest.request, queuedRequest.reply)),
-                LOOKS_A_STEP);
+        return waiting.drain(queuedRequest -> check.apply(queuedRequest.request).ifPresentOrElse(queuedRequest.refuse, queuedRequest.permitted), LOOKS_A_STEP);
     }
 
     boolean isIdle() {
@@ -57,6 +62,6 @@ public final class PermissionPrecheck {
     }
 
     void stop() {
-        waiting.drain(queuedRequest -> queuedRequest.reply.refuse(Refusals.SERVER_STOPPED), MOST_WAITING);
+        waiting.drain(queuedRequest -> queuedRequest.refuse.accept(Refusals.SERVER_STOPPED), MOST_WAITING);
     }
 }

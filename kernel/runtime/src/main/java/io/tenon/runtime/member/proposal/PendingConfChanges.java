@@ -7,10 +7,9 @@ import io.tenon.api.Reply;
 import io.tenon.api.StatusCode;
 import io.tenon.api.cluster.ClusterMember;
 import io.tenon.api.consensus.ConfChange.Step;
-import io.tenon.api.consensus.Consensus;
 import io.tenon.api.consensus.EntryType;
 import io.tenon.api.consensus.LogMark;
-import io.tenon.api.consensus.Proposal;
+import io.tenon.api.proposal.Precondition;
 import io.tenon.runtime.member.consensus.CurrentConsensus;
 import io.tenon.wire.raftpb.ConfChange;
 import io.tenon.wire.raftpb.ConfChangeType;
@@ -27,6 +26,7 @@ public final class PendingConfChanges {
     /** Changes that may wait at once; the log lets through one at a time. */
     public static final int MOST_WAITING = 1_024;
     static final Refusal NO_LEADER_IN_TIME = Refusal.of(StatusCode.DEADLINE_EXCEEDED, "context deadline exceeded");
+    private static final Precondition SINGLE_ATTEMPT = (_, refuse) -> refuse.accept(Refusals.LEADER_CHANGED);
 
     private final RequestIds ids;
     private final long timeoutNanos;
@@ -56,28 +56,29 @@ public final class PendingConfChanges {
         return waiting.size() - dropped.size();
     }
 
-    private void drop(Waiting change) {
-        dropped.add(change);
-        onDropped.run();
+    /** Makes one attempt, because the caller's checks are unknown. */
+    public void propose(Step step, String context, Reply<List<ClusterMember>> reply) {
+        propose(step, context, SINGLE_ATTEMPT, reply);
     }
 
     /**
      * Thread-safe. The reply comes once, from the apply loop, or from this call when the change is refused at once.
      *
-     * @param context JSON of the member, empty for none
+     * @param context      JSON of the member, empty for none
+     * @param precondition checked before each later attempt
      */
-    public void propose(Step step, String context, Reply<List<ClusterMember>> reply) {
+    public void propose(Step step, String context, Precondition precondition, Reply<List<ClusterMember>> reply) {
         if (waiting.mappingCount() >= MOST_WAITING) {
             reply.refuse(Refusals.TOO_MANY_REQUESTS);
             return;
         }
         long id = ids.next();
-        Waiting change = new Waiting(id, encode(id, step, context), reply, clockNanos.getAsLong() + timeoutNanos);
+        Waiting change = new Waiting(id, encode(id, step, context), precondition, reply);
         waiting.put(id, change);
         if (stopped) {
             refuse(change, Refusals.SERVER_STOPPED);
         } else {
-            send(change);
+            change.send();
         }
     }
 
@@ -89,15 +90,6 @@ public final class PendingConfChanges {
             change.setContext(ByteString.copyFromUtf8(context));
         }
         return change.build().toByteString();
-    }
-
-    private void send(Waiting change) {
-        Optional<Consensus> now = consensus.forProposals();
-        if (now.isPresent()) {
-            now.get().propose(change);
-        } else {
-            drop(change);
-        }
     }
 
     /** Removes and returns the reply that waits for the change with this id on this member. Called on the apply loop. */
@@ -129,7 +121,7 @@ public final class PendingConfChanges {
         }
         for (Waiting change : again) {
             if (nowNanos - change.deadlineNanos < 0) {
-                send(change);
+                change.attempt(change.precondition, consensus.forProposals());
             } else {
                 refuse(change, NO_LEADER_IN_TIME);
             }
@@ -148,18 +140,40 @@ public final class PendingConfChanges {
     }
 
     /** A change that waits for its answer. */
-    private final class Waiting implements Proposal {
+    private final class Waiting extends Retry {
         private final long id;
         private final ByteString data;
         private final Reply<List<ClusterMember>> reply;
-        private final long deadlineNanos;
+        private final Precondition precondition;
+        private final long deadlineNanos = clockNanos.getAsLong() + timeoutNanos;
         private final ProposalPlace place = new ProposalPlace();
 
-        Waiting(long id, ByteString data, Reply<List<ClusterMember>> reply, long deadlineNanos) {
+        Waiting(long id, ByteString data, Precondition precondition, Reply<List<ClusterMember>> reply) {
             this.id = id;
             this.data = data;
             this.reply = reply;
-            this.deadlineNanos = deadlineNanos;
+            this.precondition = precondition;
+        }
+
+        @Override
+        public boolean isAbandoned() {
+            return !waiting.containsKey(id) || !reply.isWanted();
+        }
+
+        @Override
+        void send() {
+            consensus.forProposals().ifPresentOrElse(now -> now.propose(this), this::park);
+        }
+
+        @Override
+        void park() {
+            dropped.add(this);
+            onDropped.run();
+        }
+
+        @Override
+        void fail(Refusal refusal) {
+            refuse(this, refusal);
         }
 
         @Override
@@ -187,7 +201,7 @@ public final class PendingConfChanges {
         @Override
         public void dropped(DropReason reason) {
             switch (reason) {
-                case NO_LEADER, TRANSFERRING, DEPOSED, CLOSED -> drop(this);
+                case NO_LEADER, TRANSFERRING, DEPOSED, CLOSED, ABANDONED -> park();
                 case BUSY, TOO_MUCH_UNCOMMITTED -> refuse(this, stopped ? Refusals.SERVER_STOPPED : Refusals.TOO_MANY_REQUESTS);
             }
         }

@@ -7,8 +7,8 @@ import io.tenon.api.Reply;
 import io.tenon.api.consensus.Consensus;
 import io.tenon.api.consensus.EntryType;
 import io.tenon.api.consensus.LogMark;
-import io.tenon.api.consensus.Proposal;
 import io.tenon.api.consensus.Proposal.DropReason;
+import io.tenon.api.proposal.Precondition;
 import io.tenon.api.proposal.SlowRequest;
 import io.tenon.api.request.ParsedSize;
 import io.tenon.runtime.member.consensus.CurrentConsensus;
@@ -28,7 +28,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Requests between their proposal and their answer. They outlive the consensus that carries them: when it is replaced, dropped requests are
- * proposed again, and logged ones are answered when they are applied.
+ * proposed again by the rules of {@link Retry}, and logged ones are answered when they are applied.
  */
 public final class ProposalPipeline {
     /** Limit of requests that are proposed again at one tick: less than the queue of consensus holds, so that new ones fit. */
@@ -116,7 +116,12 @@ public final class ProposalPipeline {
 
     /** Thread-safe. The reply comes once, from the apply loop, or from this call when the request is refused at once. */
     public void propose(InternalRaftRequest request, Reply<Object> reply) {
-        propose(request, OptionalLong.empty(), reply);
+        propose(request, Precondition.NONE, reply);
+    }
+
+    /** As {@link #propose(InternalRaftRequest, Reply)}; the precondition is checked before each later attempt. */
+    public void propose(InternalRaftRequest request, Precondition precondition, Reply<Object> reply) {
+        propose(request, OptionalLong.empty(), precondition, reply);
     }
 
     /**
@@ -125,6 +130,10 @@ public final class ProposalPipeline {
      * @param onlyInTerm it is logged by this member in this term, or refused
      */
     public void propose(InternalRaftRequest request, OptionalLong onlyInTerm, Reply<Object> reply) {
+        propose(request, onlyInTerm, Precondition.NONE, reply);
+    }
+
+    private void propose(InternalRaftRequest request, OptionalLong onlyInTerm, Precondition precondition, Reply<Object> reply) {
         RequestKind kind = RequestCodec.kindOf(request).orElseThrow(() -> new IllegalArgumentException("request without a body"));
         long id = ids.next();
         ByteString data = codec.encode(request, id);
@@ -134,13 +143,13 @@ public final class ProposalPipeline {
             reply.refuse(refusal.get());
             return;
         }
-        PendingRequest pending = new PendingRequest(new Content(id, kind, request, data, heapBytes, onlyInTerm), reply);
+        PendingRequest pending = new PendingRequest(new Content(id, kind, request, data, heapBytes, onlyInTerm), precondition, reply);
         add(pending);
         if (stopped && remove(pending)) {
             reply.refuse(Refusals.SERVER_STOPPED);
             return;
         }
-        send(pending);
+        pending.send();
     }
 
     /** A transaction may have thousands of small operations, each of which is an object. A usual put has nothing but its key and value. */
@@ -178,47 +187,25 @@ public final class ProposalPipeline {
         return taken;
     }
 
-    private void send(PendingRequest pending) {
-        Optional<Consensus> now = consensus.forProposals();
-        if (now.isPresent()) {
-            now.get().propose(pending);
-        } else {
-            park(pending);
-        }
-    }
-
-    private void park(PendingRequest pending) {
-        pending.hasPlace = true;
-        pending.parked = true;
-        dropped.add(pending);
-        onDropped.run();
-    }
-
     private void onDropped(PendingRequest pending, DropReason reason) {
         switch (reason) {
-            case DEPOSED -> refuseDeposed(pending);
+            case DEPOSED -> pending.fail(Refusals.NOT_LEADER);
+            // The next tick answers it, on the apply loop.
+            case ABANDONED -> pending.park();
             case NO_LEADER, TRANSFERRING, CLOSED -> {
                 if (pending.onlyInTerm().isPresent()) {
-                    refuseDeposed(pending);
+                    pending.fail(Refusals.NOT_LEADER);
                 } else {
-                    park(pending);
+                    pending.park();
                 }
             }
             case BUSY, TOO_MUCH_UNCOMMITTED -> {
                 if (pending.hasPlace) {
-                    park(pending);
-                } else if (remove(pending)) {
-                    failed.increment();
-                    pending.refuse(stopped ? Refusals.SERVER_STOPPED : Refusals.TOO_MANY_REQUESTS);
+                    pending.park();
+                } else {
+                    pending.fail(stopped ? Refusals.SERVER_STOPPED : Refusals.TOO_MANY_REQUESTS);
                 }
             }
-        }
-    }
-
-    private void refuseDeposed(PendingRequest pending) {
-        if (remove(pending)) {
-            failed.increment();
-            pending.refuse(Refusals.NOT_LEADER);
         }
     }
 
@@ -279,7 +266,7 @@ public final class ProposalPipeline {
         for (PendingRequest pending : again) {
             pending.parked = false;
             if (nowNanos - pending.deadlineNanos() < 0) {
-                send(pending);
+                retry(pending);
             } else if (remove(pending)) {
                 failed.increment();
                 slow.answered(pending, SlowRequest.Outcome.TIMED_OUT, nowNanos);
@@ -293,6 +280,11 @@ public final class ProposalPipeline {
                 pending.refuse(cause.of(pending.proposedNanos(), nowNanos));
             }
         }
+    }
+
+    private void retry(PendingRequest pending) {
+        Optional<Refusal> refusal = pending.isAbandoned() ? Optional.empty() : check.checkAgain(pending.kind(), pending.request());
+        refusal.ifPresentOrElse(pending::fail, () -> pending.attempt(pending.precondition, consensus.forProposals()));
     }
 
     /** Answers all waiting requests; new ones are refused from now on. */
@@ -320,7 +312,7 @@ public final class ProposalPipeline {
         return waitingBytes.get();
     }
 
-    /** Proposals that were accepted and failed: timed out, lost with the leader, or dropped because a queue was full. Thread-safe. */
+    /** Proposals that were accepted and failed: timed out, given up, lost with the leader, or dropped because a queue was full. Thread-safe. */
     public long failed() {
         return failed.sum();
     }
@@ -351,8 +343,9 @@ public final class ProposalPipeline {
      * A request on its way through the log. It keeps the decoded request, so that this member does not parse it again when it is applied. It is
      * proposed again only if consensus has reported it as dropped, or its {@link ProposalPlace} was passed.
      */
-    public final class PendingRequest implements Proposal, Reply<Object> {
+    public final class PendingRequest extends Retry implements Reply<Object> {
         private final Content content;
+        private final Precondition precondition;
         private final Reply<Object> reply;
         private final long proposedNanos;
         /** When it was accepted; 0 if it was not. Owned by the raft loop until it hands the entry over. */
@@ -364,10 +357,13 @@ public final class ProposalPipeline {
         private volatile boolean parked;
         /** Queued here before: queue it again, do not refuse it, when consensus is busy. */
         private volatile boolean hasPlace;
+        /** The caller has its refusal, for example a timeout. */
+        private volatile boolean refused;
         private final ProposalPlace place = new ProposalPlace();
 
-        private PendingRequest(Content content, Reply<Object> reply) {
+        private PendingRequest(Content content, Precondition precondition, Reply<Object> reply) {
             this.content = content;
+            this.precondition = precondition;
             this.reply = reply;
             proposedNanos = clockNanos.getAsLong();
         }
@@ -405,6 +401,37 @@ public final class ProposalPipeline {
         @Override
         public ByteString data() {
             return content.data;
+        }
+
+        @Override
+        public boolean isAbandoned() {
+            return refused || !reply.isWanted();
+        }
+
+        @Override
+        void send() {
+            Optional<Consensus> now = consensus.forProposals();
+            if (now.isPresent()) {
+                now.get().propose(this);
+            } else {
+                park();
+            }
+        }
+
+        @Override
+        void park() {
+            hasPlace = true;
+            parked = true;
+            dropped.add(this);
+            onDropped.run();
+        }
+
+        @Override
+        void fail(Refusal refusal) {
+            if (remove(this)) {
+                failed.increment();
+                refuse(refusal);
+            }
         }
 
         @Override
@@ -456,6 +483,7 @@ public final class ProposalPipeline {
 
         @Override
         public void refuse(Refusal refusal) {
+            refused = true;
             if (appliedNanos != 0) {
                 answered();
             }
@@ -487,13 +515,29 @@ public final class ProposalPipeline {
         /** Why the request is not proposed, or empty. */
         Optional<Refusal> check(RequestKind kind, InternalRaftRequest request);
 
+        /** Why the request is not proposed again, or empty. */
+        default Optional<Refusal> checkAgain(RequestKind kind, InternalRaftRequest request) {
+            return check(kind, request);
+        }
+
         /**
-         * Refuses all requests while too many committed entries wait to be applied, as etcd does; otherwise the other check decides.
+         * Refuses new requests while too many committed entries wait to be applied, as etcd does; otherwise the other check decides. This limits the load, and
+         * is no condition of a request that was taken.
          *
          * @param entriesBehind committed entries that are not applied; 0 while a state machine is being replaced; called on any thread
          */
         static ProposalCheck unlessBehind(LongSupplier entriesBehind, ProposalCheck other) {
-            return (kind, request) -> entriesBehind.getAsLong() > MOST_ENTRIES_BEHIND ? Optional.of(Refusals.TOO_MANY_REQUESTS) : other.check(kind, request);
+            return new ProposalCheck() {
+                @Override
+                public Optional<Refusal> check(RequestKind kind, InternalRaftRequest request) {
+                    return entriesBehind.getAsLong() > MOST_ENTRIES_BEHIND ? Optional.of(Refusals.TOO_MANY_REQUESTS) : other.check(kind, request);
+                }
+
+                @Override
+                public Optional<Refusal> checkAgain(RequestKind kind, InternalRaftRequest request) {
+                    return other.checkAgain(kind, request);
+                }
+            };
         }
     }
 }

@@ -147,7 +147,7 @@ public final class NodeMaintenance implements Maintenance, LocalHealth {
             return;
         }
         withNode(reply, parts -> parts.pipeline().propose(context.entry().setAlarm(request).build(),
-                Reply.<Object>of(answer -> reply.accept((AlarmResponse) answer), reply::refuse)));
+                reply.step(answer -> reply.accept((AlarmResponse) answer))));
     }
 
     @Override

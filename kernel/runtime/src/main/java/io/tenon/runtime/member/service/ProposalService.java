@@ -8,6 +8,7 @@ import io.tenon.api.consensus.ConfChange;
 import io.tenon.api.consensus.Consensus;
 import io.tenon.api.consensus.ConsensusStatus;
 import io.tenon.api.consensus.LeaderView;
+import io.tenon.api.proposal.Precondition;
 import io.tenon.api.proposal.Proposals;
 import io.tenon.api.proposal.SlowRequest;
 import io.tenon.api.proposal.SlowRequests;
@@ -31,11 +32,16 @@ public final class ProposalService implements Proposals, LeaderView, Reconfigura
     }
 
     @Override
-    @SuppressWarnings("unchecked") // The answer's type follows from the request's body: the contract of Proposals.
     public <T> void propose(InternalRaftRequest request, Reply<T> reply) {
+        propose(request, Precondition.NONE, reply);
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // The answer's type follows from the request's body: the contract of Proposals.
+    public <T> void propose(InternalRaftRequest request, Precondition precondition, Reply<T> reply) {
         Optional<NodeParts> now = node;
         if (now.isPresent()) {
-            now.get().applyLoop().precheck().propose(request, (Reply<Object>) reply);
+            now.get().applyLoop().precheck().propose(request, precondition, (Reply<Object>) reply);
         } else {
             reply.refuse(Refusals.SERVER_STOPPED);
         }
@@ -101,12 +107,12 @@ public final class ProposalService implements Proposals, LeaderView, Reconfigura
 
     @Override
     public void change(ConfChange.Step step, String context, Reply<List<ClusterMember>> reply) {
-        Optional<NodeParts> now = node;
-        if (now.isPresent()) {
-            now.get().pipeline().changes().propose(step, context, reply);
-        } else {
-            reply.refuse(Refusals.SERVER_STOPPED);
-        }
+        node.ifPresentOrElse(now -> now.pipeline().changes().propose(step, context, reply), () -> reply.refuse(Refusals.SERVER_STOPPED));
+    }
+
+    @Override
+    public void change(ConfChange.Step step, String context, Precondition precondition, Reply<List<ClusterMember>> reply) {
+        node.ifPresentOrElse(now -> now.pipeline().changes().propose(step, context, precondition, reply), () -> reply.refuse(Refusals.SERVER_STOPPED));
     }
 
     @Override

@@ -88,4 +88,16 @@ class SlotQueueTest {
         slotQueue.call(list -> list.add("too many"), reply);
         assertEquals(StatusCode.UNAVAILABLE, reply.refusal().code());
     }
+
+    @Test
+    void cancelledCallDoesNotReachTheNextProvider() {
+        List<String> provider = new ArrayList<>();
+        RecordedReply<Void> reply = new RecordedReply<>();
+        slotQueue.call(list -> list.add("cancelled"), reply);
+        slotQueue.call(list -> list.add("waits"), new RecordedReply<Void>());
+        reply.cancel();
+        slotQueue.provide(provider);
+        assertEquals(List.of("waits"), provider);
+        assertEquals(StatusCode.CANCELLED, reply.refusal().code());
+    }
 }

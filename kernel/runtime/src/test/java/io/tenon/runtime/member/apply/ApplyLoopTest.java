@@ -14,6 +14,7 @@ import io.tenon.api.consensus.EntryType;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.api.consensus.Proposal;
 import io.tenon.api.consensus.Snapshot;
+import io.tenon.api.proposal.Precondition;
 import io.tenon.runtime.member.proposal.ProposalPipeline;
 import io.tenon.runtime.member.proposal.RequestCodec;
 import io.tenon.runtime.member.proposal.TestPipeline;
@@ -144,7 +145,7 @@ class ApplyLoopTest {
     private RecordedReply<Object> putBy(String user, String key) {
         RecordedReply<Object> reply = new RecordedReply<>();
         loop.precheck().propose(InternalRaftRequest.newBuilder().setHeader(RequestHeader.newBuilder().setUsername(user))
-                .setPut(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key))).build(), reply);
+                .setPut(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key))).build(), Precondition.NONE, reply);
         return reply;
     }
 
@@ -163,6 +164,20 @@ class ApplyLoopTest {
         loop.committed(consensus.commit());
         step();
         assertTrue(allowed.done());
+    }
+
+    @Test
+    void permissionIsCheckedAgainBeforeARetry() {
+        FakePermissions users = new FakePermissions();
+        machines.add(users);
+        RecordedReply<Object> reply = putBy("root", "a");
+        step();
+        consensus.proposed.removeFirst().dropped(Proposal.DropReason.TRANSFERRING);
+        users.permitted = "bob";
+        host.advance(Duration.ofSeconds(1));
+        step();
+        assertEquals(List.of(), consensus.proposed);
+        assertEquals(Refusals.PERMISSION_DENIED, reply.refusal());
     }
 
     @Test

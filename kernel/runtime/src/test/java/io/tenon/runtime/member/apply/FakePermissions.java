@@ -15,6 +15,8 @@ import java.util.List;
 /** Alarms and permissions as a test sets them: only {@code root} may do anything. */
 final class FakePermissions extends TestMachine implements AlarmPort, PermissionPort {
     boolean authOn = true;
+    /** The only user with permissions. */
+    String permitted = "root";
     /** An alarm is in force that suspends permissions. */
     boolean alarmed;
     boolean mayBeAlarmed = true;
@@ -25,7 +27,7 @@ final class FakePermissions extends TestMachine implements AlarmPort, Permission
 
     @Override
     public void check(ApplyContext context, RequestKind kind, InternalRaftRequest request) {
-        if (authOn && !request.getHeader().getUsername().equals("root")) {
+        if (authOn && !request.getHeader().getUsername().equals(permitted)) {
             throw Refusals.PERMISSION_DENIED.asException();
         }
     }

@@ -13,6 +13,7 @@ import io.tenon.api.consensus.EntryType;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.api.consensus.Proposal;
 import io.tenon.api.consensus.Proposal.DropReason;
+import io.tenon.api.proposal.Precondition;
 import io.tenon.runtime.member.consensus.CurrentConsensus;
 import io.tenon.testkit.state.RecordedReply;
 import io.tenon.wire.raftpb.ConfChange;
@@ -51,7 +52,7 @@ class PendingConfChangesTest {
 
     private RecordedReply<List<ClusterMember>> propose(Kind kind, String context) {
         RecordedReply<List<ClusterMember>> reply = new RecordedReply<>();
-        changes.propose(new Step(kind, MEMBER), context, reply);
+        changes.propose(new Step(kind, MEMBER), context, Precondition.NONE, reply);
         return reply;
     }
 
