@@ -230,6 +230,11 @@ final class KeyRestorer {
         skip(wanted, "it was written and deleted again since");
     }
 
+    /** Gives up the transactions that have no answer yet, so that the node does not repeat them after the command has ended. */
+    void abandon() {
+        sent.forEach(batch -> batch.answer.cancel(false));
+    }
+
     long restored() {
         return restored;
     }
@@ -347,7 +352,12 @@ final class KeyRestorer {
             TxnResponse answer = batch.answer.get(Math.max(0, batch.sentNanos + ANSWER_NANOS - System.nanoTime()), TimeUnit.NANOSECONDS);
             lastAnswerNanos = System.nanoTime();
             settle(batch, answer);
+        } catch (InterruptedException stopped) {
+            batch.answer.cancel(false);
+            throw stopped;
         } catch (TimeoutException unknown) {
+            // The next attempt compares the keys again, so the node must not repeat this one.
+            batch.answer.cancel(false);
             retry(batch, Refusal.of(StatusCode.DEADLINE_EXCEEDED, "the cluster does not answer"));
         } catch (ExecutionException failed) {
             if (!(failed.getCause() instanceof RefusedException refused)) {

@@ -79,12 +79,17 @@ final class Restoration {
         if (options.namespace().isPresent() && interpreter.isEmpty()) {
             throw refusal(StatusCode.UNAVAILABLE, "a namespace can be restored only while the bundle kubernetes runs; 'bundles' shows its state");
         }
-        RestoreResult result = switch (request.source()) {
-            case RestoreRequest.Deleted deleted -> undelete(DeletedGroups.numbered(member.records.recorder().groups(), deleted.number()));
-            case RestoreRequest.PastTime past -> restore(past.prefix(), past.time());
-            case RestoreRequest.PastRevision past -> restore(past.prefix(), past.revision());
-            case RestoreRequest.Backup backup -> restore(backup);
-        };
+        RestoreResult result;
+        try {
+            result = switch (request.source()) {
+                case RestoreRequest.Deleted deleted -> undelete(DeletedGroups.numbered(member.records.recorder().groups(), deleted.number()));
+                case RestoreRequest.PastTime past -> restore(past.prefix(), past.time());
+                case RestoreRequest.PastRevision past -> restore(past.prefix(), past.revision());
+                case RestoreRequest.Backup backup -> restore(backup);
+            };
+        } finally {
+            restorer.abandon();
+        }
         if (!restorer.watched().isEmpty() && options.watch().isPositive()) {
             listener.onWatch(result, options.watch());
             TimeUnit.MILLISECONDS.sleep(options.watch().toMillis());

@@ -130,6 +130,11 @@ final class KeepAliveCall extends StreamCall<LeaseKeepAliveRequest> {
         }
 
         @Override
+        public boolean isWanted() {
+            return !hasEnded();
+        }
+
+        @Override
         public void run() {
             arrived = true;
             sendAnswered();

@@ -36,7 +36,8 @@ public final class AuthHandler extends Handler.Abstract {
     private static final String PATH = "/v2/auth/";
     private static final String CHANGE_METHODS = "GET,PUT,DELETE";
 
-    private final Accounts accounts;
+    private final V2Tree tree;
+    private final PasswordChecker passwordChecker;
     private final RequestAuthorizer requestAuthorizer;
     private final NodeHeaders node;
     private final RequestBodies bodies;
@@ -45,7 +46,8 @@ public final class AuthHandler extends Handler.Abstract {
     public AuthHandler(@Reference(target = Slot.TARGET) V2Tree tree, @Reference PasswordChecker passwordChecker, @Reference RequestAuthorizer requestAuthorizer,
                        @Reference NodeHeaders node, @Reference RequestBodies bodies) {
         this.bodies = bodies;
-        accounts = new Accounts(new AuthRecords(tree), passwordChecker);
+        this.tree = tree;
+        this.passwordChecker = passwordChecker;
         this.requestAuthorizer = requestAuthorizer;
         this.node = node;
     }
@@ -109,18 +111,19 @@ public final class AuthHandler extends Handler.Abstract {
     }
 
     private CompletableFuture<Answer> answerTo(Request request, String kind, String name) {
+        Accounts accounts = new Accounts(new AuthRecords(tree, new WaitingClient(request)), passwordChecker);
         try {
             return switch (kind) {
-                case "enable" -> enable(request.getMethod());
-                case "roles" -> role(request, name);
-                default -> user(request, name);
+                case "enable" -> enable(accounts, request.getMethod());
+                case "roles" -> role(accounts, request, name);
+                default -> user(accounts, request, name);
             };
         } catch (AuthRefusedException refused) {
             return CompletableFuture.failedFuture(refused);
         }
     }
 
-    private CompletableFuture<Answer> enable(String method) {
+    private static CompletableFuture<Answer> enable(Accounts accounts, String method) {
         return switch (method) {
             case "GET" -> accounts.isEnabled().thenApply(enabled -> Answer.of("{\"enabled\":" + enabled + "}"));
             case "PUT" -> accounts.enable().thenApply(done -> Answer.NOTHING);
@@ -128,7 +131,7 @@ public final class AuthHandler extends Handler.Abstract {
         };
     }
 
-    private CompletableFuture<Answer> role(Request request, String name) {
+    private CompletableFuture<Answer> role(Accounts accounts, Request request, String name) {
         return switch (request.getMethod()) {
             case "GET" -> name.isEmpty() ? accounts.roles().thenApply(all -> Answer.of(all.stream().map(V2Role::json)
                     .collect(Collectors.joining(",", "{\"roles\":[", "]}")))) : accounts.role(name).thenApply(role -> Answer.of(role.json()));
@@ -142,7 +145,7 @@ public final class AuthHandler extends Handler.Abstract {
         };
     }
 
-    private CompletableFuture<Answer> user(Request request, String name) {
+    private CompletableFuture<Answer> user(Accounts accounts, Request request, String name) {
         return switch (request.getMethod()) {
             case "GET" -> name.isEmpty() ? accounts.users().thenCombine(accounts.roles(), AuthHandler::users) : accounts.user(name)
                     .thenCombine(accounts.roles(), AuthHandler::user);

@@ -92,7 +92,7 @@ public final class KeysHandler extends Handler.Abstract implements Graceful {
         } else if (asked.isLocal()) {
             tree.read(asked.logged().getPath(), asked.depth(), answer);
         } else {
-            tree.propose(asked.forLog(), answer);
+            tree.propose(asked.forLog(), answer.wantedWhile(new WaitingClient(request)));
         }
     }
 

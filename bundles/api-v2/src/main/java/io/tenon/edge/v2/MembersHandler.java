@@ -163,12 +163,12 @@ public final class MembersHandler extends Handler.Abstract {
 
     private void add(Exchange exchange, List<String> urls) {
         cluster.memberAdd(MemberAddRequest.newBuilder().addAllPeerURLs(urls).build(), exchange.context(),
-                replyOf(exchange, "", added -> exchange.json(HttpStatus.CREATED_201, json(added.getMember()) + "\n")));
+                changeReply(exchange, "", added -> exchange.json(HttpStatus.CREATED_201, json(added.getMember()) + "\n")));
     }
 
     private void update(Exchange exchange, long id, List<String> urls) {
         cluster.memberUpdate(MemberUpdateRequest.newBuilder().setID(id).addAllPeerURLs(urls).build(), exchange.context(),
-                replyOf(exchange, MemberIds.hex(id), done -> noContent(exchange)));
+                changeReply(exchange, MemberIds.hex(id), done -> noContent(exchange)));
     }
 
     private void remove(Exchange exchange, long id) {
@@ -177,12 +177,16 @@ public final class MembersHandler extends Handler.Abstract {
             return;
         }
         cluster.memberRemove(MemberRemoveRequest.newBuilder().setID(id).build(), exchange.context(),
-                replyOf(exchange, MemberIds.hex(id), done -> noContent(exchange)));
+                changeReply(exchange, MemberIds.hex(id), done -> noContent(exchange)));
     }
 
     private static void noContent(Exchange exchange) {
         exchange.response.setStatus(HttpStatus.NO_CONTENT_204);
         exchange.callback.succeeded();
+    }
+
+    private static <T> Reply<T> changeReply(Exchange exchange, String id, Consumer<T> then) {
+        return replyOf(exchange, id, then).wantedWhile(new WaitingClient(exchange.request));
     }
 
     /** @param id of the member in the request */

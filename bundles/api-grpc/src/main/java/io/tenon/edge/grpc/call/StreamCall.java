@@ -34,7 +34,8 @@ public abstract class StreamCall<Q extends MessageLite> extends ServerCall.Liste
     private int absences;
     private boolean asked;
     private boolean headersSent;
-    private boolean ended;
+    /** Also read by the threads that work for the call. */
+    private volatile boolean ended;
 
     protected StreamCall(CallServices calls, Parser<Q> parser, ServerCall<InputStream, ResponseWriter> call, Metadata headers) {
         this.calls = calls;
@@ -96,6 +97,7 @@ public abstract class StreamCall<Q extends MessageLite> extends ServerCall.Liste
         return !headersSent || call.isReady();
     }
 
+    /** Thread-safe. */
     protected final boolean hasEnded() {
         return ended;
     }

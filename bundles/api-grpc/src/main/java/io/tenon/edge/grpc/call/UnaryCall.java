@@ -219,7 +219,9 @@ final class UnaryCall<Q extends MessageLite, A> extends ServerCall.Listener<Inpu
     }
 
     private void askAgain() {
-        if (attempts == MOST_ATTEMPTS) {
+        if (left) {
+            refuse(Refusals.REQUEST_CANCELED);
+        } else if (attempts == MOST_ATTEMPTS) {
             refuse(Refusals.REVISION_OF_AUTH_STORE_IS_OLD);
         } else {
             loopQueue.execute(this::ask);

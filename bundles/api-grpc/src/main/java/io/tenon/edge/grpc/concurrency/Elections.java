@@ -64,7 +64,7 @@ final class Elections {
                                         .thenApply(turn -> place))
                         .whenComplete((first, failure) -> {
                             if (failure != null && place.isToBeGivenUp()) {
-                                delete(node, leader);
+                                lockQueue.leave(leader.getKey(), leader.getRev());
                             }
                         })
                         .thenAccept(first -> answers.accept(CampaignResponse.newBuilder().setHeader(place.entered().getHeader()).setLeader(leader).build()));
@@ -93,7 +93,7 @@ final class Elections {
 
     private static CompletableFuture<TxnResponse> ifStillThere(NodeClient node, LeaderKey leader, RequestOp.Builder operation) {
         TxnRequest txn = TxnRequest.newBuilder().addCompare(LockQueue.isCreatedAt(leader.getKey(), leader.getRev())).addSuccess(operation).build();
-        return node.call("KV/Txn", txn, TxnResponse.parser());
+        return node.callUntilLeft("KV/Txn", txn, TxnResponse.parser());
     }
 
     private static StatusRuntimeException refusal(String text) {

@@ -43,7 +43,7 @@ final class Locks {
     }
 
     private static CompletableFuture<?> unlock(NodeClient node, UnlockRequest request, Consumer<MessageLite> answers) {
-        return node.call("KV/DeleteRange", DeleteRangeRequest.newBuilder().setKey(request.getKey()).build(), DeleteRangeResponse.parser())
+        return node.callUntilLeft("KV/DeleteRange", DeleteRangeRequest.newBuilder().setKey(request.getKey()).build(), DeleteRangeResponse.parser())
                 .thenAccept(deleted -> answers.accept(UnlockResponse.newBuilder().setHeader(deleted.getHeader()).build()));
     }
 }

@@ -38,7 +38,8 @@ final class NodeClient {
     private final Attributes identity;
     private final EventLoopQueue loopQueue;
     private final BooleanSupplier ready;
-    private final Set<OwnCall<?>> watches = new HashSet<>();
+    /** Watches, and the calls of {@link #callUntilLeft}. */
+    private final Set<OwnCall<?>> endWithClient = new HashSet<>();
     private boolean left;
 
     /** What tells who the client is: its token is in the headers, and the name in its certificate among the attributes. */
@@ -72,6 +73,24 @@ final class NodeClient {
         return answer;
     }
 
+    /** As {@link #call}, for a write that is the client's whole request: it is cancelled when the client leaves, and may have taken effect then. */
+    <A extends MessageLite> CompletableFuture<A> callUntilLeft(String method, MessageLite request, Parser<A> parser) {
+        if (left) {
+            return CompletableFuture.failedFuture(LEFT.asRuntimeException());
+        }
+        var answer = new CompletableFuture<A>();
+        var call = new OwnCall<>("etcdserverpb." + method, parser, answer::complete);
+        call.ended = status -> {
+            endWithClient.remove(call);
+            if (answer.completeExceptionally(status.asRuntimeException())) {
+                call.cancel();
+            }
+        };
+        endWithClient.add(call);
+        call.start(request);
+        return answer;
+    }
+
     /**
      * Watches until a response matches, or the client leaves. The last response may also say that history was compacted.
      *
@@ -91,9 +110,9 @@ final class NodeClient {
             }
         });
         call.ended = status -> found.completeExceptionally(status.asRuntimeException());
-        watches.add(call);
+        endWithClient.add(call);
         found.whenComplete((value, failure) -> {
-            watches.remove(call);
+            endWithClient.remove(call);
             call.cancel();
         });
         call.start(WatchRequest.newBuilder().setCreateRequest(create).build());
@@ -107,13 +126,13 @@ final class NodeClient {
 
     /** The client can take more again. */
     void ready() {
-        Set.copyOf(watches).forEach(OwnCall::ready);
+        Set.copyOf(endWithClient).forEach(OwnCall::ready);
     }
 
     /** The client has left: cancels all waiting calls. */
     void leave() {
         left = true;
-        Set.copyOf(watches).forEach(call -> call.ended.accept(LEFT));
+        Set.copyOf(endWithClient).forEach(call -> call.ended.accept(LEFT));
     }
 
     /** A call with one request. */

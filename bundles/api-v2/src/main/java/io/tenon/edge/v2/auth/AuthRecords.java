@@ -11,6 +11,7 @@ import io.tenon.wire.etcdserverpb.Request;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -24,9 +25,16 @@ public final class AuthRecords {
     private static final String SPACE = "/2";
 
     private final V2Tree tree;
+    private final BooleanSupplier clientWaits;
 
     public AuthRecords(V2Tree tree) {
+        this(tree, () -> true);
+    }
+
+    /** The records for one request, whose entries are proposed only while its client waits. */
+    public AuthRecords(V2Tree tree, BooleanSupplier clientWaits) {
         this.tree = tree;
+        this.clientWaits = clientWaits;
     }
 
     /** Reads a record in this member's tree. */
@@ -96,7 +104,7 @@ public final class AuthRecords {
     }
 
     private CompletableFuture<V2Result> proposed(Request.Builder request) {
-        return asked(reply -> tree.propose(request.build(), reply));
+        return asked(reply -> tree.propose(request.build(), reply.wantedWhile(clientWaits)));
     }
 
     /** @param question sends a request to the tree */
