@@ -137,6 +137,7 @@
           </environmentVariables>
           <systemPropertyVariables>
             <tenon.image>${project.basedir}/../../target/tenon</tenon.image>
+            <tenon.programs>${test.programs}</tenon.programs>
             <tenon.template>${project.basedir}/../../template/target/storage-example-1.0.0.jar</tenon.template>
           </systemPropertyVariables>
         </configuration>

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.tenon.http.ChunkJoiner;
 import io.tenon.listener.port.ClientPortException;
 import java.io.EOFException;
 import java.io.IOException;
@@ -39,12 +40,25 @@ class ChunkFlushHandlerTest {
                 return true;
             }
         });
+        ports.http().addHandler("/joined", () -> new Handler.Abstract() {
+            @Override
+            public boolean handle(Request request, Response response, Callback callback) {
+                Runnable end = () -> response.write(false, bytes("z"), Callback.from(() -> response.write(true, bytes(""), callback)));
+                writeJoined(response, () -> writeJoined(response, end));
+                return true;
+            }
+        });
         ports.open();
     }
 
     @AfterEach
     void close() {
         ports.close();
+    }
+
+    private static void writeJoined(Response response, Runnable then) {
+        ChunkJoiner.of(response).ifPresent(joiner -> joiner.joinNext(27));
+        response.write(false, bytes("a"), Callback.from(() -> response.write(false, bytes("b".repeat(26)), Callback.from(then))));
     }
 
     private static ByteBuffer bytes(String text) {
@@ -79,6 +93,17 @@ class ChunkFlushHandlerTest {
                 assertEquals("3\r\none\r\n", readThrough(socket, "one\r\n"));
                 next.poll(10, TimeUnit.SECONDS).run();
                 assertEquals("3\r\ntwo\r\n0\r\n\r\n", readThrough(socket, "0\r\n\r\n"));
+            }
+        }
+    }
+
+    @Test
+    void joinedWritesAreOneChunk() throws Exception {
+        String request = "GET /joined HTTP/1.1\r\nHost: x\r\n\r\n";
+        try (Socket socket = ask(request + request)) {
+            for (int answer = 0; answer < 2; answer++) {
+                assertTrue(readThrough(socket, "\r\n\r\n").startsWith("HTTP/1.1 200"));
+                assertEquals(("1b\r\na" + "b".repeat(26) + "\r\n").repeat(2) + "1\r\nz\r\n0\r\n\r\n", readThrough(socket, "0\r\n\r\n"));
             }
         }
     }

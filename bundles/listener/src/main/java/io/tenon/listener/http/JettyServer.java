@@ -7,7 +7,6 @@ import io.tenon.http.JettySetup;
 import io.tenon.http.LargeHeads;
 import io.tenon.http.SlowHeads;
 import io.tenon.listener.port.ListenAddress;
-import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -168,51 +167,6 @@ record JettyServer(Server server, NettyConnector connector, DrainingHandler requ
         private static boolean isProbe(String path) {
             int end = path.indexOf('/', 1);
             return PROBES.contains(path.substring(Math.min(1, path.length()), end < 0 ? path.length() : end));
-        }
-    }
-
-    /**
-     * Ends each piece of a chunked answer at once. Jetty writes the end of a chunk together with the next one, which may come hours later. Clients such as
-     * Python's deliver a chunk only when it has ended: Patroni would not learn of a lost leader until something else happens.
-     */
-    private static final class ChunkFlushHandler extends Handler.Wrapper {
-
-        ChunkFlushHandler(Handler next) {
-            super(next);
-        }
-
-        @Override
-        public boolean handle(Request request, Response response, Callback callback) throws Exception {
-            boolean chunks = request.getConnectionMetaData().getHttpVersion() == HttpVersion.HTTP_1_1 && !HttpMethod.HEAD.is(request.getMethod())
-                    && request.getConnectionMetaData().getConnection().getEndPoint() instanceof NettyEndPoint;
-            return super.handle(request, chunks ? new Prompt(request, response) : response, callback);
-        }
-
-        private static final class Prompt extends Response.Wrapper {
-            private final NettyEndPoint endPoint;
-            private boolean chunked;
-
-            Prompt(Request request, Response response) {
-                super(request, response);
-                endPoint = (NettyEndPoint) request.getConnectionMetaData().getConnection().getEndPoint();
-            }
-
-            @Override
-            public void write(boolean last, ByteBuffer content, Callback callback) {
-                if (!isCommitted() && !last && getStatus() != HttpStatus.SWITCHING_PROTOCOLS_101 && !getHeaders().contains(HttpHeader.CONTENT_LENGTH)) {
-                    // Otherwise Jetty decides on chunks, and does not tell how.
-                    getHeaders().put(HttpHeader.TRANSFER_ENCODING, "chunked");
-                    chunked = true;
-                }
-                boolean piece = chunked && !last && content != null && content.hasRemaining();
-                super.write(last, content, !piece ? callback : new Callback.Nested(callback) {
-                    @Override
-                    public void succeeded() {
-                        endPoint.endChunk();
-                        super.succeeded();
-                    }
-                });
-            }
         }
     }
 }

@@ -12,6 +12,7 @@ import io.tenon.http.SlowHeads;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.TimeUnit;
@@ -40,8 +41,8 @@ final class NettyEndPoint extends AbstractEndPoint {
     /** Data that Jetty has not read yet; guarded by itself, as is {@link #inputEnded}. */
     private final Deque<ByteBuf> received = new ArrayDeque<>();
     private boolean inputEnded;
-    /** Bytes that Jetty is going to write but that {@link #endChunk} has already written. */
-    private volatile int chunkEndBytes;
+    /** Bytes of chunk framing that Jetty is going to write, and that are not sent: see {@link #endChunk} and {@link #continueChunk}. */
+    private volatile int skippedBytes;
     /** True if the client has ended its output. Used only on the event loop. */
     private boolean clientEnded;
     /** True if everything is sent, and the client gets time to read it. Used only on the event loop. */
@@ -188,7 +189,7 @@ final class NettyEndPoint extends AbstractEndPoint {
         if (isOutputShutdown() || !channel.isActive()) {
             throw new EofException("the client has closed the connection");
         }
-        skipChunkEnd(buffers);
+        skipFraming(buffers);
         long remaining = BufferUtil.remaining(buffers);
         if (remaining == 0) {
             return true;
@@ -204,15 +205,30 @@ final class NettyEndPoint extends AbstractEndPoint {
 
     /** Ends the last chunk now; Jetty would do so only with its next write. Called by one thread at a time. */
     void endChunk() {
-        chunkEndBytes = CHUNK_END.length;
+        skippedBytes = CHUNK_END.length;
         channel.writeAndFlush(Unpooled.wrappedBuffer(CHUNK_END));
     }
 
-    private void skipChunkEnd(ByteBuffer... buffers) {
+    /** Begins a chunk that several writes fill; the first of them has this many bytes. Called after the head of the response was written. */
+    void beginChunk(long sizeBytes, int firstBytes) {
+        channel.write(Unpooled.wrappedBuffer(chunkHead(sizeBytes)));
+        skippedBytes += chunkHead(firstBytes).length;
+    }
+
+    /** Adds the next write, of this many bytes, to the open chunk: Jetty's end of the previous write and its head of the next one are left out. */
+    void continueChunk(int nextBytes) {
+        skippedBytes = CHUNK_END.length + chunkHead(nextBytes).length;
+    }
+
+    private static byte[] chunkHead(long sizeBytes) {
+        return (Long.toHexString(sizeBytes) + "\r\n").getBytes(StandardCharsets.US_ASCII);
+    }
+
+    private void skipFraming(ByteBuffer... buffers) {
         for (ByteBuffer buffer : buffers) {
-            int step = Math.min(chunkEndBytes, buffer.remaining());
+            int step = Math.min(skippedBytes, buffer.remaining());
             buffer.position(buffer.position() + step);
-            chunkEndBytes -= step;
+            skippedBytes -= step;
         }
     }
 

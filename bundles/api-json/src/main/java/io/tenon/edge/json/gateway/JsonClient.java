@@ -4,6 +4,7 @@ import io.grpc.Status;
 import io.netty.channel.Channel;
 import io.tenon.edge.json.gateway.JsonClient.ResponseSink;
 import io.tenon.edge.json.proto.JsonBuffer;
+import io.tenon.http.ChunkJoiner;
 import io.tenon.http.RequestExecutor;
 import java.util.function.Consumer;
 import org.eclipse.jetty.http.HttpHeader;
@@ -77,6 +78,13 @@ record JsonClient(RequestSource requests, ResponseSink responseSink, RequestExec
         /** The separator after each message of a stream. */
         String messageEnd();
 
+        /**
+         * Announces the size of the next message, so that it becomes one chunk or frame.
+         *
+         * @return false if that needs the whole message in one write
+         */
+        boolean joinNext(long sizeBytes);
+
         /** Writes a part of a message. */
         void write(JsonBuffer text, Place place, Callback written);
 
@@ -96,12 +104,18 @@ record JsonClient(RequestSource requests, ResponseSink responseSink, RequestExec
         void failed(Throwable cause);
     }
 
-    /** Writes to an HTTP response; a stream has one line per message. */
+    /** Writes to an HTTP response; a stream has one line per message, which over HTTP/1.1 is one chunk. */
     record HttpResponseSink(Response response, Callback callback) implements ResponseSink {
 
         @Override
         public String messageEnd() {
             return "\n";
+        }
+
+        @Override
+        public boolean joinNext(long sizeBytes) {
+            ChunkJoiner.of(response).ifPresent(joiner -> joiner.joinNext(sizeBytes));
+            return true;
         }
 
         @Override

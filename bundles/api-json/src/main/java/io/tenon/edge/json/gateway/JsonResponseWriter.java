@@ -6,6 +6,8 @@ import io.tenon.edge.json.gateway.JsonClient.ResponseSink;
 import io.tenon.edge.json.proto.JsonBuffer;
 import io.tenon.edge.json.proto.ProtoToJson;
 import io.tenon.grpc.call.MessagePieces;
+import java.io.ByteArrayInputStream;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -22,6 +24,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Converts a method's answer to JSON, at the client's pace. The call's event loop hands over encoded messages, whole or in pieces. The port's HTTP threads
  * write them, one piece at a time. So memory holds only what the method has handed over and the client has not read, however long the answer is.
+ *
+ * <p>Each message of a stream is one HTTP chunk or WebSocket frame, as in etcd: clients such as etcd3gw parse each chunk by itself. A chunk begins with its
+ * size, so a message of several pieces is converted twice, first only to measure it.
  */
 final class JsonResponseWriter extends IteratingCallback implements MessagePieces {
     private static final Logger LOG = LoggerFactory.getLogger(JsonResponseWriter.class);
@@ -29,6 +34,10 @@ final class JsonResponseWriter extends IteratingCallback implements MessagePiece
     private static final int MOST_WAITING_BYTES = 64 << 10;
     /** Encoded bytes that are converted at once. */
     private static final int PIECE_BYTES = 32 << 10;
+    /** A longer WebSocket message is sent in fragments. */
+    static final int MAX_FRAME_BYTES = 16 << 20;
+    private static final String RESULT_BEGIN = "{\"result\":";
+    private static final String RESULT_END = "}";
 
     /** A step of the answer. */
     private sealed interface Part {
@@ -75,6 +84,10 @@ final class JsonResponseWriter extends IteratingCallback implements MessagePiece
     private final List<Part.Content> taken = new ArrayList<>();
     /** Read so far of the current content. */
     private int readBytes;
+    /** The current content, if it was read to measure it. */
+    private Optional<InputStream> measured = Optional.empty();
+    /** The memory that {@link #text} has taken to collect a whole message; 0 if the message is written in pieces. */
+    private int collectedBytes;
     private boolean begun;
     private boolean ended;
 
@@ -188,28 +201,45 @@ final class JsonResponseWriter extends IteratingCallback implements MessagePiece
     private void begin(ProtoToJson writer) {
         message = Optional.of(writer);
         if (!route.answersOnce()) {
-            text.ascii("{\"result\":");
+            text.ascii(RESULT_BEGIN);
         }
     }
 
     private void take(Part.Content content) throws IOException {
-        byte[] piece = content.bytes.readNBytes(Math.min(PIECE_BYTES, content.sizeBytes - readBytes));
+        if (readBytes == 0 && content.sizeBytes > PIECE_BYTES && !route.answersOnce()) {
+            announce(content);
+        }
+        byte[] piece = measured.orElse(content.bytes).readNBytes(Math.min(PIECE_BYTES, content.sizeBytes - readBytes));
         readBytes += piece.length;
         ProtoToJson writer = message.orElseThrow();
         writer.write(piece, piece.length, text);
         if (readBytes == content.sizeBytes) {
             readBytes = 0;
+            measured = Optional.empty();
             parts.remove();
             taken.add(content);
         }
         if (writer.isComplete() && !route.answersOnce()) {
-            text.ascii("}" + responseSink.messageEnd());
+            text.ascii(RESULT_END + responseSink.messageEnd());
+        }
+    }
+
+    /** Tells the sink the size of a stream's message, which is always one content. Without memory for a whole frame, a WebSocket gets fragments. */
+    private void announce(Part.Content content) throws IOException {
+        byte[] encoded = new byte[content.sizeBytes];
+        new DataInputStream(content.bytes).readFully(encoded);
+        measured = Optional.of(new ByteArrayInputStream(encoded));
+        long sizeBytes = text.size() + ProtoToJson.sizeBytes(route.method().getOutputType(), encoded) + (RESULT_END + responseSink.messageEnd()).length();
+        if (!responseSink.joinNext(sizeBytes) && sizeBytes <= MAX_FRAME_BYTES && memory.takeSpare((int) sizeBytes)) {
+            collectedBytes = (int) sizeBytes;
+            text = new JsonBuffer(collectedBytes);
+            text.ascii(RESULT_BEGIN);
         }
     }
 
     /** Messages of a stream are sent at once. A single message waits for the end, which decides on the response's status. */
     private boolean isDue() {
-        return text.size() >= PIECE_BYTES || !route.answersOnce() && isMessageWhole();
+        return text.size() >= PIECE_BYTES && collectedBytes == 0 || !route.answersOnce() && isMessageWhole();
     }
 
     private boolean isMessageWhole() {
@@ -246,6 +276,10 @@ final class JsonResponseWriter extends IteratingCallback implements MessagePiece
     private void release() {
         boolean full = !isReady();
         memory.clientTakes();
+        if (collectedBytes > 0) {
+            memory.giveBack(collectedBytes);
+            collectedBytes = 0;
+        }
         for (Part.Content content : taken) {
             waitingBytes.addAndGet(-content.sizeBytes);
             memory.giveBack(content.countedBytes);

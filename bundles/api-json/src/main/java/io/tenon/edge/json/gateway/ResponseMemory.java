@@ -16,11 +16,14 @@ final class ResponseMemory {
 
     private final LongSupplier nanoTime;
     private final AtomicLong freeBytes;
+    /** Stays free of {@link Share#takeSpare}. */
+    private final long reservedBytes;
     private final Set<Share> shares = ConcurrentHashMap.newKeySet();
 
     ResponseMemory(long bytes, LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
         freeBytes = new AtomicLong(bytes);
+        reservedBytes = bytes / 2;
     }
 
     /** @param cutOff aborts the answer, which soon closes its share */
@@ -64,6 +67,16 @@ final class ResponseMemory {
             }
             heldBytes.addAndGet(bytes);
             shares.add(this);
+            return true;
+        }
+
+        /** Takes memory that an answer can do without; false if less than half of all memory would stay free. It disconnects no client. */
+        boolean takeSpare(int bytes) {
+            if (freeBytes.addAndGet(-bytes) < reservedBytes) {
+                freeBytes.addAndGet(bytes);
+                return false;
+            }
+            heldBytes.addAndGet(bytes);
             return true;
         }
 

@@ -50,9 +50,13 @@ final class WebSocketCalls implements AutoCloseable {
     /** False if the WebSocket handshake is malformed. */
     boolean open(Route route, Request request, JsonClient.HttpResponseSink outlet) {
         long idleMillis = request.getConnectionMetaData().getConnection().getEndPoint().getIdleTimeout();
-        Configuration.Customizer asBefore = settings -> settings.setIdleTimeout(Duration.ofMillis(idleMillis));
+        Configuration.Customizer customizer = settings -> {
+            settings.setIdleTimeout(Duration.ofMillis(idleMillis));
+            // A client's frame still arrives in pieces of Jetty's input buffer.
+            settings.setMaxFrameSize(JsonResponseWriter.MAX_FRAME_BYTES);
+        };
         return handshaker.upgradeRequest((asked, answer, callback) -> accept(route, asked, answer), request, outlet.response(), outlet.callback(), components,
-                asBefore);
+                customizer);
     }
 
     private WebSocketCall accept(Route route, ServerUpgradeRequest request, ServerUpgradeResponse response) {
@@ -213,6 +217,12 @@ final class WebSocketCalls implements AutoCloseable {
         @Override
         public String messageEnd() {
             return "";
+        }
+
+        /** A frame cannot be written in pieces, because the answer to a ping may come between them. */
+        @Override
+        public boolean joinNext(long sizeBytes) {
+            return false;
         }
 
         @Override

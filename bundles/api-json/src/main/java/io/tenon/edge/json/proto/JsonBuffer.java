@@ -11,7 +11,12 @@ public final class JsonBuffer extends ByteArrayOutputStream {
     private static final byte[] HEX = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
 
     public JsonBuffer() {
-        super(FIRST_BYTES);
+        this(FIRST_BYTES);
+    }
+
+    /** A buffer that takes this many bytes without growing. */
+    public JsonBuffer(int capacityBytes) {
+        super(capacityBytes);
     }
 
     /** Text that needs no escapes. */

@@ -7,6 +7,7 @@ import com.google.protobuf.WireFormat;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.Optional;
 
@@ -20,6 +21,7 @@ public final class ProtoToJson {
     /** Three bytes become four letters of base64. */
     private static final int GROUP = 3;
     private static final int VARINT_BITS = 7;
+    private static final int MEASURED_PIECE_BYTES = 32 << 10;
 
     private enum State { TAG, NUMBER, LENGTH, BYTES, TEXT, SKIPPED }
 
@@ -56,6 +58,22 @@ public final class ProtoToJson {
     /** @param sizeBytes of the encoded message */
     public ProtoToJson(Descriptor type, long sizeBytes) {
         levels.push(new Level(type, sizeBytes));
+    }
+
+    /** The length of a message's JSON. It converts the message piece by piece, and keeps none of the text. */
+    public static long sizeBytes(Descriptor type, byte[] encoded) {
+        var writer = new ProtoToJson(type, encoded.length);
+        var text = new JsonBuffer();
+        long sizeBytes = 0;
+        int at = 0;
+        do {
+            byte[] piece = Arrays.copyOfRange(encoded, at, at + Math.min(MEASURED_PIECE_BYTES, encoded.length - at));
+            text.reset();
+            writer.write(piece, piece.length, text);
+            sizeBytes += text.size();
+            at += piece.length;
+        } while (at < encoded.length);
+        return sizeBytes;
     }
 
     /** True if the whole message was written. */

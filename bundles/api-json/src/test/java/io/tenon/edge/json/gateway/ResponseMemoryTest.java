@@ -43,6 +43,17 @@ class ResponseMemoryTest {
     }
 
     @Test
+    void spareMemoryLeavesHalfForMessages() {
+        ResponseMemory.Share frames = share("frames");
+        assertTrue(frames.take(10) && frames.takeSpare(40));
+        pass(2 * ResponseMemory.PATIENCE_NANOS);
+        assertFalse(share("other").takeSpare(1));
+        assertEquals(List.of(), cut);
+        frames.close();
+        assertTrue(share("other").take(100));
+    }
+
+    @Test
     void idleClientIsNotStalledByItsFirstMessage() {
         ResponseMemory.Share idle = share("idle");
         pass(2 * ResponseMemory.PATIENCE_NANOS);
