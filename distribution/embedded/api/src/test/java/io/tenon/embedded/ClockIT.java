@@ -79,7 +79,7 @@ class ClockIT {
         long lease = client.putFor("a", 60);
         etcd.clock().advance(Duration.ofSeconds(50));
         assertEquals(9, client.ttl(lease));
-        client.renew(lease);
+        TextClient.renewOnce(etcd.endpoint(), lease);
         etcd.clock().advance(Duration.ofSeconds(50));
         assertEquals(9, client.ttl(lease));
     }
@@ -90,7 +90,7 @@ class ClockIT {
         client.putFor("left", 70);
         BlockingQueue<String> events = client.watchAfter(client.put("last"));
         etcd.clock().advance(Duration.ofSeconds(50));
-        client.renew(renewed);
+        TextClient.renewOnce(etcd.endpoint(), renewed);
         etcd.clock().advance(Duration.ofHours(1));
         assertEquals(List.of("DELETE left", "DELETE renewed"), TextClient.take(events, 2));
     }

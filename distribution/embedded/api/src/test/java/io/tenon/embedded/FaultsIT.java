@@ -42,7 +42,7 @@ class FaultsIT {
         TenonMember leader = etcd.leader();
         try (var client = new TextClient(next(etcd, leader).endpoint())) {
             long lease = client.putFor("a", 60);
-            client.renew(lease);
+            TextClient.renewOnce(next(etcd, leader).endpoint(), lease);
             leader.kill();
             assertFalse(leader.isRunning());
             etcd.clock().advance(Duration.ofSeconds(59));

@@ -1,6 +1,7 @@
 package io.tenon.embedded;
 
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
@@ -10,6 +11,10 @@ import io.etcd.jetcd.options.LeaseOption;
 import io.etcd.jetcd.options.PutOption;
 import io.etcd.jetcd.options.WatchOption;
 import io.tenon.servers.Await;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -61,8 +66,19 @@ final class TextClient implements AutoCloseable {
         return await(jetcd.getLeaseClient().timeToLive(lease, LeaseOption.DEFAULT)).getTTL();
     }
 
+    /** jetcd sends a second renewal after this has returned, which may arrive after the clock was advanced. See {@link #renewOnce}. */
     void renew(long lease) {
         await(jetcd.getLeaseClient().keepAliveOnce(lease));
+    }
+
+    /** Sends exactly one renewal, by the JSON API. */
+    static void renewOnce(String endpoint, long lease) {
+        HttpRequest request = HttpRequest.newBuilder(URI.create(endpoint + "/v3/lease/keepalive")).version(HttpClient.Version.HTTP_1_1)
+                .POST(HttpRequest.BodyPublishers.ofString("{\"ID\": \"" + lease + "\"}")).build();
+        try (HttpClient http = HttpClient.newHttpClient()) {
+            String answer = await(http.sendAsync(request, HttpResponse.BodyHandlers.ofString())).body();
+            assertTrue(answer.contains("\"TTL\""), answer);
+        }
     }
 
     List<String> keys() {
