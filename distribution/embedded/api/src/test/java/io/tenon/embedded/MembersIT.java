@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.maintenance.StatusResponse;
+import io.etcd.jetcd.options.WatchOption;
 import io.tenon.servers.Await;
 import java.io.IOException;
 import java.net.URI;
@@ -147,16 +148,31 @@ class MembersIT {
         }
     }
 
+    /** On a busy machine the put may end before the stop begins. That shows nothing, so the test then begins again. */
     @Test
     void stopAnswersAWriteThatHasBegun() {
-        TenonMember follower = etcd.member(etcd.leader().number() % 3 + 1);
+        Await.until("a put that is open when the stop begins", () -> {
+            etcd.reset();
+            return stopDuringAPut(etcd.member(etcd.leader().number() % 3 + 1));
+        });
+    }
+
+    /** The put has to succeed. Returns whether it was still open when the stop ended the streams of clients, which is its first step. */
+    private static boolean stopDuringAPut(TenonMember follower) {
         try (var client = new TextClient(Client.builder().endpoints(follower.endpoint()).retryMaxAttempts(0))) {
-            client.put("a");
-            etcd.members().forEach(member -> member.slowDisk(Duration.ofMillis(400)));
+            var created = new CompletableFuture<Object>();
+            var streamEnded = new CompletableFuture<Throwable>();
+            client.jetcd.getWatchClient().watch(TextClient.bytes("other"), WatchOption.builder().withCreateNotify(true).build(), created::complete,
+                    streamEnded::complete);
+            TextClient.await(created);
+            // Longer than the second that a stop gives any open connection.
+            etcd.members().forEach(member -> member.slowDisk(Duration.ofSeconds(2)));
             CompletableFuture<Long> put = client.beginPut("b");
+            CompletableFuture<Boolean> wasOpen = streamEnded.thenApply(_ -> !put.isDone());
             Await.until("the proposal", () -> put.isDone() || metrics(follower).lines().anyMatch(line -> line.matches("etcd_server_proposals_pending 1.*")));
             follower.stop();
             TextClient.await(put);
+            return TextClient.await(wasOpen);
         }
     }
 
