@@ -9,6 +9,7 @@ import io.tenon.runtime.member.bootstrap.FirstStart;
 import io.tenon.runtime.member.bootstrap.ManagedStart;
 import io.tenon.runtime.member.bootstrap.StartRefusedException;
 import io.tenon.runtime.member.consensus.ElectionOptions;
+import io.tenon.runtime.member.seat.DeployedProviders;
 import io.tenon.runtime.member.snapshot.EtcdDatabaseFiles;
 import io.tenon.spi.consensus.ConsensusProvider;
 import io.tenon.spi.discovery.ClusterDiscovery;
@@ -32,7 +33,7 @@ final class StartGate {
     private static final long PEERS_AWAITED_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final Node node;
-    private final ProviderTracker providerTracker;
+    private final DeployedProviders providerTracker;
     private final Inputs known;
     private final LifecycleExecutor thread;
     private final LifecycleExecutor.Step again;
@@ -44,7 +45,7 @@ final class StartGate {
     }
 
     /** @param again run when a waiting time is over */
-    StartGate(Node node, ProviderTracker providerTracker, Inputs known, LifecycleExecutor thread, LifecycleExecutor.Step again) {
+    StartGate(Node node, DeployedProviders providerTracker, Inputs known, LifecycleExecutor thread, LifecycleExecutor.Step again) {
         this.node = node;
         this.providerTracker = providerTracker;
         this.known = known;
