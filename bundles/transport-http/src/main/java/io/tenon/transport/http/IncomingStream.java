@@ -25,7 +25,6 @@ import org.slf4j.LoggerFactory;
  * delivers, so there is no handover between threads.
  */
 final class IncomingStream {
-    private static final long REDIAL_MILLIS = 100;
     /** Two peers whose streams break at once would otherwise hasten each other without a pause. */
     private static final long MIN_REDIAL_MILLIS = 5;
     private static final int OK = 200;
@@ -92,7 +91,8 @@ final class IncomingStream {
 
     /** False if the stream is closed. */
     private boolean awaitNextAttempt() throws InterruptedException {
-        if (!closed.await(MIN_REDIAL_MILLIS, TimeUnit.MILLISECONDS) && retry.tryAcquire(REDIAL_MILLIS - MIN_REDIAL_MILLIS, TimeUnit.MILLISECONDS)) {
+        long restMillis = parts.peerDialer().redialInterval().toMillis() - MIN_REDIAL_MILLIS;
+        if (!closed.await(MIN_REDIAL_MILLIS, TimeUnit.MILLISECONDS) && retry.tryAcquire(restMillis, TimeUnit.MILLISECONDS)) {
             retry.drainPermits();
         }
         return !isClosed();

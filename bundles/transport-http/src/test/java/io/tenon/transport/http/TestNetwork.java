@@ -80,12 +80,24 @@ final class TestNetwork implements PeerNetwork {
     }
 
     Member start(long member, PeerInbox inbox, NodeControl node, FakePeerBook book) {
-        LocalMember self = new LocalMember(member, CLUSTER);
-        HttpCalls calls = HttpCalls.of(tls, CONNECT_LIMIT);
+        return start(kernel(member, inbox, node, book), book, new PeerDialer(tls, CONNECT_LIMIT));
+    }
+
+    Member start(long member, PeerInbox inbox, PeerDialer dialer) {
+        FakePeerBook book = new FakePeerBook(addresses().toArray(PeerAddress[]::new));
+        return start(kernel(member, inbox, FailingNodeControl.INSTANCE, book), book, dialer);
+    }
+
+    private static HttpTransport.Kernel kernel(long member, PeerInbox inbox, NodeControl node, FakePeerBook book) {
         RequestMemory memory = new RequestMemory(32 << 20, RequestMemory.STALL_TIME, System::nanoTime);
-        HttpTransport transport = new HttpTransport(new HttpTransport.Kernel(self, inbox, book, node, memory),
-                new Identity(self, Compat.V3_5, urls.get(member).toString()), new PeerDialer(tls, CONNECT_LIMIT), calls,
-                new PeerPort.ListenUrls(List.of(urls.get(member)), new SocketChoice(false)));
+        return new HttpTransport.Kernel(new LocalMember(member, CLUSTER), inbox, book, node, memory);
+    }
+
+    private Member start(HttpTransport.Kernel kernel, FakePeerBook book, PeerDialer dialer) {
+        URI url = urls.get(kernel.self().memberId());
+        HttpCalls calls = HttpCalls.of(tls, CONNECT_LIMIT);
+        HttpTransport transport = new HttpTransport(kernel, new Identity(kernel.self(), Compat.V3_5, url.toString()), dialer, calls,
+                new PeerPort.ListenUrls(List.of(url), new SocketChoice(false)));
         return new Member(transport, calls, book);
     }
 

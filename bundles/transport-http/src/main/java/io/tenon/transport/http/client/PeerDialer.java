@@ -35,15 +35,21 @@ import org.slf4j.LoggerFactory;
 /**
  * Opens connections to peers. Thread-safe.
  *
- * @param timeouts of the streams between members
+ * @param timeouts       of the streams between members
+ * @param redialInterval between two attempts to open a stream, unless the peer shows earlier that it is back
  */
-public record PeerDialer(Tls tls, Duration connectLimit, PeerTimeouts timeouts) {
+public record PeerDialer(Tls tls, Duration connectLimit, PeerTimeouts timeouts, Duration redialInterval) {
+    private static final Duration REDIAL_INTERVAL = Duration.ofMillis(100);
     private static final Logger LOG = LoggerFactory.getLogger(PeerDialer.class);
     private static final int KEEPALIVE_SECONDS = 30;
     private static final int KEEPALIVE_PROBE_SECONDS = 10;
     private static final int KEEPALIVE_PROBES = 3;
     /** The name of a peer whose URL is a path alone. */
     private static final UrlAddress THIS_MACHINE = new UrlAddress("localhost", 0);
+
+    public PeerDialer(Tls tls, Duration connectLimit, PeerTimeouts timeouts) {
+        this(tls, connectLimit, timeouts, REDIAL_INTERVAL);
+    }
 
     public PeerDialer(Tls tls, Duration connectLimit) {
         this(tls, connectLimit, PeerTimeouts.of(Map.of()));
