@@ -18,6 +18,7 @@ import io.tenon.backup.archive.Timeline;
 import io.tenon.spi.backup.BackupTargetProvider;
 import io.tenon.spi.history.HistoryArchive;
 import io.tenon.spi.history.HistoryKeeper;
+import io.tenon.spi.storage.session.DiskSpace;
 import io.tenon.wire.mvccpb.KeyValue;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -58,7 +59,8 @@ public final class BackupService implements Backups, HistoryArchive, HistoryKeep
     public BackupService(@Reference NodeConfig config, @Reference SnapshotSchedule schedule, @Reference(target = Slot.TARGET) ChangeFeed feed,
                          @Reference(target = Slot.TARGET) Proposals proposals, @Reference(target = Slot.TARGET) KeyValues keys) {
         this.schedule = schedule;
-        continuous = BackupSettings.of(config).map(settings -> new ContinuousBackup(settings, new MemberState(feed, proposals, keys, config.dataDirectory()),
+        MemberState.DataDisk disk = () -> DiskSpace.of(config.dataDirectory()).usableBytes();
+        continuous = BackupSettings.of(config).map(settings -> new ContinuousBackup(settings, new MemberState(feed, proposals, keys, disk),
                 () -> providers));
     }
 

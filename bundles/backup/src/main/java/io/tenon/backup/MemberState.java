@@ -18,11 +18,9 @@ import io.tenon.backup.archive.BackupFile;
 import io.tenon.backup.archive.FileUpload;
 import io.tenon.backup.archive.KeyRows;
 import io.tenon.backup.archive.StateHash;
-import io.tenon.spi.storage.session.DiskSpace;
 import io.tenon.wire.etcdserverpb.RangeRequest;
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.nio.file.Path;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -32,17 +30,22 @@ final class MemberState {
     private final ChangeFeed feed;
     private final Proposals proposals;
     private final KeyValues keys;
-    private final Path dataDirectory;
+    private final DataDisk disk;
 
     /** A state of the member, and its hash. */
     record Hashed(BackupFile.State state, StateHash hash) {
     }
 
-    MemberState(ChangeFeed feed, Proposals proposals, KeyValues keys, Path dataDirectory) {
+    /** The disk of the data directory. */
+    interface DataDisk {
+        long usableBytes() throws IOException;
+    }
+
+    MemberState(ChangeFeed feed, Proposals proposals, KeyValues keys, DataDisk disk) {
         this.feed = feed;
         this.proposals = proposals;
         this.keys = keys;
-        this.dataDirectory = dataDirectory;
+        this.disk = disk;
     }
 
     ChangeFeed feed() {
@@ -120,11 +123,11 @@ final class MemberState {
      * @param progress gets the bytes so far
      */
     FileUpload.Watcher diskGuard(LongConsumer progress) throws IOException {
-        long freeBytes = DiskSpace.of(dataDirectory).usableBytes();
+        long freeBytes = disk.usableBytes();
         return sentBytes -> {
             progress.accept(sentBytes);
-            if (DiskSpace.of(dataDirectory).usableBytes() < freeBytes / 2) {
-                throw new IOException("the target is too slow: half of the free space in " + dataDirectory + " was used during the upload");
+            if (disk.usableBytes() < freeBytes / 2) {
+                throw new IOException("the target is too slow: half of the free space in the data directory was used during the upload");
             }
         };
     }

@@ -25,7 +25,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** A history of random entries, with the state after each. The same seed gives the same history. */
-final class ModelCluster {
+public final class ModelCluster {
+    public static final long TERM = 2;
+    public static final long MEMBER_ID = 7;
     static final long FIRST_MILLIS = 1_700_000_000_000L;
 
     private final List<ChangeFeed.Entry> entries = new ArrayList<>();
@@ -36,16 +38,16 @@ final class ModelCluster {
     private long revision = 1;
 
     /** The entries have the indexes from 1 to {@code count}, and are a second apart. */
-    ModelCluster(long seed, int count, int maxValueBytes) {
+    public ModelCluster(long seed, int count, int maxValueBytes) {
         random = new Random(seed);
         this.maxValueBytes = maxValueBytes;
         for (int index = 1; index <= count; index++) {
             List<ChangeFeed.Row> rows = nextRows(index);
-            entries.add(new ChangeFeed.Entry(index, 2, revision, millis(index), rows));
+            entries.add(new ChangeFeed.Entry(index, TERM, revision, millis(index), rows));
         }
     }
 
-    static long millis(long index) {
+    public static long millis(long index) {
         return FIRST_MILLIS + 1_000 * index;
     }
 
@@ -100,16 +102,16 @@ final class ModelCluster {
     }
 
     /** The entries after the first index, up to the second. */
-    List<ChangeFeed.Entry> entries(long from, long to) {
+    public List<ChangeFeed.Entry> entries(long from, long to) {
         return entries.subList((int) from, (int) to);
     }
 
-    long revision(long index) {
+    public long revision(long index) {
         return index == 0 ? 1 : entries.get((int) index - 1).revision();
     }
 
-    BackupFile draft(BackupFile.Kind kind, long from, long to) {
-        return BackupFile.draft(kind, from, new BackupFile.State(new Position(to, 2, revision(to), 0), millis(to)), 7);
+    public BackupFile draft(BackupFile.Kind kind, long from, long to) {
+        return BackupFile.draft(kind, from, new BackupFile.State(new Position(to, TERM, revision(to), 0), millis(to)), MEMBER_ID);
     }
 
     /** The keys after an entry, by an obvious replay. */
@@ -137,8 +139,8 @@ final class ModelCluster {
     }
 
     /** The store after an entry, never compacted. */
-    EngineView view(long index) {
-        return new View(tables(index), new LogMark(2, index));
+    public EngineView view(long index) {
+        return new View(tables(index), new LogMark(TERM, index));
     }
 
     private record View(Tables tables, LogMark applied) implements EngineView {
