@@ -29,21 +29,28 @@ public final class TracingComponent {
     private static final Logger LOG = LoggerFactory.getLogger(TracingComponent.class);
     /** Spans that wait for the collector; more are dropped. A span has 1 KiB, and at most {@link CallTracer#MOST_HEADER_CHARS} more from its client. */
     private static final int MOST_QUEUED_SPANS = 4096;
-    private static final Duration EXPORT_INTERVAL = Duration.ofSeconds(1);
-    /** For the last spans; a node has less than two seconds for its whole stop. */
-    private static final long FLUSH_MILLIS = 500;
+    /** A node has less than two seconds for its whole stop. */
+    private static final Timing TIMING = new Timing(Duration.ofSeconds(1), Duration.ofMillis(500));
 
     private final Optional<Tracing> tracing;
 
-    @Activate
-    public TracingComponent(BundleContext context, @Reference NodeConfig config) {
-        tracing = TracingChoice.of(config.flags()).flatMap(choice -> start(context, choice));
+    /** @param flushTimeout how long a stop waits until the collector has the last spans */
+    record Timing(Duration exportInterval, Duration flushTimeout) {
     }
 
-    private static Optional<Tracing> start(BundleContext context, TracingChoice choice) {
+    @Activate
+    public TracingComponent(BundleContext context, @Reference NodeConfig config) {
+        this(context, config, TIMING);
+    }
+
+    TracingComponent(BundleContext context, NodeConfig config, Timing timing) {
+        tracing = TracingChoice.of(config.flags()).flatMap(choice -> start(context, choice, timing));
+    }
+
+    private static Optional<Tracing> start(BundleContext context, TracingChoice choice, Timing timing) {
         String address = choice.collector().host() + ":" + choice.collector().port();
         try {
-            var started = new Tracing(context, choice);
+            var started = new Tracing(context, choice, timing);
             LOG.info("distributed tracing enabled address={} sampling-rate={}", address, choice.samplesPerMillion());
             return Optional.of(started);
         } catch (IllegalArgumentException unusable) {
@@ -60,18 +67,20 @@ public final class TracingComponent {
 
     /** The SDK with its services. */
     private static final class Tracing implements MetricSource {
+        private final Duration flushTimeout;
         private final TraceCollector collector;
         private final SdkTracerProvider provider;
         private final CallTracer tracer;
         private final ServiceRegistration<ServerInterceptor> interceptor;
         private final ServiceRegistration<MetricSource> metrics;
 
-        Tracing(BundleContext context, TracingChoice choice) {
+        Tracing(BundleContext context, TracingChoice choice, Timing timing) {
+            flushTimeout = timing.flushTimeout();
             collector = new TraceCollector(choice.collector());
             // As in etcd, a client that sends a trace context has decided already.
             Sampler sampler = Sampler.parentBased(Sampler.traceIdRatioBased((double) choice.samplesPerMillion() / TracingChoice.MILLION));
             provider = SdkTracerProvider.builder().setResource(resource(choice)).setSampler(sampler).addSpanProcessor(
-                    BatchSpanProcessor.builder(collector).setMaxQueueSize(MOST_QUEUED_SPANS).setScheduleDelay(EXPORT_INTERVAL).build()).build();
+                    BatchSpanProcessor.builder(collector).setMaxQueueSize(MOST_QUEUED_SPANS).setScheduleDelay(timing.exportInterval()).build()).build();
             tracer = new CallTracer(provider.get(TracingComponent.class.getPackageName()));
             metrics = context.registerService(MetricSource.class, this, new Hashtable<>());
             interceptor = context.registerService(ServerInterceptor.class, tracer, new Hashtable<>());
@@ -93,7 +102,9 @@ public final class TracingComponent {
             interceptor.unregister();
             metrics.unregister();
             tracer.close();
-            provider.shutdown().join(FLUSH_MILLIS, TimeUnit.MILLISECONDS);
+            if (!provider.shutdown().join(flushTimeout.toMillis(), TimeUnit.MILLISECONDS).isDone()) {
+                LOG.warn("the last spans may be lost, because the collector has not accepted them before the stop timeout-ms={}", flushTimeout.toMillis());
+            }
             collector.disconnect();
         }
     }

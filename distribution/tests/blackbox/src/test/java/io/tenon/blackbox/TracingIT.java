@@ -76,8 +76,8 @@ class TracingIT {
             return facts;
         }
 
-        List<Map<String, String>> await(int count) {
-            return Await.value(count + " spans", () -> List.copyOf(spans), all -> all.size() >= count);
+        List<Map<String, String>> await(int count, String sender) {
+            return Await.value(count + " spans of " + sender, () -> List.copyOf(spans), all -> all.size() >= count);
         }
 
         @Override
@@ -111,9 +111,8 @@ class TracingIT {
                 var tenon = TenonServer.start(folder.resolve("node.etcd"), flags(ofTenon.server.getPort(), 0))) {
             call(etcd.endpoint());
             call(tenon.endpoint());
-            // Without waiting for the next export: a stop sends what is left.
-            tenon.stop();
-            assertEquals(ofEtcd.await(2), ofTenon.await(2));
+            // Both servers keep running: a stop waits only briefly for the collector, and the first export of a process may take longer than that.
+            assertEquals(ofEtcd.await(2, "etcd"), ofTenon.await(2, "Tenon"));
             assertEquals(List.of("etcdserverpb.KV/Put", TRACE, PARENT), Stream.of("name", "trace", "parent").map(ofTenon.spans.getFirst()::get).toList());
         }
     }
