@@ -1,5 +1,7 @@
 package io.tenon.storage.bolt;
 
+import io.tenon.bolt.BoltBucket;
+import io.tenon.bolt.Tree;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.BucketTally;
 import io.tenon.spi.storage.EngineCorruptException;
@@ -8,6 +10,7 @@ import io.tenon.spi.storage.session.HeldSnapshot;
 import io.tenon.spi.storage.session.HeldView;
 import io.tenon.spi.storage.session.SessionGuard;
 import io.tenon.spi.storage.session.StoreErrors;
+import io.tenon.storage.bolt.file.PageReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -62,6 +65,26 @@ final class BoltView extends HeldView<BoltStore.Snapshot> {
         try {
             return state.bucket(bucket).scan(everything ? state.pages().forOnePass() : state.pages(), from, toExclusive, (key, value) -> {
                 // After the session was closed, pages may belong to a later state.
+                guard.checkOpen();
+                return visitor.row(key, value);
+            });
+        } catch (IOException failure) {
+            throw readFailed(failure);
+        }
+    }
+
+    /** The bucket is looked up in the file, too: a small one is stored within the tree of buckets. */
+    @Override
+    public void scanStored(Bucket bucket, byte[] from, RowVisitor visitor) {
+        BoltState state = content().state();
+        if (bucket == Bucket.TENON || state.root() == BoltState.NO_ROOT) {
+            scan(bucket, from, new byte[0], visitor);
+            return;
+        }
+        PageReader pages = state.pages().withoutCache();
+        try {
+            BoltBucket stored = Tree.bucket(pages, state.root(), bucket.bucketName().getBytes(StandardCharsets.ISO_8859_1)).orElse(BoltBucket.empty());
+            stored.scan(pages, from, new byte[0], (key, value) -> {
                 guard.checkOpen();
                 return visitor.row(key, value);
             });

@@ -12,9 +12,13 @@ import io.tenon.spi.storage.session.HeldSnapshots;
 import io.tenon.spi.storage.session.SessionGuard;
 import java.io.IOException;
 import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Keeps all rows in the heap. A flush writes all of them to a file; later commits are lost with the process. */
 final class MemorySession implements EngineSession {
+    private static final Logger LOG = LoggerFactory.getLogger(MemorySession.class);
+
     private final CheckpointFolder folder;
     private final SessionGuard guard;
     private final HeldSnapshots<MemoryState> snapshots;
@@ -51,6 +55,23 @@ final class MemorySession implements EngineSession {
             checkpointBytes = folder.save(newest);
             saved = newest;
         }
+    }
+
+    /** A damaged checkpoint is written again. A stop of the node would lose the only intact copy of the rows, which is in memory. */
+    @Override
+    public long checkFiles(long maxBytes) throws EngineException {
+        long[] readBytes = new long[1];
+        guard.attempt("check", () -> {
+            try {
+                readBytes[0] = folder.check(maxBytes);
+            } catch (IOException damage) {
+                LOG.error("the checkpoint is damaged, and is written again from memory error=\"{}\" hint=\"check the disk\"", damage.toString());
+                MemoryState newest = snapshots.newest();
+                checkpointBytes = folder.save(newest);
+                saved = newest;
+            }
+        });
+        return readBytes[0];
     }
 
     @Override

@@ -17,6 +17,7 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import org.h2.mvstore.DataUtils;
 import org.h2.mvstore.MVStoreException;
@@ -60,12 +61,16 @@ final class MvStoreView extends HeldView<BucketStore.Snapshot> {
 
     /** The row that a value of the keyspace's map is or stands for. */
     private byte[] whole(BucketStore.Snapshot snapshot, byte[] key, byte[] stored) {
+        return LargeRow.isMarked(stored) ? whole(key, stored, wanted -> largeRow(snapshot, wanted)) : stored;
+    }
+
+    private byte[] whole(byte[] key, byte[] stored, Function<byte[], Optional<ByteBuffer>> largeRows) {
         if (!LargeRow.isMarked(stored)) {
             return stored;
         }
         byte[] row;
         try {
-            ByteBuffer compressed = largeRow(snapshot, key).orElseThrow(() -> ByteArrayType.corrupt("a large row is missing"));
+            ByteBuffer compressed = largeRows.apply(key).orElseThrow(() -> ByteArrayType.corrupt("a large row is missing"));
             row = RowCompressor.restore(key, LargeRow.parse(stored), compressed);
         } catch (MVStoreException | BufferUnderflowException | IllegalArgumentException failure) {
             throw readFailed(failure);
@@ -86,6 +91,25 @@ final class MvStoreView extends HeldView<BucketStore.Snapshot> {
             page = child(snapshot.store(), page, place);
         }
         return valueIn(page, key).map(ByteBuffer::wrap);
+    }
+
+    @Override
+    public void scanStored(Bucket bucket, byte[] from, RowVisitor visitor) {
+        BucketStore.Snapshot snapshot = content();
+        Optional<StoredTree> rows = storedTree(snapshot, snapshot.root(bucket));
+        if (rows.isEmpty()) {
+            return;
+        }
+        Optional<StoredTree> largeRows = snapshot.largeRows().flatMap(root -> storedTree(snapshot, root));
+        rows.get().scan(from, (key, stored) -> {
+            guard.checkOpen();
+            return visitor.row(key, hasLargeRows(snapshot, bucket) ? whole(key, stored, wanted -> largeRows.flatMap(tree -> tree.largeValue(wanted))) : stored);
+        });
+    }
+
+    /** Empty for a map without rows, whose root is not in the file. */
+    private Optional<StoredTree> storedTree(BucketStore.Snapshot snapshot, Page<byte[], byte[]> root) {
+        return root.getTotalCount() == 0 ? Optional.empty() : Optional.of(new StoredTree(snapshot.store().file(), root.getPos(), this::readFailed));
     }
 
     @Override
@@ -255,7 +279,7 @@ final class MvStoreView extends HeldView<BucketStore.Snapshot> {
      * The rows of a leaf as MVStore writes it: its length (4 bytes), checksum (2), number, map and count of rows (variable), its type (1), keys, values.
      * Blocks, keys and values have checksums of their own.
      */
-    private record UncachedLeaf(byte[][] keys, byte[][] values) {
+    record UncachedLeaf(byte[][] keys, byte[][] values) {
         static UncachedLeaf read(ByteBuffer page) {
             byte[][] keys = keys(page);
             var leaf = new UncachedLeaf(keys, CheckedValue.INSTANCE.createStorage(keys.length));

@@ -5,6 +5,7 @@ import io.tenon.spi.storage.RowVisitor;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Supplier;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
@@ -36,12 +37,16 @@ final class RocksScan extends NativeGuard.Resource {
         rows.seek(from);
     }
 
-    /** Visits rows {@code [from, toExclusive)}; an empty bound means no bound. False if the visitor stopped. */
-    static boolean run(RocksStore store, RocksSnapshot snapshot, NativeGuard guard, Range range, RowVisitor visitor) {
+    /**
+     * Visits rows {@code [from, toExclusive)}; an empty bound means no bound. False if the visitor stopped.
+     *
+     * @param options makes options, which the scan closes
+     */
+    static boolean run(RocksStore store, Supplier<ReadOptions> options, NativeGuard guard, Range range, RowVisitor visitor) {
         if (range.isEmpty()) {
             return true;
         }
-        RocksScan scan = guard.lend(() -> new RocksScan(store, snapshot.scanning(), range.start(), range.end()));
+        RocksScan scan = guard.lend(() -> new RocksScan(store, options.get(), range.start(), range.end()));
         try {
             List<Row> piece = guard.read(scan::next);
             while (!piece.isEmpty()) {

@@ -25,6 +25,11 @@ final class RocksSnapshot extends NativeGuard.Resource {
         return new ReadOptions().setSnapshot(state);
     }
 
+    /** As {@link #scanning}, for a scan whose blocks stay out of the cache. */
+    ReadOptions checking() {
+        return scanning().setFillCache(false);
+    }
+
     @Override
     void free() {
         reading.close();

@@ -9,6 +9,7 @@ import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.FlushOptions;
+import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.MutableDBOptions;
 import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
@@ -92,6 +93,11 @@ final class RocksStore implements AutoCloseable {
 
     RocksIterator iterator(ReadOptions options) {
         return db.newIterator(options);
+    }
+
+    /** The {@code *.sst} files of the newest state. */
+    List<LiveFileMetaData> tableFiles() {
+        return db.getLiveFilesMetaData();
     }
 
     Snapshot keepState() {

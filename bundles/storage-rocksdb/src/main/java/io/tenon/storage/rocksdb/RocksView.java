@@ -6,6 +6,7 @@ import io.tenon.spi.storage.RowVisitor;
 import io.tenon.spi.storage.session.HeldSnapshot;
 import io.tenon.spi.storage.session.HeldView;
 import io.tenon.spi.storage.session.SessionGuard;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -44,7 +45,19 @@ final class RocksView extends HeldView<RocksSnapshot> {
 
     @Override
     protected boolean visit(Bucket bucket, byte[] from, byte[] toExclusive, RowVisitor visitor) {
-        return reading(content -> RocksScan.run(store, content, calls, new RocksScan.Range(bucket, from, toExclusive), visitor));
+        return reading(content -> RocksScan.run(store, content::scanning, calls, new RocksScan.Range(bucket, from, toExclusive), visitor));
+    }
+
+    /** The rows tell which range the visitor wants. That range is then read from the files. */
+    @Override
+    public void scanStored(Bucket bucket, byte[] from, RowVisitor visitor) {
+        byte[][] last = {from};
+        boolean complete = reading(content -> RocksScan.run(store, content::checking, calls, new RocksScan.Range(bucket, from, new byte[0]), (key, value) -> {
+            last[0] = key;
+            return visitor.row(key, value);
+        }));
+        byte[] end = complete ? RowFormat.endOf(bucket) : RowFormat.storedKey(bucket, Arrays.copyOf(last[0], last[0].length + 1));
+        new TableFileCheck(store, RowFormat.storedKey(bucket, from), end).run(calls);
     }
 
     @Override

@@ -46,6 +46,17 @@ public interface EngineSession extends AutoCloseable {
     void defragment() throws EngineException;
 
     /**
+     * Checks the next piece of the files that {@link EngineView#scanStored} does not read, such as the checkpoint of an engine whose rows are in memory.
+     * Called by one thread at a time, which is not the engine loop. Blocks on the disk.
+     *
+     * @return the bytes read, at most {@code maxBytes}; 0 at the end of the files, after which the next call begins again
+     * @throws EngineCorruptException the files are damaged, and the engine cannot write them again
+     */
+    default long checkFiles(long maxBytes) throws EngineException {
+        return 0;
+    }
+
+    /**
      * MANIFEST names this session's folder from now on, and the session in use before is closed. An engine that keeps etcd's database
      * ({@link StorageEngine#keepsEtcdDatabase}) moves it to its place; nothing happens when it is there. Called on any thread; the session
      * goes on.

@@ -38,6 +38,17 @@ public interface EngineView extends AutoCloseable {
         scanVerified(Bucket.KEY, visitor);
     }
 
+    /**
+     * As {@link #scan} to the end of the bucket, for a check of the disk. The rows and the pages that lead to them are read from the engine's files, also
+     * if the engine has them in a cache, and they displace nothing there. An engine without a cache needs no method of its own.
+     *
+     * @param from the first key; empty for the first row
+     * @throws EngineCorruptException the stored bytes fail their checksum. This may be thrown after the visitor has got the rows
+     */
+    default void scanStored(Bucket bucket, byte[] from, RowVisitor visitor) {
+        scan(bucket, from, new byte[0], visitor);
+    }
+
     /** Rows in a bucket. */
     long count(Bucket bucket);
 

@@ -15,23 +15,31 @@ public final class PageReader implements PageSource {
     private final int pageBytes;
     private final PageCache cache;
     private final PageChecksums sums;
-    private final boolean keepsLeaves;
+    private final Caching caching;
+
+    /** Which pages enter the cache. With {@code NONE} the cache is not read either. */
+    private enum Caching { ALL, BRANCHES, NONE }
 
     public PageReader(StoreDisk disk, int pageBytes, PageCache cache, PageChecksums sums) {
-        this(disk, pageBytes, cache, sums, true);
+        this(disk, pageBytes, cache, sums, Caching.ALL);
     }
 
-    private PageReader(StoreDisk disk, int pageBytes, PageCache cache, PageChecksums sums, boolean keepsLeaves) {
+    private PageReader(StoreDisk disk, int pageBytes, PageCache cache, PageChecksums sums, Caching caching) {
         this.disk = disk;
         this.pageBytes = pageBytes;
         this.cache = cache;
         this.sums = sums;
-        this.keepsLeaves = keepsLeaves;
+        this.caching = caching;
     }
 
     /** For a reader that reads everything once: leaves that were not cached stay out of the cache. */
     public PageReader forOnePass() {
-        return new PageReader(disk, pageBytes, cache, sums, false);
+        return new PageReader(disk, pageBytes, cache, sums, Caching.BRANCHES);
+    }
+
+    /** For a check of the disk: every page is read from the file. */
+    public PageReader withoutCache() {
+        return new PageReader(disk, pageBytes, cache, sums, Caching.NONE);
     }
 
     @Override
@@ -40,7 +48,7 @@ public final class PageReader implements PageSource {
         if (sum == 0) {
             throw new BoltException(id, "is not a page of the tree");
         }
-        Optional<Page> cached = cache.get(id, sum);
+        Optional<Page> cached = caching == Caching.NONE ? Optional.empty() : cache.get(id, sum);
         if (cached.isPresent()) {
             return cached.get();
         }
@@ -50,7 +58,7 @@ public final class PageReader implements PageSource {
             return Page.of(id, whole(id, bytes, overflow));
         }
         Page page = Page.of(id, bytes);
-        if (keepsLeaves || !page.isLeaf()) {
+        if (caching == Caching.ALL || caching == Caching.BRANCHES && !page.isLeaf()) {
             cache.put(id, sum, page);
         }
         return page;

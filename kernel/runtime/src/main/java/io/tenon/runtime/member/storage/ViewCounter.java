@@ -57,6 +57,11 @@ public final class ViewCounter {
         }
 
         @Override
+        public void scanStored(Bucket bucket, byte[] from, RowVisitor visitor) {
+            view.scanStored(bucket, from, visitor);
+        }
+
+        @Override
         public long count(Bucket bucket) {
             return view.count(bucket);
         }
