@@ -52,6 +52,9 @@ spec:
           for: 10m
         - alert: TenonHeapAlmostFull
           expr: min_over_time(jvm_memory_used_bytes{ {{- $job -}} ,area="heap"}[15m]) / jvm_memory_max_bytes > 0.7
+        - alert: TenonStoreNotChecked
+          expr: tenon_storage_check_age_seconds{ {{- $job -}} } > 24 * 3600
+          for: 10m
         - alert: TenonMemberDiffers
           expr: tenon_member_differs{ {{- $job -}} } == 1
           for: 5m

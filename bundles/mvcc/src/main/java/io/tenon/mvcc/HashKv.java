@@ -56,7 +56,7 @@ final class HashKv {
     }
 
     /**
-     * The same hash as {@link #of}, from the summaries of the rows if the view has them. It reads no value, so it does not notice a damaged store.
+     * The same hash as {@link #of}, from the summaries of the rows if the view has them. It reads no value: the kernel checks those (ADR 56).
      *
      * @param view from before the first row behind {@code compactRevision} was removed
      */

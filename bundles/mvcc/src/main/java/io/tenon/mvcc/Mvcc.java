@@ -64,7 +64,6 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
     private volatile Keyspace keyspace = new Keyspace(new KeyIndex());
     // Owned by the apply loop.
     private Compaction compaction;
-    private ValueCheck valueCheck = ValueCheck.none();
     private Phase phase = Phase.NEW;
     private Optional<Ports> others = Optional.empty();
 
@@ -146,7 +145,10 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
     public void restore(EngineView view, Ports ports) {
         others = Optional.of(ports);
         Restore.Result restored = Restore.from(view, ports.leases());
-        begin(restored.keyspace(), restored.valuesRead() ? ValueCheck.none() : ValueCheck.begin(view, restored.keyspace().revision()));
+        if (!restored.valuesRead()) {
+            Restore.checkFirstValues(view);
+        }
+        begin(restored.keyspace());
     }
 
     /** The index is built from the rows as they arrive; otherwise nothing could be applied while the whole store is read. */
@@ -167,13 +169,12 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
             @Override
             public void restore(EngineView view, Ports ports) {
                 others = Optional.of(ports);
-                begin(rows.finish(view, ports.leases()), ValueCheck.none());
+                begin(rows.finish(view, ports.leases()));
             }
         });
     }
 
-    private void begin(Keyspace restored, ValueCheck check) {
-        valueCheck = check;
+    private void begin(Keyspace restored) {
         List<Compaction.Waiter> waiters = compaction.waiters();
         keyspace = restored;
         historyKeepers.restored(restored);
@@ -229,7 +230,6 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
         compaction.published(reads.newest());
         historyKeepers.tick(nowNanos, keyspace.revision(), () -> isLearner(context));
         compaction.tick(context, nowNanos);
-        valueCheck.tick(reads);
         autoCompaction.tick(nowNanos, keyspace.revision());
     }
 
@@ -251,7 +251,7 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
 
     @Override
     public boolean isAtRest() {
-        return compaction.isFinished() && valueCheck.isFinished() && reads.nothingParked();
+        return compaction.isFinished() && reads.nothingParked();
     }
 
     @Override
@@ -266,7 +266,7 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
         }
         phase = Phase.HANDED_OVER;
         reads.retire();
-        return Optional.of(MvccHandover.of(keyspace, hashes, compaction, valueCheck).handover(id()));
+        return Optional.of(MvccHandover.of(keyspace, hashes, compaction).handover(id()));
     }
 
     @Override
@@ -275,7 +275,6 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
         Optional<MvccHandover> parked = MvccHandover.of(handover);
         parked.ifPresent(state -> {
             keyspace = state.keyspace();
-            valueCheck = state.valueCheck();
             state.hashes().forEach(hashes::add);
             historyKeepers.restored(keyspace);
             compaction = newCompaction();
@@ -291,6 +290,11 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
     @Override
     public long revision() {
         return keyspace.revision();
+    }
+
+    @Override
+    public long compactRevision() {
+        return keyspace.compactRevision();
     }
 
     @Override
@@ -372,18 +376,16 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
     /**
      * The state between two versions of the bundle. Format {@value #FORMAT}: the index as nested arrays; revision, compact revision, finished
      * compact revision; the compaction hashes, three numbers each; callers that wait for a compaction: revision, answer, reply; the
-     * rows that a compaction has yet to remove; the summaries of the rows; the revisions whose values are not checked yet. Earlier
-     * versions lack the last three.
+     * rows that a compaction has yet to remove; the summaries of the rows. Earlier versions lack the last two, or have one more, which
+     * is ignored.
      */
-    private record MvccHandover(Keyspace keyspace, List<HashKv.Hash> hashes, List<Compaction.Waiter> waiters, byte[][] forgotten,
-                                ValueCheck valueCheck) {
+    private record MvccHandover(Keyspace keyspace, List<HashKv.Hash> hashes, List<Compaction.Waiter> waiters, byte[][] forgotten) {
         static final int FORMAT = 1;
         private static final int FORGOTTEN_AT = 4;
         private static final int SUMMARIES_AT = 5;
-        private static final int VALUE_CHECK_AT = 6;
 
-        static MvccHandover of(Keyspace keyspace, CompactionHashes hashes, Compaction compaction, ValueCheck valueCheck) {
-            return new MvccHandover(keyspace, hashes.all(), compaction.waiters(), compaction.forgotten(), valueCheck);
+        static MvccHandover of(Keyspace keyspace, CompactionHashes hashes, Compaction compaction) {
+            return new MvccHandover(keyspace, hashes.all(), compaction.waiters(), compaction.forgotten());
         }
 
         Handover handover(String machine) {
@@ -394,7 +396,6 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
                 waiters.stream().map(waiter -> new Object[] {waiter.revision(), waiter.answer(), waiter.reply()}).toArray(Object[][]::new),
                 forgotten,
                 keyspace.summaries().park(),
-                valueCheck.park(),
             };
             return new Handover(machine, FORMAT, content);
         }
@@ -417,8 +418,7 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
             for (Object[] waiter : (Object[][]) content[3]) {
                 waiters.add(waiter(waiter));
             }
-            return Optional.of(new MvccHandover(keyspace, hashes, waiters, content.length > FORGOTTEN_AT ? (byte[][]) content[FORGOTTEN_AT] : new byte[0][],
-                    content.length > VALUE_CHECK_AT ? ValueCheck.unpark((long[]) content[VALUE_CHECK_AT]) : ValueCheck.none()));
+            return Optional.of(new MvccHandover(keyspace, hashes, waiters, content.length > FORGOTTEN_AT ? (byte[][]) content[FORGOTTEN_AT] : new byte[0][]));
         }
 
         @SuppressWarnings("unchecked") // the format says so

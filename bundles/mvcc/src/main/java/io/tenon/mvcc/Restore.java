@@ -21,6 +21,7 @@ import java.util.Map;
 final class Restore {
     static final byte[] SCHEDULED = "scheduledCompactRev".getBytes(StandardCharsets.US_ASCII);
     static final byte[] FINISHED = "finishedCompactRev".getBytes(StandardCharsets.US_ASCII);
+    static final long MAX_CHECKED_BYTES = 8 << 20;
     private final KeyIndex index = new KeyIndex();
     private final RowSummaries summaries = new RowSummaries();
     private final RowLoader loader = new RowLoader(index);
@@ -40,6 +41,16 @@ final class Restore {
         boolean valuesRead = ReadAheadScan.scanVerified(view, restore::row);
         restore.complete();
         return new Result(restore.finish(view, leases), valuesRead);
+    }
+
+    /**
+     * Reads the first values, which are all of a small store, so that the engine checks them (ADR 48). The kernel checks the others while the member serves.
+     *
+     * @throws EngineCorruptException one of them is damaged
+     */
+    static void checkFirstValues(EngineView view) {
+        long[] bytes = new long[1];
+        view.scan(Bucket.KEY, new byte[0], new byte[0], (key, value) -> (bytes[0] += key.length + value.length) < MAX_CHECKED_BYTES);
     }
 
     /**

@@ -90,6 +90,11 @@ final class CrashingDirectory implements EngineDirectory {
     }
 
     @Override
+    public Optional<Path> checkFolder() {
+        return Optional.of(engines);
+    }
+
+    @Override
     public boolean exists(Path folder) {
         return Files.isDirectory(folder);
     }

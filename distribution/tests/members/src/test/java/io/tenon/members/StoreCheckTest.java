@@ -158,7 +158,7 @@ class StoreCheckTest {
 
         private EngineView damaged(EngineView inner) {
             return Interception.of(EngineView.class, inner, (method, _, view) -> {
-                if (method.equals("scan") && !damage.get().isEmpty()) {
+                if (method.equals("scanStored") && !damage.get().isEmpty()) {
                     throw new EngineCorruptException(damage.get());
                 }
                 return view.call();

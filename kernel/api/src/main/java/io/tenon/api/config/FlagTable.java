@@ -267,6 +267,7 @@ public final class FlagTable {
         served(Group.TENON, "tenon-cluster-size", UINT, "0", "how many peers --tenon-peers has when it is complete (required for dns: and srv:)");
         served(Group.TENON, "tenon-root-password-file", TEXT, "", "if authentication is off at a start, enable it with this password for the user root");
         served(Group.TENON, "tenon-cache-bytes", INT, "0", "page cache of the storage engine in bytes (0: the engine's default)");
+        served(Group.TENON, "tenon-storage-check-interval", DURATION, "1h", "pause between two checks of all stored values for damage (0s: no regular checks)");
         served(Group.TENON, "tenon-delete-limit", UINT, "0", "maximum keys that one request to this member may delete (0: no limit)");
         served(Group.TENON, "tenon-protect", COMMA_LIST, "", "comma-separated prefixes below which a request may delete one key at most");
         served(Group.TENON, "tenon-compare-interval", DURATION, "1m0s", "how often this member compares its data with all others (0s: only on demand)");

@@ -12,6 +12,6 @@ public enum LoopRole {
     WATCH,
     /** The storage session's only writer: blocks in commits for up to hundreds of milliseconds, so it never shares a thread. */
     ENGINE,
-    /** Fills the new engine during a storage engine swap, and exists only then: blocks on the disk. */
+    /** Checks the store, and fills the new engine during a storage engine swap: blocks on the disk. */
     SWAP
 }

@@ -10,6 +10,11 @@ public interface KeyspacePort {
     /** The newest revision, which readers may not see yet. This method may be called by any thread. */
     long revision();
 
+    /** The revision of the last compaction that was applied; not positive before the first, and for a keyspace that does not tell. */
+    default long compactRevision() {
+        return 0;
+    }
+
     /** Deletes these keys, in this order, in one revision; absent keys are skipped. Returns the revision after it. */
     long delete(ApplyContext context, List<ByteString> keys);
 

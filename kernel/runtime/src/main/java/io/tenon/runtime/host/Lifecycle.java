@@ -13,6 +13,7 @@ import io.tenon.api.config.PeersChoice;
 import io.tenon.api.consensus.Consensus;
 import io.tenon.api.loop.LoopHost;
 import io.tenon.api.maintenance.StoreChecks;
+import io.tenon.api.metrics.MetricSource;
 import io.tenon.api.status.Lack;
 import io.tenon.api.swap.EngineSwaps;
 import io.tenon.runtime.host.deploy.NodeHealth;
@@ -47,6 +48,7 @@ import io.tenon.runtime.member.start.StartupDefragment;
 import io.tenon.runtime.member.start.StartupElection;
 import io.tenon.runtime.member.start.VersionsFile;
 import io.tenon.runtime.member.swap.EngineSwapService;
+import io.tenon.runtime.member.verify.ContinuousCheck;
 import io.tenon.runtime.member.verify.StoreCheckService;
 import io.tenon.spi.consensus.ConsensusProvider;
 import io.tenon.spi.discovery.Applicant;
@@ -300,6 +302,8 @@ final class Lifecycle implements ProviderTracker.Listener {
             now.applyLoop().onTick(new StartupElection(now, services.transports())::look);
         }
         checkService.started(now);
+        bundles.registerService(MetricSource.class, ContinuousCheck.start(now, ContinuousCheck.Schedule.of(config), System::currentTimeMillis),
+                new Hashtable<>());
         // Transports connect to peers while the state is restored; consensus takes their messages once it runs.
         bundles.registerService(LocalMember.class, new LocalMember(now.identity().memberId(), now.identity().clusterId()), new Hashtable<>());
         return new NodeState.Running(now, member, seats);

@@ -19,6 +19,7 @@ import io.tenon.runtime.member.folder.EngineOpener;
 import io.tenon.runtime.member.folder.RecoveryCheck;
 import io.tenon.runtime.member.peer.PeerAddresses;
 import io.tenon.runtime.member.snapshot.EtcdDatabaseFiles;
+import io.tenon.runtime.member.storage.DamageRecorder;
 import io.tenon.runtime.member.storage.EngineDirectory;
 import io.tenon.spi.consensus.CommitSink;
 import io.tenon.spi.consensus.ConsensusProvider;
@@ -133,6 +134,7 @@ public final class Node {
         // The log is repaired only when the store agrees with it: a refused start leaves every record for a rescue.
         try (InspectedLog inspected = inspectLog(from)) {
             store = engines.openFor(inspected, from.engine());
+            engines.requireUndamaged(store.session(), new DamageRecorder(environment.engines(), environment.wallMillis(), environment.onFailure()));
             log = inspected.open();
         }
         EngineSession session = store.session();

@@ -23,6 +23,7 @@ import io.tenon.runtime.member.proposal.RequestIds;
 import io.tenon.runtime.member.proposal.TimeoutCause;
 import io.tenon.runtime.member.snapshot.Snapshots;
 import io.tenon.runtime.member.storage.ChangeBuffer;
+import io.tenon.runtime.member.storage.DamageRecorder;
 import io.tenon.runtime.member.storage.EngineGenerations;
 import io.tenon.runtime.member.storage.StorageCoordinator;
 import io.tenon.spi.log.LogSession;
@@ -60,6 +61,7 @@ public final class NodeParts {
     private final StateMachines machines = new StateMachines();
     private final ResponseHeaders headers;
     private final StorageCoordinator storage;
+    private final DamageRecorder damage;
     private final MessageRouter messageRouter;
     private final ProposalPipeline pipeline;
     private final ApplyLoop applyLoop;
@@ -80,6 +82,8 @@ public final class NodeParts {
         storage = new StorageCoordinator(host, new StorageCoordinator.BatchLimits(options.batchInterval().toNanos(), options.batchLimit(), BATCH_BYTES,
                 environment.maxUnsavedBytes()), this::runOnApplyLoop,
                 new ChangeBuffer(identity, backupBufferBytes(config, heapBytes), environment.wallMillis()));
+        damage = new DamageRecorder(environment.engines(), environment.wallMillis(), onFailure);
+        storage.onDamage(damage::recordAndStop);
         messageRouter = new MessageRouter(this::sendSnapshot, this::peerUnreachable);
         // The rows count against the quota, not the space that the engine will reuse.
         QuotaGate quota = new QuotaGate(options.quotaBytes(), () -> storage.size().uncompressed().inUseBytes(),
@@ -195,6 +199,10 @@ public final class NodeParts {
 
     public StorageCoordinator storage() {
         return storage;
+    }
+
+    public DamageRecorder damage() {
+        return damage;
     }
 
     public MessageRouter messageRouter() {

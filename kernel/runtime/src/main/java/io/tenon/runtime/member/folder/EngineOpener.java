@@ -1,6 +1,7 @@
 package io.tenon.runtime.member.folder;
 
 import io.tenon.api.config.NodeConfig;
+import io.tenon.api.config.PeersChoice;
 import io.tenon.api.consensus.HardState;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.api.consensus.Snapshot;
@@ -8,6 +9,7 @@ import io.tenon.runtime.member.bootstrap.ImportedConfState;
 import io.tenon.runtime.member.bootstrap.StartRefusedException;
 import io.tenon.runtime.member.snapshot.EtcdDatabaseFiles;
 import io.tenon.runtime.member.snapshot.EtcdDatabaseImport;
+import io.tenon.runtime.member.storage.DamageRecorder;
 import io.tenon.runtime.member.storage.EngineDirectory;
 import io.tenon.runtime.member.storage.EngineGenerations;
 import io.tenon.runtime.member.storage.LogFingerprint;
@@ -93,6 +95,27 @@ public final class EngineOpener {
                 throw refused;
             }
         }
+    }
+
+    /** A member that has reported damage neither serves nor votes while the damage is there. After a refusal the store is closed. */
+    public void requireUndamaged(EngineSession session, DamageRecorder damage) throws IOException, StartRefusedException {
+        try {
+            damage.checkRecorded(session);
+        } catch (EngineCorruptException remains) {
+            try (session) {
+                throw stillDamaged(remains);
+            }
+        } catch (IOException | RuntimeException failure) {
+            try (session) {
+                throw failure;
+            }
+        }
+    }
+
+    private StartRefusedException stillDamaged(EngineCorruptException damage) {
+        String managed = PeersChoice.of(config.flags()).isEmpty() ? "" : ". With --tenon-peers and other members that serve, it is enough to start this "
+                + "member with an empty data directory" + (config.walDirectory().isPresent() ? " and an empty --wal-dir" : "");
+        return new StartRefusedException("the member has reported damage before, and its store is still damaged: " + damage.getMessage() + managed);
     }
 
     /** A log that came with its own database replaces the store. Any other log that the store was not made from is refused. */

@@ -1,5 +1,6 @@
 package io.tenon.runtime.member.folder;
 
+import io.tenon.runtime.member.storage.CheckRecord;
 import io.tenon.runtime.member.storage.EngineDirectory;
 import io.tenon.runtime.member.storage.GradualDeletion;
 import io.tenon.runtime.member.storage.LogFingerprint;
@@ -58,6 +59,8 @@ public final class LocalEngineDirectory implements EngineDirectory {
         // The records of deletions and the recycle bin have revisions of the old store.
         moved.add(data.engines().resolve("history"));
         moved.addAll(folders());
+        moved.add(data.engines().resolve(CheckRecord.DAMAGE_FILE));
+        moved.add(data.engines().resolve(CheckRecord.PROGRESS_FILE));
         moved.add(data.engines().resolve(Manifest.FILE));
         moved.add(data.engines().resolve(LogFingerprint.FILE));
         for (Path path : moved.stream().filter(Files::exists).toList()) {
@@ -76,6 +79,11 @@ public final class LocalEngineDirectory implements EngineDirectory {
     @Override
     public Optional<Path> etcdDatabase() {
         return Optional.of(data.snap().resolve("db"));
+    }
+
+    @Override
+    public Optional<Path> checkFolder() {
+        return Optional.of(data.engines());
     }
 
     @Override

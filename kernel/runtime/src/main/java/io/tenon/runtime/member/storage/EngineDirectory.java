@@ -52,6 +52,11 @@ public interface EngineDirectory {
         return Optional.empty();
     }
 
+    /** The folder for the files of a {@link CheckRecord}; empty on a disk that has no place for them. */
+    default Optional<Path> checkFolder() {
+        return Optional.empty();
+    }
+
     /** Removes a folder with its content. */
     void remove(Path folder) throws IOException;
 

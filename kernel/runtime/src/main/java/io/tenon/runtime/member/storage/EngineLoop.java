@@ -6,6 +6,7 @@ import io.tenon.api.loop.Loop;
 import io.tenon.api.loop.LoopHandle;
 import io.tenon.api.loop.LoopHost;
 import io.tenon.api.loop.LoopRole;
+import io.tenon.spi.storage.EngineCorruptException;
 import io.tenon.spi.storage.EngineException;
 import io.tenon.spi.storage.EngineSession;
 import io.tenon.spi.storage.EngineSize;
@@ -79,6 +80,9 @@ final class EngineLoop implements Loop {
         void saved(SavedSegment done);
 
         void swapped(ReplacedSession done);
+
+        /** Called on the thread that has found the damage. */
+        void damaged(StorePlace place, EngineCorruptException damage);
     }
 
     /** A segment that the engine has saved, and a view that shows it. */
@@ -126,6 +130,11 @@ final class EngineLoop implements Loop {
         return session;
     }
 
+    /** A view of the last commit, which the caller closes. Thread-safe. */
+    EngineView view() {
+        return new DamageReportingView(session.view(), listener::damaged);
+    }
+
     EngineSize size() {
         return size;
     }
@@ -150,6 +159,15 @@ final class EngineLoop implements Loop {
 
     @Override
     public int step(long nowNanos) {
+        try {
+            return work(nowNanos);
+        } catch (EngineCorruptException damage) {
+            listener.damaged(StorePlace.FIRST, damage);
+            throw damage;
+        }
+    }
+
+    private int work(long nowNanos) {
         int done = inbox.drain(this::perform, 1);
         if (done == 0 && reclaimable && nowNanos - reclaimAtNanos >= 0) {
             work = new EngineWork(EngineWork.Kind.WRITE, work.finished());
@@ -174,10 +192,10 @@ final class EngineLoop implements Loop {
             switch (task) {
                 case Task.Commit(MemTable memTable) -> commit(memTable);
                 case Task.Flush(Consumer<LogMark> onDurable, Runnable onDropped) -> onDurable.accept(session.flush());
-                case Task.View(Consumer<EngineView> onView, Runnable onDropped) -> onView.accept(views.lend(session.view()));
+                case Task.View(Consumer<EngineView> onView, Runnable onDropped) -> onView.accept(views.lend(view()));
                 case Task.Copy(Spool to, Consumer<EngineView> onView, Runnable onDropped) -> {
                     spool = Optional.of(to);
-                    onView.accept(views.lend(session.view()));
+                    onView.accept(views.lend(view()));
                 }
                 case Task.Unspool() -> spool = Optional.empty();
                 case Task.Replace(SessionReplacement swap) -> replace(swap);
@@ -195,7 +213,7 @@ final class EngineLoop implements Loop {
         spool.ifPresent(to -> to.append(memTable.mark(), memTable));
         size = session.size();
         reclaimable = true;
-        listener.saved(new SavedSegment(this, memTable, new SharedView(session.view())));
+        listener.saved(new SavedSegment(this, memTable, new SharedView(view())));
     }
 
     /** If the disk lacks space for a rewrite, the store stays unchanged; if the failure has damaged it, the next commit fails. */
@@ -216,7 +234,7 @@ final class EngineLoop implements Loop {
 
     /** Publishes a new view, because an old one keeps the space of its rows, and without a commit there would be no newer one. */
     private void letGoOfOldPlaces() {
-        listener.swapped(new ReplacedSession(this, new SharedView(session.view()), () -> { }));
+        listener.swapped(new ReplacedSession(this, new SharedView(view()), () -> { }));
     }
 
     private void replace(SessionReplacement swap) throws EngineException {
@@ -227,7 +245,7 @@ final class EngineLoop implements Loop {
             views = new ViewCounter();
             size = session.size();
             reclaimable = true;
-            listener.swapped(new ReplacedSession(this, new SharedView(session.view()), swap::released));
+            listener.swapped(new ReplacedSession(this, new SharedView(view()), swap::released));
         }
     }
 

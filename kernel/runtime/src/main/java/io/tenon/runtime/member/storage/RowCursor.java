@@ -5,6 +5,7 @@ import io.tenon.spi.storage.BucketTally;
 import io.tenon.spi.storage.EngineCorruptException;
 import io.tenon.spi.storage.EngineView;
 import io.tenon.spi.storage.RowDigest;
+import io.tenon.spi.storage.RowVisitor;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
@@ -19,6 +20,7 @@ public final class RowCursor {
     private static final byte[] END = {};
 
     private final EngineView view;
+    private final Scan scan;
     private int bucketAt;
     private byte[] from = {};
     private long bucketRows;
@@ -26,8 +28,22 @@ public final class RowCursor {
     private long rows;
     private long bytes;
 
+    private interface Scan {
+        void from(Bucket bucket, byte[] key, RowVisitor visitor);
+    }
+
     public RowCursor(EngineView view) {
+        this(view, (bucket, key, visitor) -> view.scan(bucket, key, END, visitor));
+    }
+
+    private RowCursor(EngineView view, Scan scan) {
         this.view = view;
+        this.scan = scan;
+    }
+
+    /** For a check: the rows come from the engine's files, and not from its cache. */
+    public static RowCursor ofFiles(EngineView view) {
+        return new RowCursor(view, view::scanStored);
     }
 
     /** Takes a row. */
@@ -52,6 +68,11 @@ public final class RowCursor {
         return bucketAt == BUCKETS.size();
     }
 
+    /** The place after the last row that was read; the first place at the end. */
+    public StorePlace place() {
+        return isAtEnd() ? StorePlace.FIRST : StorePlace.of(BUCKETS.get(bucketAt), from);
+    }
+
     /** Rows read so far. */
     public long rows() {
         return rows;
@@ -70,7 +91,7 @@ public final class RowCursor {
     public void step(Sink sink) {
         Bucket bucket = BUCKETS.get(bucketAt);
         boolean[] stopped = {false};
-        view.scan(bucket, from, END, (key, value) -> {
+        scan.from(bucket, from, (key, value) -> {
             seen(key, value);
             stopped[0] = !sink.row(bucket, key, value);
             return !stopped[0];

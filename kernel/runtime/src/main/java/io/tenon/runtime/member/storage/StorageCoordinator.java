@@ -6,6 +6,7 @@ import io.tenon.api.loop.LoopHost;
 import io.tenon.spi.state.Rows;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineClosedException;
+import io.tenon.spi.storage.EngineCorruptException;
 import io.tenon.spi.storage.EngineException;
 import io.tenon.spi.storage.EngineSession;
 import io.tenon.spi.storage.EngineSize;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
@@ -58,6 +60,7 @@ public final class StorageCoordinator {
     /** Some rows of the entry at the applied mark are still missing. */
     private boolean incomplete;
     private final List<Runnable> whenComplete = new ArrayList<>();
+    private BiConsumer<StorePlace, EngineCorruptException> onDamage = (_, _) -> { };
 
     /**
      * @param batchNanos    longest time that rows wait before they are given to the engine
@@ -79,6 +82,11 @@ public final class StorageCoordinator {
         this.loops = loops;
         this.limits = limits;
         this.onApplyLoop = onApplyLoop;
+    }
+
+    /** Sets the receiver of damage that a reader or writer of the store finds; it runs on the thread of that one. Called before {@link #attach}. */
+    public void onDamage(BiConsumer<StorePlace, EngineCorruptException> receiver) {
+        onDamage = receiver;
     }
 
     public void put(Bucket bucket, byte[] key, byte[] value) {
@@ -296,9 +304,14 @@ public final class StorageCoordinator {
         freeAtNanos = nowNanos;
     }
 
-    /** A view of what is saved, for restoring state; the caller closes it. */
+    /** A view of what is saved, for restoring state; the caller closes it. Thread-safe. */
     public EngineView openView() {
-        return engine.orElseThrow(EngineClosedException::new).session().view();
+        return engine.orElseThrow(EngineClosedException::new).view();
+    }
+
+    /** As {@link EngineSession#checkFiles}, on the caller's thread. */
+    public long checkFiles(long maxBytes) throws EngineException {
+        return engine.orElseThrow(EngineClosedException::new).session().checkFiles(maxBytes);
     }
 
     /** Thread-safe. */
@@ -348,8 +361,13 @@ public final class StorageCoordinator {
             public void swapped(EngineLoop.ReplacedSession done) {
                 onApplyLoop.accept(() -> StorageCoordinator.this.swapped(done));
             }
+
+            @Override
+            public void damaged(StorePlace place, EngineCorruptException damage) {
+                onDamage.accept(place, damage);
+            }
         }));
-        view = Optional.of(new SharedView(session.view()));
+        view = Optional.of(new SharedView(openView()));
         lastSize = session.size();
         while (segments.size() > 1 && segments.getFirst().mark().index() < saved.index()) {
             sealedBytes.addAndGet(-segments.removeFirst().sizeBytes());

@@ -226,7 +226,7 @@ final class EngineSwap implements Loop, SessionReplacement {
             throw different;
         }
         closeSource();
-        source = Optional.of(new Source(copy));
+        source = Optional.of(new Source(copy, RowCursor.ofFiles(copy)));
         phase = SwapPhase.VERIFYING;
     }
 

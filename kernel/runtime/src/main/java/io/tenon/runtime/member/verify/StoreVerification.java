@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One check of the store, in bounded steps on a thread that may block. The engine's view and the keyspace's index are taken at the same log
- * position, so they must match exactly, whatever is applied meanwhile. Every row is read, which verifies its checksum; each bucket must have
+ * position, so they must match exactly, whatever is applied meanwhile. Every row is read from the disk, which verifies its checksum; each bucket must have
  * its recorded count and digest; and the index must have exactly the rows of the keyspace.
  */
 final class StoreVerification implements Loop {
@@ -92,7 +92,7 @@ final class StoreVerification implements Loop {
             return;
         }
         view = Optional.of(taken);
-        cursor = Optional.of(new RowCursor(taken));
+        cursor = Optional.of(RowCursor.ofFiles(taken));
         comparison = known;
         at = taken.applied();
         total = RowCursor.count(taken);
@@ -148,6 +148,7 @@ final class StoreVerification implements Loop {
             readSome(cursor.get(), nowNanos);
         } catch (EngineCorruptException damage) {
             LOG.error("store check found damage engine={} reason=\"{}\"", engine, damage.getMessage());
+            node.damage().record(cursor.get().place());
             end(Phase.DAMAGED, Optional.empty(), damage.getMessage());
         } catch (EngineClosedException gone) {
             end(Phase.FAILED, Optional.empty(), GONE);

@@ -1,2 +1,2 @@
-/** Reads the whole store of a running node and compares it with the state in memory. */
+/** Reads the whole store of a running node: continuously to find damage, and on demand to compare it with the state in memory. */
 package io.tenon.runtime.member.verify;

@@ -1,0 +1,108 @@
+package io.tenon.members;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.tenon.runtime.member.storage.CheckRecord;
+import io.tenon.spi.storage.StorageEngine;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/** A member, in a cluster with one other, whose file a test damages. The member goes on after it has reported a failure. */
+final class DamagedMember implements AutoCloseable {
+    static final String KEY = "cold";
+    private static final String NAME = "a";
+
+    final ManualCluster cluster;
+    private final Path data;
+    private final Path file;
+    /** Cannot be compressed, so it is in the file as it is. */
+    private final String value;
+    private final List<Integer> places = new ArrayList<>();
+
+    /** @param mebibytes of other values, which are before the value of {@link #KEY} in the store */
+    DamagedMember(Path folder, StorageEngine engine, int mebibytes) throws Exception {
+        cluster = new ManualCluster(folder, engine, List.of(NAME, "b"));
+        data = folder.resolve(NAME);
+        file = data.resolve(engine.keepsEtcdDatabase() ? "member/snap/db" : "member/tenon/1-mvstore/data.mv");
+        byte[] random = new byte[9_000];
+        new SplittableRandom(1).nextBytes(random);
+        value = Base64.getEncoder().encodeToString(random);
+        for (int row = 0; row < mebibytes; row++) {
+            put("large" + row, "x".repeat(1 << 20));
+        }
+        put(KEY, value);
+        put("last", "x".repeat(value.length()));
+    }
+
+    InProcessMember member() {
+        return cluster.member(NAME);
+    }
+
+    /** Returns when the member has the value in its file. */
+    void put(String key, String text) {
+        cluster.until("a leader", cluster::hasLeader);
+        var reply = cluster.leader().put(key, text);
+        cluster.until(key + " is applied", () -> reply.done() && member().applied() == cluster.leader().applied());
+        flush();
+    }
+
+    void flush() {
+        AtomicBoolean durable = new AtomicBoolean();
+        InProcessMember member = member();
+        member.parts.applyLoop().mustRun(() -> member.parts.storage().flush(member.parts.applyLoop().applied(), member.host.nowNanos(),
+                _ -> durable.set(true)));
+        cluster.until("the rows are durable", durable::get);
+        cluster.round();
+    }
+
+    /** Changes a bit in the middle of the value of {@link #KEY}, in each copy that the file has. The second call changes them back. */
+    void flip() throws IOException {
+        if (places.isEmpty()) {
+            String content = Files.readString(file, StandardCharsets.ISO_8859_1);
+            // Two marks, because the end of a block may divide one.
+            for (String mark : List.of(value.substring(6_000, 6_020), value.substring(6_020, 6_040))) {
+                for (int place = content.indexOf(mark); place >= 0; place = content.indexOf(mark, place + 1)) {
+                    places.add(place);
+                }
+            }
+        }
+        assertFalse(places.isEmpty(), "the value is not in " + file);
+        try (RandomAccessFile bytes = new RandomAccessFile(file.toFile(), "rw")) {
+            for (int place : places) {
+                bytes.seek(place);
+                int before = bytes.read();
+                bytes.seek(place);
+                bytes.write(before ^ 1);
+            }
+        }
+    }
+
+    Path damageFile() {
+        return data.resolve("member/tenon").resolve(CheckRecord.DAMAGE_FILE);
+    }
+
+    Path progressFile() {
+        return data.resolve("member/tenon").resolve(CheckRecord.PROGRESS_FILE);
+    }
+
+    void restart() throws Exception {
+        if (member() != null) {
+            member().stop();
+            cluster.kill(NAME);
+        }
+        cluster.start(NAME, data);
+    }
+
+    @Override
+    public void close() {
+        cluster.stop();
+    }
+}
