@@ -120,6 +120,14 @@ class AuthGateTest {
     }
 
     @Test
+    void compareAloneSeesPermissionGrantedElsewhere() {
+        String token = token("bob");
+        node.proposals.committedElsewhere(this::grantBob);
+        Demand compare = Demand.of(TxnRequest.newBuilder().addCompare(Compare.newBuilder().setKey(bytes("k"))).build());
+        assertEquals("bob", admitted(node, compare, token).call().caller().getUsername());
+    }
+
+    @Test
     void refusalOfLinearizableReadNeedsLeader() {
         node.proposals.leader(0);
         assertEquals(Refusals.REQUEST_TIMED_OUT, refusal(node, read("k"), ""));

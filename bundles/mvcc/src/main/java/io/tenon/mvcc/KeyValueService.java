@@ -532,9 +532,10 @@ abstract class KeyValueService implements KeyValues {
                     operation.getRequestRange().getRevision() != 0 || operation.hasRequestTxn() && readsAtRevision(operation.getRequestTxn()));
         }
 
-        /** For a read-only transaction: all of its ranges are serializable. */
+        /** For a read-only transaction: it has ranges, and all are serializable. Without a range, the client has not allowed old data (ADR 57). */
         static boolean isSerializable(TxnRequest request) {
-            return request.getSuccessList().stream().allMatch(operation -> operation.getRequestRange().getSerializable())
+            return request.getSuccessCount() + request.getFailureCount() > 0
+                    && request.getSuccessList().stream().allMatch(operation -> operation.getRequestRange().getSerializable())
                     && request.getFailureList().stream().allMatch(operation -> operation.getRequestRange().getSerializable());
         }
 

@@ -77,7 +77,7 @@ public sealed interface Demand {
     /** A transaction that only reads is not logged, so it is checked where it is read. */
     static Demand of(TxnRequest request) {
         return isReadOnly(request.getSuccessList()) && isReadOnly(request.getFailureList())
-                ? new Transaction(request, freshness(isSerializable(request.getSuccessList()) && isSerializable(request.getFailureList())))
+                ? new Transaction(request, freshness(isSerializable(request)))
                 : new Identity();
     }
 
@@ -101,6 +101,12 @@ public sealed interface Demand {
 
     private static boolean isReadOnly(List<RequestOp> operations) {
         return operations.stream().allMatch(RequestOp::hasRequestRange);
+    }
+
+    /** Only a range can allow old data, so a transaction without one is linearizable. */
+    private static boolean isSerializable(TxnRequest request) {
+        return request.getSuccessCount() + request.getFailureCount() > 0
+                && isSerializable(request.getSuccessList()) && isSerializable(request.getFailureList());
     }
 
     private static boolean isSerializable(List<RequestOp> operations) {
