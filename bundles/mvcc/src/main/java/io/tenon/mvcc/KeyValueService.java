@@ -564,6 +564,10 @@ abstract class KeyValueService implements KeyValues {
             private void addNested(TxnRequest nested) {
                 DuplicateKeyCheck success = ofBranch(nested.getSuccessList());
                 DuplicateKeyCheck failure = ofBranch(nested.getFailureList());
+                // The puts so far are those of earlier nested transactions. etcd overlooks this order (ADR 57).
+                if (puts.stream().anyMatch(key -> success.deletes(key) || failure.deletes(key))) {
+                    throw Refusals.DUPLICATE_KEY.asException();
+                }
                 success.puts.forEach(key -> addPut(key, Set.of()));
                 failure.puts.forEach(key -> addPut(key, success.puts));
                 deletions.addAll(success.deletions);
@@ -573,10 +577,17 @@ abstract class KeyValueService implements KeyValues {
             /** @param excluded keys whose put, if there is one, cannot happen together with this one */
             private void addPut(ByteString key, Set<ByteString> excluded) {
                 boolean first = puts.add(key);
-                byte[] bytes = key.toByteArray();
-                if (!first && !excluded.contains(key) || deletions.stream().anyMatch(deletion -> deletion.contains(bytes))) {
+                if (!first && !excluded.contains(key) || deletes(key)) {
                     throw Refusals.DUPLICATE_KEY.asException();
                 }
+            }
+
+            private boolean deletes(ByteString key) {
+                if (deletions.isEmpty()) {
+                    return false;
+                }
+                byte[] bytes = key.toByteArray();
+                return deletions.stream().anyMatch(deletion -> deletion.contains(bytes));
             }
         }
     }

@@ -9,9 +9,12 @@ import io.tenon.wire.etcdserverpb.RangeRequest;
 import io.tenon.wire.etcdserverpb.RequestOp;
 import io.tenon.wire.etcdserverpb.TxnRequest;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /** Requests of the service KV. */
 final class KeyRequests {
@@ -94,16 +97,57 @@ final class KeyRequests {
             range.setMinModRevision(random.count()).setMaxModRevision(random.count()).setMinCreateRevision(random.count())
                     .setMaxCreateRevision(random.count());
         }
-        RangeRequest otherwise = range.build();
+        RangeRequest otherwise = withSortOrder(range.build());
         return clusterValues -> otherwise.toBuilder().setRevision(at.in(clusterValues)).build();
+    }
+
+    /** {@link KnownDifference#LIMIT_WITHOUT_SORT_ORDER}. */
+    private static RangeRequest withSortOrder(RangeRequest range) {
+        boolean differs = range.getLimit() > 0 && range.getSortTarget() != RangeRequest.SortTarget.KEY && range.getSortOrder() == RangeRequest.SortOrder.NONE;
+        return differs ? range.toBuilder().setSortOrder(RangeRequest.SortOrder.ASCEND).build() : range;
     }
 
     private RequestTemplate<TxnRequest> transaction(int depth, Function<RequestValues, RelativeRevision> moments) {
         List<Compare> compares = several(2, this::compare);
         List<RequestTemplate<RequestOp>> success = several(3, () -> operation(depth, moments));
         List<RequestTemplate<RequestOp>> failure = several(3, () -> operation(depth, moments));
-        return clusterValues -> TxnRequest.newBuilder().addAllCompare(compares).addAllSuccess(success.stream().map(part -> part.in(clusterValues)).toList())
-                .addAllFailure(failure.stream().map(part -> part.in(clusterValues)).toList()).build();
+        return clusterValues -> TxnRequest.newBuilder().addAllCompare(compares).addAllSuccess(branch(success, clusterValues))
+                .addAllFailure(branch(failure, clusterValues)).build();
+    }
+
+    /** The operations of a branch, without the deletions of {@link KnownDifference#DELETION_AFTER_NESTED_PUT}. */
+    private static List<RequestOp> branch(List<RequestTemplate<RequestOp>> templates, ClusterValues clusterValues) {
+        List<RequestOp> operations = new ArrayList<>();
+        for (RequestTemplate<RequestOp> template : templates) {
+            List<ByteString> earlierPuts = operations.stream().filter(RequestOp::hasRequestTxn).flatMap(KeyRequests::putKeys).toList();
+            operations.add(withoutNestedDeletions(template.in(clusterValues), earlierPuts));
+        }
+        return operations;
+    }
+
+    private static Stream<ByteString> putKeys(RequestOp operation) {
+        TxnRequest nested = operation.getRequestTxn();
+        return operation.hasRequestPut() ? Stream.of(operation.getRequestPut().getKey())
+                : Stream.concat(nested.getSuccessList().stream(), nested.getFailureList().stream()).flatMap(KeyRequests::putKeys);
+    }
+
+    private static RequestOp withoutNestedDeletions(RequestOp operation, List<ByteString> keys) {
+        if (!operation.hasRequestTxn()) {
+            return operation;
+        }
+        UnaryOperator<List<RequestOp>> kept = branch -> branch.stream().filter(inner -> keys.stream().noneMatch(key -> deletes(inner, key)))
+                .map(inner -> withoutNestedDeletions(inner, keys)).toList();
+        TxnRequest nested = operation.getRequestTxn();
+        return RequestOp.newBuilder().setRequestTxn(TxnRequest.newBuilder().addAllCompare(nested.getCompareList())
+                .addAllSuccess(kept.apply(nested.getSuccessList())).addAllFailure(kept.apply(nested.getFailureList()))).build();
+    }
+
+    /** A range to {@link #FROM_KEY} does not occur here. */
+    private static boolean deletes(RequestOp operation, ByteString key) {
+        DeleteRangeRequest delete = operation.getRequestDeleteRange();
+        Comparator<ByteString> order = ByteString.unsignedLexicographicalComparator();
+        return operation.hasRequestDeleteRange() && (delete.getRangeEnd().isEmpty() ? delete.getKey().equals(key)
+                : order.compare(delete.getKey(), key) <= 0 && order.compare(key, delete.getRangeEnd()) < 0);
     }
 
     private <T> List<T> several(int most, Supplier<T> one) {

@@ -25,6 +25,10 @@ public enum KnownDifference {
     UPDATED_LEARNER(Treatment.ALLOWED),
     /** Before 3.5.33 a put in a nested transaction is applied although there is no space. */
     NESTED_PUT_WITHOUT_SPACE(Treatment.AVOIDED),
+    /** A nested transaction deletes a key that an earlier nested transaction puts: etcd applies both, and Tenon refuses it as a duplicate key. */
+    DELETION_AFTER_NESTED_PUT(Treatment.AVOIDED),
+    /** A range with a limit and a sort target other than the key, but no sort order: etcd sorts only the first keys, and Tenon all of them. */
+    LIMIT_WITHOUT_SORT_ORDER(Treatment.AVOIDED),
     /** While an alarm is raised, members apply requests without checking permissions, except those that have started since. */
     ALARM_SINCE_START(Treatment.AVOIDED);
 

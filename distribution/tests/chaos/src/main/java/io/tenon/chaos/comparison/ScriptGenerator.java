@@ -262,7 +262,8 @@ final class ScriptGenerator {
                 case UNKNOWN_ALARM_TYPE -> alarm(AlarmRequest.AlarmAction.ACTIVATE_VALUE, random.one(3, 77, -1));
                 case PUT_BESIDE_DELETION_FROM_KEY -> twice();
                 case UNREADABLE_RANGE_BESIDE_WRITES -> random.percent(50) ? unreadable() : keys.transactionAtAnyMoment();
-                case UPDATED_LEARNER, NESTED_PUT_WITHOUT_SPACE, ALARM_SINCE_START -> throw new IllegalStateException(why + " is harmless");
+                case UPDATED_LEARNER, NESTED_PUT_WITHOUT_SPACE, DELETION_AFTER_NESTED_PUT, LIMIT_WITHOUT_SORT_ORDER, ALARM_SINCE_START ->
+                        throw new IllegalStateException(why + " is harmless");
             }, Optional.of(why));
         }
 
