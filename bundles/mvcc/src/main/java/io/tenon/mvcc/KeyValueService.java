@@ -58,7 +58,6 @@ abstract class KeyValueService implements KeyValues {
     private static final int SHORT_KEYS = 16;
     /** Ends a proposal whose call continues at the next version of this bundle. No client gets it. */
     private static final Refusal HANDED_OVER = Refusal.of(StatusCode.UNAVAILABLE, "etcdserver: the keyspace was handed over");
-    final Ranges ranges;
     final Reads reads;
     final MvccCounts counts;
     final CompactionHashes hashes = new CompactionHashes(List.of());
@@ -77,7 +76,6 @@ abstract class KeyValueService implements KeyValues {
         this.longReads = longReads;
         reads = longReads.reads();
         compat = config.compat();
-        ranges = new Ranges(compat);
         counts = new MvccCounts(compat);
         checks = new RequestChecks(compat, config.limits().maxTxnOps());
     }
@@ -115,12 +113,12 @@ abstract class KeyValueService implements KeyValues {
             return new RangePageReader.Count(new RangePages.Page.End(List.of(), header, false, view.count(span, at)));
         }
         RangeSelection found = RangeSelection.inOrder(request.getLimit(), view, span, at);
-        return new RangePageReader(longReads, found, ranges.shape(request), header, reads.hold(at, view));
+        return new RangePageReader(longReads, found, Ranges.shape(request), header, reads.hold(at, view));
     }
 
     private Consumer<Reply<RangeResult>> range(RangeRequest request, MvccView view) {
         counts.read(1);
-        Ranges.Found found = ranges.read(request, view);
+        Ranges.Found found = Ranges.read(request, view);
         ResponseHeader header = proposals.header(view.revision());
         Optional<RowPieces> many = found.rows().listing();
         if (many.isEmpty()) {
@@ -323,7 +321,7 @@ abstract class KeyValueService implements KeyValues {
         counts.transaction(takenBranch.operations().size());
         PartialResponse.Builder rows = new PartialResponse.Builder();
         for (RequestOp operation : takenBranch.operations()) {
-            Ranges.Found found = ranges.read(operation.getRequestRange(), view);
+            Ranges.Found found = Ranges.read(operation.getRequestRange(), view);
             rows.add(found.rows(), found.atRevision());
             response.addResponsesBuilder().setResponseRange(found.response(PartialResponse.innerHeader(view.revision())));
         }

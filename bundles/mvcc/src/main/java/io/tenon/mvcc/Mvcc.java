@@ -186,14 +186,14 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
     @Override
     public Object apply(ApplyContext context, RequestKind kind, InternalRaftRequest request) {
         return switch (kind) {
-            case PUT -> new WriteTxn(context, keyspace, ranges, counts).put(request.getPut());
+            case PUT -> new WriteTxn(context, keyspace, counts).put(request.getPut());
             case DELETE_RANGE -> {
-                WriteTxn txn = new WriteTxn(context, keyspace, ranges, counts);
+                WriteTxn txn = new WriteTxn(context, keyspace, counts);
                 yield noted(txn, txn.deleteRange(request.getDeleteRange()), request);
             }
             case TXN -> {
                 counts.read(request.getTxn().getCompareCount());
-                WriteTxn txn = new WriteTxn(context, keyspace, ranges, counts);
+                WriteTxn txn = new WriteTxn(context, keyspace, counts);
                 yield noted(txn, txn.txn(request.getTxn()), request);
             }
             // Tenon never logs a read, and without a waiting client there is nothing to do.
@@ -299,7 +299,7 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
 
     @Override
     public long delete(ApplyContext context, List<ByteString> keys) {
-        return new WriteTxn(context, keyspace, ranges, counts).delete(keys);
+        return new WriteTxn(context, keyspace, counts).delete(keys);
     }
 
     @Override

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.tenon.api.Refusal;
 import io.tenon.api.Refusals;
+import io.tenon.api.RefusedException;
 import io.tenon.api.StatusCode;
 import io.tenon.api.config.Compat;
 import io.tenon.mvcc.index.KeyVersion;
@@ -18,8 +19,8 @@ import io.tenon.mvcc.read.RevisionList;
 import io.tenon.mvcc.read.RowKeys;
 import io.tenon.mvcc.read.Span;
 import io.tenon.mvcc.read.StoredKeyValue;
-import io.tenon.spi.history.HistoryKeeper.Deletion;
 import io.tenon.spi.history.HistoryKeeper;
+import io.tenon.spi.history.HistoryKeeper.Deletion;
 import io.tenon.spi.state.ApplyContext;
 import io.tenon.spi.state.Change;
 import io.tenon.spi.state.LeasePort;
@@ -51,25 +52,23 @@ final class WriteTxn {
     static final Refusal NO_REVISION_LEFT = Refusal.of(StatusCode.RESOURCE_EXHAUSTED, "etcdserver: mvcc: the last revision is reached");
     private final ApplyContext context;
     private final Keyspace keyspace;
-    private final Ranges ranges;
     private final MvccCounts counts;
     private final LeasePort leases;
     private final long main;
     private final List<Change> changes = new ArrayList<>(1);
     private final KeyVersion made = new KeyVersion();
     private final PartialResponse.Builder rows = new PartialResponse.Builder();
-    /** False where no client waits for the response: then its ranges are not read. */
-    private boolean reads;
+    /** Why a range cannot be read. The client gets this in the place of the response, so later ranges are not read. */
+    private Optional<Refusal> unreadable = Optional.empty();
     private int operations;
     private int puts;
     private long putBytes;
     private int deletions;
     private int deletedKeys;
 
-    WriteTxn(ApplyContext context, Keyspace keyspace, Ranges ranges, MvccCounts counts) {
+    WriteTxn(ApplyContext context, Keyspace keyspace, MvccCounts counts) {
         this.context = context;
         this.keyspace = keyspace;
-        this.ranges = ranges;
         this.counts = counts;
         leases = context.ports().leases();
         main = keyspace.revision() + 1;
@@ -104,11 +103,10 @@ final class WriteTxn {
         MvccView before = view();
         Compares.TakenBranch branch = new Compares(before).choose(request);
         branch.forEach(this::checkChange);
-        Optional<Refusal> unreadable = branch.unreadable(before);
+        unreadable = branch.unreadable(before);
         if (unreadable.isPresent() && context.ports().membership().release().atLeast(Compat.V3_7)) {
             throw unreadable.get().asException();
         }
-        reads = context.answered() && unreadable.isEmpty();
         TxnResponse.Builder response = run(branch);
         TxnResponse answer = response.setHeader(context.header(finish())).build();
         return unreadable.isPresent() ? unreadable.get() : rows.of(answer);
@@ -168,11 +166,18 @@ final class WriteTxn {
     }
 
     private RangeResponse range(RangeRequest request) {
-        if (!reads) {
+        if (!context.answered() || unreadable.isPresent()) {
             return RangeResponse.getDefaultInstance();
         }
         counts.read(1);
-        Ranges.Found found = ranges.read(request, view());
+        Ranges.Found found;
+        try {
+            found = Ranges.read(request, view());
+        } catch (RefusedException beyondLimit) {
+            // The other members do not read the range and make all changes, so this member has to make them too.
+            unreadable = Optional.of(beyondLimit.refusal());
+            return RangeResponse.getDefaultInstance();
+        }
         rows.add(found.rows(), Math.min(found.atRevision(), main - 1));
         return found.response(PartialResponse.innerHeader(revision()));
     }

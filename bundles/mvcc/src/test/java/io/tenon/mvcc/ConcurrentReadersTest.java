@@ -3,7 +3,6 @@ package io.tenon.mvcc;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.tenon.api.config.Compat;
 import io.tenon.mvcc.read.MvccView;
 import io.tenon.mvcc.read.Ranges;
 import io.tenon.mvcc.read.StoredKeyValue;
@@ -67,18 +66,17 @@ class ConcurrentReadersTest {
     }
 
     private int readUntilOver() {
-        Ranges ranges = new Ranges(Compat.V3_5);
         int reads = 0;
         while (reads == 0 || !over.get()) {
-            long revision = node.mvcc.reads().runNow(view -> check(view, ranges, 0));
-            node.mvcc.reads().runNow(view -> check(view, ranges, Math.max(revision - 5, view.compactRevision())));
+            long revision = node.mvcc.reads().runNow(view -> check(view, 0));
+            node.mvcc.reads().runNow(view -> check(view, Math.max(revision - 5, view.compactRevision())));
             reads++;
         }
         return reads;
     }
 
-    private static long check(MvccView view, Ranges ranges, long at) {
-        Ranges.Found found = ranges.read(ALL.toBuilder().setRevision(Math.max(at, 0)).build(), view);
+    private static long check(MvccView view, long at) {
+        Ranges.Found found = Ranges.read(ALL.toBuilder().setRevision(Math.max(at, 0)).build(), view);
         long expected = at <= 0 ? view.revision() : at;
         if (expected < 2) {
             return expected;

@@ -173,11 +173,6 @@ final class ModelStore {
         if (request.getCountOnly()) {
             return response;
         }
-        boolean filters = request.getMinCreateRevision() + request.getMaxCreateRevision() + request.getMinModRevision()
-                + request.getMaxModRevision() != 0;
-        if (limit > 0 && !filters && request.getSortOrder() == RangeRequest.SortOrder.NONE && found.size() - 1 > limit) {
-            found = found.subList(0, (int) limit + 1);
-        }
         List<KeyValue> kept = found.stream()
                 .filter(kv -> request.getMaxModRevision() == 0 || kv.getModRevision() <= request.getMaxModRevision())
                 .filter(kv -> kv.getModRevision() >= request.getMinModRevision())

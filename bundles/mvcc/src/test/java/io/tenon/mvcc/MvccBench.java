@@ -50,7 +50,6 @@ public final class MvccBench {
     private final List<byte[]> rowValues = new ArrayList<>();
     private final ListContext context = new ListContext();
     private final Keyspace keyspace = new Keyspace(new KeyIndex());
-    private final Ranges ranges = new Ranges(Compat.V3_5);
     private final MvccCounts counts = new MvccCounts(Compat.V3_5);
     private final ByteString value = ByteString.copyFrom(new byte[VALUE_BYTES]);
 
@@ -75,14 +74,14 @@ public final class MvccBench {
         System.out.printf("%-28s %8d bytes beside rows%n", "heap per key", heap / keys);
         time("put known key", keys / 2, i -> put(key(random.nextInt(keys))));
         MvccView view = keyspace.freeze(context);
-        time("range of one key", keys / 2, i -> ranges.read(RangeRequest.newBuilder().setKey(wrap(key(random.nextInt(keys)))).build(), view));
+        time("range of one key", keys / 2, i -> Ranges.read(RangeRequest.newBuilder().setKey(wrap(key(random.nextInt(keys)))).build(), view));
         KeyVersion found = new KeyVersion();
         time("index lookup", keys, i -> view.index().find(key(random.nextInt(keys)), Long.MAX_VALUE, found));
         RangeRequest page = RangeRequest.newBuilder().setKey(wrap(new byte[1])).setRangeEnd(wrap(new byte[1])).setLimit(500).build();
-        time("range of 500 of all", 200, i -> ranges.read(page, view));
+        time("range of 500 of all", 200, i -> Ranges.read(page, view));
         RangeRequest count = page.toBuilder().clearLimit().setCountOnly(true).build();
-        time("count of all", 200, i -> ranges.read(count, view));
-        time("count of all, half back", 10, i -> ranges.read(count.toBuilder().setRevision(keys / 2).build(), view));
+        time("count of all", 200, i -> Ranges.read(count, view));
+        time("count of all, half back", 10, i -> Ranges.read(count.toBuilder().setRevision(keys / 2).build(), view));
         time("restore, all rows", 1, i -> Restore.from(context, new FakeLeases()));
         keyspace.compacted(keyspace.revision());
         int[] dropped = {0};
@@ -105,7 +104,7 @@ public final class MvccBench {
 
     private void put(byte[] key) {
         PutRequest request = PutRequest.newBuilder().setKey(wrap(key)).setValue(value).build();
-        new WriteTxn(context, keyspace, ranges, counts).put(request);
+        new WriteTxn(context, keyspace, counts).put(request);
         if (keyspace.revision() % batch == 0) {
             keyspace.freeze(context);
         }

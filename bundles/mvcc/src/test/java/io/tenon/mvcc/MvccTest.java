@@ -183,13 +183,13 @@ class MvccTest {
     }
 
     @Test
-    void keysOnlyOmitsLeaseSince37() {
+    void keysOnlyKeepsLeaseInEveryVersion() {
         node.state.fakeLeases().grant(7);
         put("a", 7);
         RangeRequest keys = RangeRequest.newBuilder().setKey(MvccNode.bytes("a")).setKeysOnly(true).build();
         assertEquals(7, MvccNode.message(node.range(keys).answer()).getKvs(0).getLease());
         MvccNode newer = MvccNode.start(node.state.saved(), Map.of("tenon-compat", "3.7"));
-        assertEquals(0, MvccNode.message(newer.range(keys).answer()).getKvs(0).getLease());
+        assertEquals(7, MvccNode.message(newer.range(keys).answer()).getKvs(0).getLease());
         RangeRequest byValue = keys.toBuilder().setSortTarget(RangeRequest.SortTarget.VALUE).build();
         assertEquals(7, MvccNode.message(newer.range(byValue).answer()).getKvs(0).getLease());
     }

@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
  */
 public record RangeSelection(RevisionList rows, boolean more, long count) {
     /** Bytes of values that one request may have sorted: they have to be in the heap for it. */
-    private static final long MOST_SORTED_BYTES = Math.max(16L << 20, Runtime.getRuntime().maxMemory() / 32);
+    public static final long MOST_SORTED_BYTES = Math.max(16L << 20, Runtime.getRuntime().maxMemory() / 32);
     private static final Refusal TOO_MUCH_TO_SORT = Refusal.of(StatusCode.RESOURCE_EXHAUSTED,
             "etcdserver: more than " + (MOST_SORTED_BYTES >> 20) + " MiB of values to sort, sort them at the client");
 
@@ -44,25 +44,19 @@ public record RangeSelection(RevisionList rows, boolean more, long count) {
         return whole[0];
     }
 
-    /** Sorted, filtered, or both. */
+    /** Sorted, filtered, or both. The limit applies to the result, also without a sort order, where etcd applies it before sorting (ADR 57). */
     static RangeSelection arranged(RangeRequest request, MvccView view, Span span, long atRevision) {
         long limit = request.getLimit();
-        long looked = limit > 0 && limit < Long.MAX_VALUE && !Ranges.readsAll(request) ? limit + 1 : Long.MAX_VALUE;
         SortedRows found = new SortedRows(request);
-        boolean[] whole = {true};
         long[] seen = {0};
         view.scan(span, atRevision, key -> {
-            if (seen[0] == looked) {
-                whole[0] = false;
-                return false;
-            }
             seen[0]++;
             found.take(key);
             return true;
         });
         boolean more = limit > 0 && found.rows.size() > limit;
         int kept = more ? (int) limit : found.rows.size();
-        return new RangeSelection(found.rows.pick(found.order(view), kept), more, whole[0] ? seen[0] : view.count(span, atRevision));
+        return new RangeSelection(found.rows.pick(found.order(view), kept), more, seen[0]);
     }
 
     /** The rows that passed the filters, with the numbers to sort by. */

@@ -1,6 +1,5 @@
 package io.tenon.mvcc.read;
 
-import io.tenon.api.config.Compat;
 import io.tenon.mvcc.index.KeyVersion;
 import io.tenon.wire.etcdserverpb.RangeRequest;
 import io.tenon.wire.etcdserverpb.RangeRequest.SortOrder;
@@ -10,10 +9,8 @@ import io.tenon.wire.etcdserverpb.ResponseHeader;
 
 /** Finds the keys of a range request. Thread-safe. */
 public final class Ranges {
-    private final Compat compat;
 
-    public Ranges(Compat compat) {
-        this.compat = compat;
+    private Ranges() {
     }
 
     /** @param atRevision the revision that was read */
@@ -32,7 +29,7 @@ public final class Ranges {
         return oneKey || few;
     }
 
-    public Found read(RangeRequest request, MvccView view) {
+    public static Found read(RangeRequest request, MvccView view) {
         long at = view.readRevision(request.getRevision());
         Span span = Span.of(request);
         if (request.getCountOnly()) {
@@ -56,18 +53,14 @@ public final class Ranges {
         return new Found(row, false, exists ? 1 : 0, at);
     }
 
-    /** From 3.7 on, keys come from the index and so without their lease. */
-    public Projection shape(RangeRequest request) {
-        if (!request.getKeysOnly()) {
-            return Projection.WHOLE;
-        }
-        return compat.atLeast(Compat.V3_7) && request.getSortTarget() != SortTarget.VALUE ? Projection.WITHOUT_VALUE_AND_LEASE
-                : Projection.WITHOUT_VALUE;
+    /** Keys without values keep their lease in every version. etcd 3.7 omits it, which is a bug (ADR 57). */
+    public static Projection shape(RangeRequest request) {
+        return request.getKeysOnly() ? Projection.WITHOUT_VALUE : Projection.WHOLE;
     }
 
-    /** As etcd does it: unless an order or a filter is given, only limit + 1 keys are read, in key order. */
-    static boolean readsAll(RangeRequest request) {
-        return request.getSortOrderValue() != SortOrder.NONE_VALUE || filters(request);
+    /** True if the limit may not bound the number of keys that are read. */
+    private static boolean readsAll(RangeRequest request) {
+        return request.getSortOrderValue() != SortOrder.NONE_VALUE || sorts(request) || filters(request);
     }
 
     public static boolean filters(RangeRequest request) {
