@@ -27,6 +27,8 @@ final class ClientStream {
     /** For each progress request that is not answered yet, the revision that was current when it came. */
     private final Queue<Long> progressTargets = new ArrayDeque<>(2);
     private boolean blocked;
+    /** The highest revision in the header of a sent response. */
+    private long sentRevision;
     private Optional<ProgressTimer.Due> clock = Optional.empty();
     private volatile boolean closed;
     private volatile boolean overflown;
@@ -86,9 +88,19 @@ final class ClientStream {
 
     /** Sends now. Not while blocked. */
     void send(WatchReply reply) {
+        noteSent(reply.header().getRevision());
         if (!closed && !sink.send(reply)) {
             blocked = true;
         }
+    }
+
+    /** The client may have seen this revision. */
+    void noteSent(long revision) {
+        sentRevision = Math.max(sentRevision, revision);
+    }
+
+    long sentRevision() {
+        return sentRevision;
     }
 
     /** Sends the response to a request, or keeps it while blocked. False if too many are kept. */

@@ -7,7 +7,8 @@ import java.util.Set;
 
 /**
  * Progress requests that wait for their watchers. The response "all events up to revision r were sent" follows these events; if a watcher is late, or
- * waits for a future revision, there is no response at all, as in etcd. Owned by the loop of the shard.
+ * waits for a future revision, there is no response at all, as in etcd. Clients resume after r, so r is never below the revision of an earlier response:
+ * they would get events twice. Owned by the loop of the shard.
  */
 final class ProgressRequests {
     private final WatchReplies replies;
@@ -49,9 +50,9 @@ final class ProgressRequests {
     private void answer(ClientStream stream) {
         Queue<Long> targets = stream.progressTargets();
         while (!targets.isEmpty() && !stream.blocked()) {
-            long target = targets.element();
-            switch (verdict(stream, target)) {
-                case ANSWER -> stream.send(replies.progressOfAll(target));
+            long revision = Math.max(targets.element(), stream.sentRevision());
+            switch (verdict(stream, revision)) {
+                case ANSWER -> stream.send(replies.progressOfAll(revision));
                 case NO_ANSWER -> { }
                 case LATER -> {
                     return;

@@ -15,6 +15,8 @@ import java.util.SplittableRandom;
  */
 final class ProgressTimer {
     private static final Duration SHORTEST = Duration.ofMillis(100);
+    /** With its jitter, the interval has to fit into a difference of times in nanoseconds. */
+    private static final Duration MAX_INTERVAL = Duration.ofDays(100 * 365);
     private final WatchReplies replies;
     private final long intervalNanos;
     private final SplittableRandom random;
@@ -38,7 +40,7 @@ final class ProgressTimer {
 
     ProgressTimer(WatchReplies replies, Duration interval, long seed) {
         this.replies = replies;
-        intervalNanos = (interval.compareTo(SHORTEST) < 0 ? SHORTEST : interval).toNanos();
+        intervalNanos = Math.clamp(interval.toNanos(), SHORTEST.toNanos(), MAX_INTERVAL.toNanos());
         random = new SplittableRandom(seed);
     }
 

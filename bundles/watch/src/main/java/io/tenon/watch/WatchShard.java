@@ -230,6 +230,7 @@ final class WatchShard implements Loop {
         ClientStream stream = parked.stream();
         streams.put(stream.number(), stream);
         stream.nextId(parked.nextId());
+        stream.noteSent(current());
         parked.pending().forEach(reply -> answer(stream, reply));
         for (WatchHandover.ParkedWatcher watcher : parked.watchers()) {
             timer.added(watchers.adopt(stream, watcher), nowNanos);

@@ -34,6 +34,7 @@ final class ModelSink implements WatchSink {
     private boolean closed;
     private int events;
     private int progress;
+    private long newestRevision;
     private int compacted;
 
     /** A watcher that was created and is not cancelled. */
@@ -101,6 +102,7 @@ final class ModelSink implements WatchSink {
             case EVENTS -> events(reply);
             case PROGRESS -> progress(reply);
         }
+        newestRevision = Math.max(newestRevision, reply.header().getRevision());
         full = tooSlow.getAsBoolean();
         return !full;
     }
@@ -143,6 +145,7 @@ final class ModelSink implements WatchSink {
     private void progress(WatchReply reply) {
         long revision = reply.header().getRevision();
         check(revision <= keyspace.visible(), "future progress", reply);
+        check(reply.watchId() != -1 || revision >= newestRevision, "progress below revision " + newestRevision, reply);
         check(reply.events().isEmpty() && !watchers.isEmpty(), "progress", reply);
         watchers.forEach((id, told) -> {
             if (reply.watchId() == -1 || reply.watchId() == id) {

@@ -153,6 +153,29 @@ class WatchEngineTest {
     }
 
     @Test
+    void reusedIdGetsNoEventsOfCancelledWatcher() {
+        RecordedSink slow = new RecordedSink();
+        long reusing = world.open(slow);
+        slow.slow(true);
+        world.create(reusing, "old", more -> more.setWatchId(7));
+        world.settle();
+        world.put("old", "1");
+        world.settle();
+        world.cancel(reusing, 7);
+        world.create(reusing, "new", more -> more.setWatchId(7));
+        world.settle();
+        world.put("old", "2");
+        world.put("new", "1");
+        slow.slow(false);
+        world.engine().writable(reusing);
+        world.settle();
+        List<WatchReply> replies = slow.take();
+        assertEquals(List.of(Kind.CREATED, Kind.CANCELED, Kind.CREATED, Kind.EVENTS), replies.stream().map(WatchReply::kind).toList());
+        assertEquals(List.of("new"),
+                WatchHarness.response(replies.getLast()).getEventsList().stream().map(event -> event.getKv().getKey().toStringUtf8()).toList());
+    }
+
+    @Test
     void afterHandingOverNoSinkIsCalled() {
         world.create(stream, "a", more -> more);
         world.settle();

@@ -52,6 +52,68 @@ class WatchProgressTest {
         assertEquals(List.of(Kind.EVENTS, Kind.PROGRESS), kinds(sink.take()));
     }
 
+    /** Clients resume after the revision of a progress response, so an older one would repeat events. */
+    @Test
+    void progressResponseIsNotOlderThanSentEvents() {
+        world.put("a", "1");
+        world.create(stream, "a", more -> more.setPrevKv(true));
+        world.create(stream, "b", more -> more);
+        world.settle();
+        sink.take();
+        world.put("a", "2");
+        world.engine().requestProgress(stream);
+        world.loops.stepUntilIdle();
+        world.put("b", "1");
+        world.put("a", "3");
+        world.put("b", "2");
+        world.settle();
+        List<WatchReply> replies = sink.take();
+        assertEquals(List.of(Kind.EVENTS, Kind.EVENTS, Kind.EVENTS, Kind.EVENTS, Kind.PROGRESS), kinds(replies));
+        assertEquals(world.keyspace.visible(), replies.getLast().header().getRevision());
+    }
+
+    @Test
+    void progressResponseIsNotOlderThanLaterWatcher() {
+        world.create(stream, "a", more -> more);
+        sink.slow(true);
+        world.settle();
+        world.engine().requestProgress(stream);
+        world.settle();
+        world.put("c", "1");
+        world.create(stream, "b", more -> more);
+        world.settle();
+        sink.slow(false);
+        world.engine().writable(stream);
+        world.settle();
+        List<WatchReply> replies = sink.take();
+        assertEquals(List.of(Kind.CREATED, Kind.CREATED, Kind.PROGRESS), kinds(replies));
+        assertEquals(replies.get(1).header().getRevision(), replies.getLast().header().getRevision());
+    }
+
+    @Test
+    void earlierProgressRequestDoesNotOvertakeCatchUp() {
+        world.put("b", "1");
+        world.create(stream, "a", more -> more);
+        world.settle();
+        sink.take();
+        world.engine().requestProgress(stream);
+        world.create(stream, "b", more -> more.setStartRevision(1));
+        world.settle();
+        assertEquals(List.of(Kind.CREATED, Kind.EVENTS), kinds(sink.take()));
+    }
+
+    @Test
+    void longestProgressIntervalSendsNoNotification() {
+        WatchReplies replies = new WatchReplies(WatchHarness.headers(ResponseHeader.getDefaultInstance()));
+        SyncedWatchers syncedWatchers = new SyncedWatchers(new EventLog(16, 1000), replies, watcher -> { });
+        WatcherSpec spec = new WatcherSpec(1, new KeyRange(ByteString.copyFromUtf8("a"), ByteString.EMPTY), 0, Set.of(WatcherSpec.Trait.PROGRESS_NOTIFY));
+        for (int seed = 0; seed < 20; seed++) {
+            ProgressTimer timer = new ProgressTimer(replies, Duration.ofNanos(Long.MAX_VALUE), seed);
+            timer.added(new Watcher(new ClientStream(1, sink), spec, syncedWatchers), 0);
+            assertEquals(0, timer.step(1));
+        }
+    }
+
     @Test
     void lateStreamGetsNoProgressResponse() {
         world.put("a", "1");
