@@ -113,6 +113,10 @@ final class SnapshotInbox implements PeerInbox {
         if (message.type() != MessageType.SNAPSHOT || snapshot.isEmpty()) {
             throw new IOException("a message of type " + message.type() + " at " + snapshot.index() + " is not a snapshot");
         }
+        // A deposed leader of etcd can send this. Installed, it would end this member's log with a term above its own (ADR 57).
+        if (snapshot.term() > message.term()) {
+            throw new IOException("a snapshot of term " + snapshot.term() + " came in a message of the earlier term " + message.term());
+        }
         if (!lock.takeFirst()) {
             throw new IOException("another snapshot is being received or installed, or a swap of the storage engine cannot be ended");
         }

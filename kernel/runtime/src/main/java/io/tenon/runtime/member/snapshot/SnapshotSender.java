@@ -96,6 +96,11 @@ public final class SnapshotSender {
         if (!parts.storage().attached() || !parts.machines().complete() || parts.applyLoop().isReplacing()) {
             return Optional.of("state or storage engine are being replaced");
         }
+        // The state may contain entries that a later leader has committed, which a message of the old term must not carry (ADR 57).
+        long term = Math.max(mark.term(), parts.consensus().get().map(consensus -> consensus.status().term()).orElse(0L));
+        if (term > message.term()) {
+            return Optional.of("term " + message.term() + " has ended");
+        }
         if (mark.index() < message.snapshot().index()) {
             return Optional.of("only " + mark.index() + " is applied");
         }
