@@ -349,9 +349,17 @@ final class Leader implements Role {
             appendRefused(message, progress);
         } else if (message.index() > log.lastIndex()) {
             throw new IllegalStateException(message.from() + " has entry " + message.index() + " beyond last " + log.lastIndex());
-        } else if (progress.acknowledged(message.index()) || (progress.match() == message.index() && progress.phase() instanceof Probing)) {
+        } else if (progress.acknowledged(message.index()) || confirmsProbe(message, progress)) {
             appendAccepted(message, progress);
         }
+    }
+
+    /**
+     * True if a probed peer confirms the index that it was known to have. A peer also answers a delayed message of an old term with index 0, to tell its
+     * term. Unless the probe asked for that index, such an answer says nothing about the peer's log, and must not cause a snapshot.
+     */
+    private static boolean confirmsProbe(Message message, Progress progress) {
+        return progress.phase() instanceof Probing && progress.match() == message.index() && (message.index() > 0 || progress.next() == 1);
     }
 
     private void appendRefused(Message message, Progress progress) {

@@ -275,6 +275,83 @@ class RaftCoreTest {
         assertEquals(List.of(EntryType.NORMAL), take().entries().stream().map(Entry::type).toList());
     }
 
+    /** Leads these voters, with the first entry of its term applied. */
+    private void leadAndApplyFirstEntry(long... voters) {
+        start(voters);
+        core.step(new Input.Campaign());
+        store(take());
+        receive(Message.of(MessageType.VOTE_RESPONSE, 1, 2, 2));
+        store(take());
+        receive(accepted(2, 2, 11));
+        store(take());
+        core.step(new Input.Applied(11));
+    }
+
+    private static ConfChange change(Transition transition, Step... steps) {
+        return new ConfChange(false, 0, transition, List.of(steps), ByteString.EMPTY);
+    }
+
+    /** Returns the type of the entry that the leader logs for the change. */
+    private EntryType propose(ConfChange change) {
+        core.step(new Input.ProposeConfChange(EntryType.CONF_CHANGE_V2, ConfChangeCodec.encode(change)));
+        store(take());
+        return last.entries().getFirst().type();
+    }
+
+    /** Commits the change as entry 12, and hands it out. */
+    private void commit(ConfChange change) {
+        assertEquals(EntryType.CONF_CHANGE_V2, propose(change));
+        receive(accepted(2, 2, 12));
+        assertEquals(12, take().committed().getLast().index());
+    }
+
+    private void commitAndApply(ConfChange change) {
+        commit(change);
+        core.step(new Input.ApplyConfChange(12, change));
+        core.step(new Input.Applied(12));
+        take();
+    }
+
+    @Test
+    void confChangeThatIsHandedOutBlocksNextOne() {
+        leadAndApplyFirstEntry(1, 2, 3);
+        commit(change(Transition.AUTO, new Step(Kind.ADD_VOTER, 4)));
+        assertEquals(EntryType.NORMAL, propose(change(Transition.AUTO, new Step(Kind.ADD_VOTER, 5))));
+    }
+
+    @Test
+    void removalOfLastVoterIsNotLogged() {
+        leadAndApplyFirstEntry(1);
+        assertEquals(EntryType.NORMAL, propose(change(Transition.AUTO, new Step(Kind.REMOVE, 1))));
+    }
+
+    @Test
+    void removedLeaderAnswersNoReadByItself() {
+        leadAndApplyFirstEntry(1, 2);
+        commitAndApply(change(Transition.AUTO, new Step(Kind.REMOVE, 1)));
+        core.step(new Input.ReadIndex(ByteString.copyFromUtf8("read")));
+        assertEquals(List.of(), take().readStates());
+    }
+
+    @Test
+    void soleVoterOfJointConfigurationAnswersReadAtOnce() {
+        leadAndApplyFirstEntry(1);
+        commitAndApply(change(Transition.JOINT_EXPLICIT, new Step(Kind.ADD_LEARNER, 9)));
+        var context = ByteString.copyFromUtf8("read");
+        core.step(new Input.ReadIndex(context));
+        assertEquals(List.of(new Outbox.ReadState(12, context)), take().readStates());
+    }
+
+    /** A member answers a message of an old term in this way, to tell its own term. */
+    @Test
+    void responseWithoutIndexDoesNotRewindProbedPeer() {
+        start(1, 2, 3);
+        lead();
+        store(take());
+        receive(accepted(3, 2, 0));
+        assertEquals(BASE + 1, core.progress().find(3).orElseThrow().next());
+    }
+
     @Test
     void preVoteIsAnsweredWithoutPreVoteRule() {
         start(1, 2, 3);
