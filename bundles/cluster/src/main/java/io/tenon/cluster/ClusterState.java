@@ -235,7 +235,7 @@ final class ClusterState {
             Optional<ClusterMember> present = membership.member(step.nodeId());
             return switch (step.kind()) {
                 case ADD_VOTER, ADD_LEARNER -> context.promotion() ? ofPromotion(present) : ofAddition(membership, context.member());
-                case REMOVE -> ofAbsent(present);
+                case REMOVE -> ofAbsent(present).or(() -> ofLastVoter(membership, step.nodeId()));
                 case UPDATE -> ofAbsent(present).or(() -> membership.otherUserOf(context.member().peerUrls(), step.nodeId())
                         .map(other -> Refusals.PEER_URLS_ALREADY_EXISTS));
             };
@@ -250,6 +250,12 @@ final class ClusterState {
             }
             boolean tooMany = member.learner() && membership.learners() >= maxLearners;
             return tooMany ? Optional.of(Refusals.TOO_MANY_LEARNER_MEMBERS_IN_CLUSTER) : Optional.empty();
+        }
+
+        /** Consensus cannot apply the removal of the last voter, which crashes every member of etcd. */
+        static Optional<Refusal> ofLastVoter(Membership membership, long removedId) {
+            List<ClusterMember> voters = membership.voters();
+            return voters.size() == 1 && voters.getFirst().id() == removedId ? Optional.of(Refusals.NOT_ENOUGH_STARTED_MEMBERS) : Optional.empty();
         }
 
         private static Optional<Refusal> ofPromotion(Optional<ClusterMember> present) {

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
 class MembershipTest {
     private static final long M1 = 5249817134729398576L;
     private static final long LEARNER = 8892927503601074867L;
+    private static final String OTHER_VOTER = "{\"id\":6,\"peerURLs\":[\"http://other\"]}";
     private static final String ADD_LEARNER = "{\"id\":8892927503601074867,\"peerURLs\":[\"http://127.0.0.1:41823\"],\"isLearner\":true}";
     private static final String PROMOTE = "{\"id\":8892927503601074867,\"peerURLs\":null,\"isPromote\":true}";
     private static final List<String> REMOVED = List.of("the member has been permanently removed from the cluster");
@@ -80,6 +81,15 @@ class MembershipTest {
         assertEquals(0, fixture.change(Kind.ADD_LEARNER, 5, "{\"id\":5,\"peerURLs\":[\"http://b\"],\"isLearner\":true}"), "one learner");
         assertEquals(0, fixture.change(Kind.UPDATE, LEARNER, "{\"id\":" + LEARNER + ",\"peerURLs\":[\"http://localhost:2380\"]}"));
         assertEquals(2, fixture.node.saved().count(Bucket.MEMBERS));
+    }
+
+    /** A leader of etcd logs this change if {@code --strict-reconfig-check} is off. Consensus could not apply it. */
+    @Test
+    void loggedRemovalOfLastVoterHasNoEffect() {
+        fixture.change(Kind.ADD_LEARNER, LEARNER, ADD_LEARNER);
+        assertEquals(0, fixture.change(Kind.REMOVE, StateNode.MEMBER_ID, ""));
+        assertEquals(2, fixture.machine.members().size());
+        assertEquals(LEARNER, fixture.change(Kind.REMOVE, LEARNER, ""));
     }
 
     @Test
@@ -213,6 +223,7 @@ class MembershipTest {
     @Test
     void removedMemberStopsAfterOneSecond() {
         fixture.tick(3);
+        fixture.change(Kind.ADD_VOTER, 6, OTHER_VOTER);
         fixture.change(Kind.REMOVE, StateNode.MEMBER_ID, "");
         fixture.tick(10);
         assertEquals(List.of(), fixture.ends);
@@ -223,6 +234,7 @@ class MembershipTest {
     @Test
     void restartedRemovedMemberStopsAtOnce() {
         ClusterFixture before = ClusterFixture.bootstrapped(Compat.V3_5);
+        before.change(Kind.ADD_VOTER, 6, OTHER_VOTER);
         before.change(Kind.REMOVE, StateNode.MEMBER_ID, "");
         ClusterFixture after = new ClusterFixture(Compat.V3_5, before.node.saved());
         after.tick(1);
@@ -233,6 +245,7 @@ class MembershipTest {
     void joiningMemberKeepsRunning() {
         ClusterFixture joining = ClusterFixture.fresh(Compat.V3_5);
         joining.change(Kind.ADD_VOTER, 5, "{\"id\":5,\"peerURLs\":[\"http://a\"]}");
+        joining.change(Kind.ADD_VOTER, 6, OTHER_VOTER);
         joining.change(Kind.REMOVE, 5, "");
         joining.tick(30);
         assertEquals(List.of(), joining.ends);
