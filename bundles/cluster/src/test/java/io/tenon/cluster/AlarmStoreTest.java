@@ -9,12 +9,15 @@ import io.tenon.api.Refusals;
 import io.tenon.api.RefusedException;
 import io.tenon.api.config.Compat;
 import io.tenon.spi.storage.Bucket;
+import io.tenon.testkit.RecordedMetrics;
 import io.tenon.wire.etcdserverpb.AlarmRequest;
 import io.tenon.wire.etcdserverpb.AlarmResponse;
 import io.tenon.wire.etcdserverpb.AlarmType;
 import io.tenon.wire.etcdserverpb.InternalRaftRequest;
 import io.tenon.wire.membershippb.ClusterVersionSetRequest;
 import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -47,6 +50,20 @@ class AlarmStoreTest {
         restarted.node.apply(request(AlarmRequest.AlarmAction.DEACTIVATE, AlarmType.NOSPACE));
         assertFalse(restarted.machine.active(AlarmType.NOSPACE));
         assertEquals(0, restarted.node.saved().count(Bucket.ALARM));
+    }
+
+    @Test
+    void alarmRaisedTwiceIsReportedOnceUntilDisarmed() {
+        fixture.node.apply(request(AlarmRequest.AlarmAction.ACTIVATE, AlarmType.NOSPACE));
+        fixture.node.apply(request(AlarmRequest.AlarmAction.ACTIVATE, AlarmType.NOSPACE));
+        assertEquals(List.of(1.0), alarmGauges());
+        fixture.node.apply(request(AlarmRequest.AlarmAction.DEACTIVATE, AlarmType.NOSPACE));
+        assertEquals(List.of(), alarmGauges());
+    }
+
+    private List<Double> alarmGauges() {
+        return RecordedMetrics.of(fixture.machine).entrySet().stream().filter(series -> series.getKey().startsWith("etcd_debugging_server_alarms"))
+                .map(Map.Entry::getValue).toList();
     }
 
     @Test

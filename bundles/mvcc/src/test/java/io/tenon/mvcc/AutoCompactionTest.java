@@ -2,6 +2,7 @@ package io.tenon.mvcc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.tenon.spi.storage.Bucket;
 import io.tenon.testkit.state.MemoryTables;
 import io.tenon.wire.etcdserverpb.InternalRaftRequest;
 import java.time.Duration;
@@ -45,6 +46,22 @@ class AutoCompactionTest {
         assertEquals(List.of(2L), compactions(node));
         runMinutes(node, 60);
         assertEquals(List.of(2L, 62L), compactions(node));
+    }
+
+    @Test
+    void periodOfOneNanosecondKeepsNewestRevisions() {
+        MvccNode node = node("periodic", "1ns");
+        node.state.leadershipChanged(true);
+        runMinutes(node, 3);
+        assertEquals(List.of(2L, 3L), compactions(node));
+    }
+
+    @Test
+    void compactionEndsWithNegativeBatchLimit() {
+        MvccNode node = MvccNode.start(new MemoryTables(), Map.of("experimental-compaction-batch-limit", "-1"));
+        runMinutes(node, 3);
+        node.compactNow(4);
+        assertEquals(1, node.state.saved().count(Bucket.KEY));
     }
 
     @Test

@@ -187,6 +187,18 @@ class HttpTransportTest {
     }
 
     @Test
+    void urlOfWrongMemberStopsNeitherMember() throws IOException {
+        FakePeerBook book = new FakePeerBook(network.addresses().getFirst(), new PeerAddress(3, network.addresses().getLast().urls()));
+        try (TestNetwork.Member first = network.start(1, firstInbox, control, book); TestNetwork.Member _ = network.start(2, secondInbox, control)) {
+            int before = firstInbox.unreachableReports(3);
+            first.transport().send(List.of(heartbeat(1, 3)));
+            firstInbox.await("the message is refused", inbox -> inbox.unreachableReports(3) > before);
+            assertEquals(List.of(), secondInbox.messages());
+            assertEquals(List.of(), control.told());
+        }
+    }
+
+    @Test
     void memberRemovedFromBookIsUnreachable() throws IOException {
         try (TestNetwork.Member first = network.start(1, firstInbox, control); TestNetwork.Member second = network.start(2, secondInbox, control)) {
             awaitConnected(first, second);
