@@ -19,6 +19,8 @@ import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,12 +31,15 @@ import org.junit.jupiter.api.io.TempDir;
  * A seed decides requests and damage. The members run on real threads, so their files may differ between two runs of a seed.
  */
 class RandomDamageTest {
-    private static final int SEEDS = Integer.getInteger("tenon.damage.seeds", TestEffort.of(30, 500));
+    /** The seeds from 0 that reach every kind of outcome. Each run includes them. */
+    private static final int MIN_SEEDS = 30;
+    private static final int SEEDS = Integer.getInteger("tenon.damage.seeds", TestEffort.of(MIN_SEEDS, 500));
     private static final long FIRST_SEED = Long.getLong("tenon.damage.first", 0);
     /** Consecutive seeds damage copies of one member. */
     private static final int SEEDS_PER_HISTORY = 10;
     private static final int BLOCK_BYTES = 4096;
     private static final List<String> FOLDERS = List.of("member/wal", "member/snap", "member/tenon");
+    private static final Pattern APPLIED_ENTRIES = Pattern.compile("\nlog .*, of which (\\d+) to (\\d+) are applied");
     /** The files that tell how long the log was. If they are damaged together with the end of the log, nothing shows the loss. */
     private static final Set<String> WITNESSES = Set.of("member/wal/SYNCED", "member/tenon/FINGERPRINT", "member/tenon");
 
@@ -46,12 +51,20 @@ class RandomDamageTest {
 
     @Test
     void resultIsCompleteOrReportedAsIncomplete() throws IOException {
+        runSeeds(FIRST_SEED, SEEDS);
+        if (FIRST_SEED != 0 || SEEDS < MIN_SEEDS) {
+            runSeeds(0, MIN_SEEDS);
+        }
+        assertTrue(outcomes.keySet().containsAll(List.of("start refused", "start complete", "rescue 0", "rescue 2")), outcomes.toString());
+    }
+
+    private void runSeeds(long first, int count) throws IOException {
         List<String> failures = new ArrayList<>();
-        for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS;) {
+        for (long seed = first; seed < first + count;) {
             long number = seed / SEEDS_PER_HISTORY;
             Path made = Files.createDirectory(folder.resolve("history"));
             MemberHistory history = MemberHistory.make(made, new SplittableRandom(number).nextLong());
-            for (; seed / SEEDS_PER_HISTORY == number && seed < FIRST_SEED + SEEDS; seed++) {
+            for (; seed / SEEDS_PER_HISTORY == number && seed < first + count; seed++) {
                 Trial trial = new Trial(history, Files.createDirectory(folder.resolve("trial")), seed);
                 try {
                     trial.run();
@@ -62,9 +75,14 @@ class RandomDamageTest {
             }
             PrivateFiles.remove(made);
         }
-        System.out.println(SEEDS + " seeds from " + FIRST_SEED + ": " + outcomes);
+        System.out.println(count + " seeds from " + first + ": " + outcomes);
         assertEquals("", String.join("\n", failures));
-        assertTrue(SEEDS < 30 || outcomes.keySet().containsAll(List.of("start refused", "start complete", "rescue 0", "rescue 2")), outcomes.toString());
+    }
+
+    /** The rows of a store with gaps may include some that its entries write again. Each entry that the rescue applies adds at most one revision. */
+    private static long maxRepeatedRevisions(String report) {
+        Matcher applied = APPLIED_ENTRIES.matcher(report);
+        return report.contains("\nmissing  store: ") && applied.find() ? Long.parseLong(applied.group(2)) - Long.parseLong(applied.group(1)) + 1 : 0;
     }
 
     /** One seed. */
@@ -202,8 +220,7 @@ class RandomDamageTest {
             }
             MemberHistory.State served = MemberHistory.served(rescued);
             assertTrue(served.revision() >= minRevision, "went back to " + served + " from revision " + minRevision + "\n" + result.out());
-            // The rows of a store with gaps may include some that its entries write again.
-            assertTrue(served.revision() <= history.truth().revision() || result.out().contains("\nmissing  store: ")
+            assertTrue(served.revision() <= history.truth().revision() + maxRepeatedRevisions(result.out())
                     || result.out().startsWith("store    " + data.resolve("snapshots/before")), "has too many revisions: " + served + "\n" + result.out());
             if (result.exit() == 0) {
                 assertEquals(history.truth(), served, "a rescue has lost data silently\n" + result.out());

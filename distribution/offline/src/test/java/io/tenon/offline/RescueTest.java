@@ -47,7 +47,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Damaged directories: what can be read is in the new one, and what is missing is named. */
 class RescueTest {
-    private static final int CASES = Boolean.getBoolean("tenon.test.long") ? 300 : 6;
+    private static final int CASES = Boolean.getBoolean("tenon.test.long") ? 300 : 12;
     private static final int ENTRIES = 40;
     private static final int PAGE_BYTES = 4096;
     private static final ByteString VALUE = ByteString.copyFromUtf8("value ".repeat(30));

@@ -13,7 +13,6 @@ import io.tenon.testkit.storage.PowerFailureContract;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Nested;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -41,9 +40,8 @@ class FormatsTest {
         }
     }
 
-    /** The search of the whole file, which is the only recovery of format 1, also runs in the tests of format 2. */
+    /** The search of the whole file is the only recovery of format 1. */
     @Nested
-    @Tag("long")
     class PowerFailureInFormat1 extends PowerFailureContract {
         @Override
         protected MvStoreEngine engine(StoreDisk.Opener disks) {

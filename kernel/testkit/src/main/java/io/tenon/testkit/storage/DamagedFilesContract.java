@@ -176,7 +176,7 @@ public abstract class DamagedFilesContract {
 
     @Test
     void flippedBitIsReported() throws Exception {
-        int noticed = tryDamage(TestEffort.of(30, 2000), (file, random) -> flipped(file, random.nextInt(file.length * 8)));
+        int noticed = tryDamage(TestEffort.of(60, 2000), (file, random) -> flipped(file, random.nextInt(file.length * 8)));
         assertTrue(noticed > 100 / LEAST_SHARE_NOTICED, noticed + " % of changed bits were noticed: most of the files have no effect");
     }
 

@@ -27,7 +27,7 @@ public abstract class PowerFailureContract {
     protected static final int COMMITS = 60;
     private static final long RECLAIM_NANOS = 3_000_000;
     /** Random outcomes that are tested per power failure. */
-    private static final int OUTCOMES = TestEffort.of(2, 4);
+    private static final int OUTCOMES = 4;
 
     @TempDir
     Path temp;

@@ -13,7 +13,6 @@ import io.tenon.spi.storage.EngineOptions;
 import io.tenon.spi.storage.EngineSession;
 import io.tenon.spi.storage.EngineView;
 import io.tenon.spi.storage.StorageEngine;
-import io.tenon.testkit.TestEffort;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -40,7 +39,7 @@ public abstract class StorageEngineStressContract {
     private static final byte[] NONE = {};
     private static final long RECLAIM_NANOS = 5_000_000;
     private static final int MOST_COPIES = 5;
-    private static final int COMMITS = TestEffort.of(120, 200);
+    private static final int COMMITS = 200;
 
     @TempDir
     Path temp;

@@ -7,8 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the simulator itself: it has to find planted bugs. */
@@ -16,24 +14,12 @@ class PlantedBugsIT {
     private static final Path HOUSE = Path.of("../../..").toAbsolutePath().normalize();
     /** Bugs that take longer than all others together, because few seeds reach them. {@code bugs/run} includes them. */
     private static final Set<String> RARE = Set.of("03", "04", "07", "08", "09", "28", "37", "44");
-    private static final int SAMPLE_STEP = 4;
 
     @Test
-    void sampleOfCommonBugsIsFound() throws IOException, InterruptedException {
-        List<PlantedBug> common = bugs(false);
-        assertFound(IntStream.range(0, common.size()).filter(index -> index % SAMPLE_STEP == 0).mapToObj(common::get).toList());
-    }
-
-    @Test
-    @Tag("long")
     void everyCommonBugIsFound() throws IOException, InterruptedException {
-        assertFound(bugs(false));
-    }
-
-    private static void assertFound(List<PlantedBug> bugs) throws IOException, InterruptedException {
         int atOnce = Math.min(2, Runtime.getRuntime().availableProcessors());
         System.out.println(BugHunt.heading());
-        List<BugHunt.Outcome> outcomes = new BugHunt(HOUSE).all(bugs, atOnce);
+        List<BugHunt.Outcome> outcomes = new BugHunt(HOUSE).all(bugs(false), atOnce);
         List<String> missed = outcomes.stream().filter(outcome -> outcome.found().isEmpty()).map(outcome -> outcome.line() + "\n" + outcome.printed()).toList();
         assertEquals(List.of(), missed, "not found within " + BugHunt.MOST_SEEDS + " seeds");
     }
