@@ -27,6 +27,12 @@ class SpaceTest extends StorageSpaceContract {
         return Files.size(folder.resolve("db"));
     }
 
+    /** A leaf takes whole pages. */
+    @Override
+    protected int maxPaddingBytes() {
+        return 4096;
+    }
+
     @Test
     void emptiedPagesAreMergedAndReused() throws Exception {
         try (EngineSession session = engine().open(folder, new EngineOptions(4 << 20, true))) {

@@ -9,7 +9,6 @@ import io.tenon.spi.storage.session.AppliedRows;
 import io.tenon.spi.storage.session.RowTally;
 import io.tenon.spi.storage.session.StoreDisk;
 import io.tenon.storage.mvstore.ByteArrayType.CheckedValue;
-import io.tenon.storage.mvstore.ByteArrayType.KeyBlock;
 import io.tenon.storage.mvstore.file.BlockFileStore;
 import io.tenon.storage.mvstore.file.FileFormat;
 import java.io.IOException;
@@ -56,8 +55,7 @@ final class BucketStore implements SealedBatch.Visitor {
         this.store = store;
         store.setVersionsToKeep(0);
         for (Bucket bucket : Bucket.values()) {
-            maps.put(bucket, store.openMap(bucket.bucketName(),
-                    new MVMap.Builder<byte[], byte[]>().keyType(KeyBlock.INSTANCE).valueType(CheckedValue.INSTANCE)));
+            maps.put(bucket, MovableMap.open(store, bucket.bucketName(), CheckedValue.INSTANCE));
         }
         for (Bucket bucket : Bucket.values()) {
             if (bucket != Bucket.TENON) {
@@ -137,6 +135,11 @@ final class BucketStore implements SealedBatch.Visitor {
         return rowTally(bucket).value();
     }
 
+    /** Size of the bucket's last leaf in the heap. An append after a commit writes that leaf again. */
+    int lastLeafBytes(Bucket bucket) {
+        return maps.get(bucket).getRootPage().getAppendCursorPos(null).page.getMemory();
+    }
+
     void saveTallies() {
         largeRows.ifPresent(LargeRowMap::saveTotals);
         tallies.forEach((bucket, tally) -> {
@@ -148,6 +151,7 @@ final class BucketStore implements SealedBatch.Visitor {
 
     /** Publishes the changes of the maps as one new state. Does not sync. */
     void commit() {
+        largeRows.ifPresent(LargeRowMap::markEnd);
         file.beforeCommit();
         store.commit();
         file.afterCommit();

@@ -3,18 +3,25 @@ package io.tenon.storage.mvstore;
 import io.tenon.spi.storage.RowDigest;
 import io.tenon.spi.storage.session.RowTally;
 import io.tenon.storage.mvstore.ByteArrayType.CheckedValue;
-import io.tenon.storage.mvstore.ByteArrayType.KeyBlock;
 import io.tenon.storage.mvstore.ByteArrayType.LargeValue;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Optional;
 import org.h2.mvstore.MVMap;
 import org.h2.mvstore.MVStore;
 import org.h2.mvstore.Page;
 
-/** Writes the keyspace in format 2: small rows and the heads of large ones into the bucket's map, and large rows into a map of their own. One owner. */
+/**
+ * Writes the keyspace in format 2: small rows and the heads of large ones into the bucket's map, and large rows into a map of their own. One owner.
+ *
+ * <p>MVStore appends a row by splitting the last leaf, and writes both halves. So that this leaf is not a large row of an earlier commit, each commit ends the
+ * map of large rows with an empty value, the end marker. No head refers to it, so readers never see it.
+ */
 final class LargeRowMap {
     private static final byte[] SAVED_BYTES = "saved_bytes".getBytes(StandardCharsets.US_ASCII);
+    /** A stored row has at least one byte. */
+    private static final byte[] END_MARKER = {};
 
     private final MVMap<byte[], byte[]> keyspace;
     private final RowTally tally;
@@ -24,13 +31,15 @@ final class LargeRowMap {
     /** The lengths of all large rows less their stored lengths: now, and as {@link #totals} has it. */
     private long savedBytes;
     private long recordedSavedBytes;
+    /** True if a large row was put since the last commit. The map then has no end marker. */
+    private boolean endsWithoutMarker;
 
     /** @param tally of the keyspace */
     LargeRowMap(MVStore store, MVMap<byte[], byte[]> keyspace, RowTally tally) {
         this.keyspace = keyspace;
         this.tally = tally;
-        largeRows = store.openMap("key.large", new MVMap.Builder<byte[], byte[]>().keyType(KeyBlock.INSTANCE).valueType(LargeValue.INSTANCE));
-        totals = store.openMap("key.totals", new MVMap.Builder<byte[], byte[]>().keyType(KeyBlock.INSTANCE).valueType(CheckedValue.INSTANCE));
+        largeRows = MovableMap.open(store, "key.large", LargeValue.INSTANCE);
+        totals = MovableMap.open(store, "key.totals", CheckedValue.INSTANCE);
         byte[] stored = totals.get(SAVED_BYTES);
         savedBytes = stored == null ? 0 : ByteBuffer.wrap(stored).getLong();
         recordedSavedBytes = savedBytes;
@@ -46,10 +55,23 @@ final class LargeRowMap {
             forget(key, before);
         }
         if (head.isPresent()) {
-            largeRows.put(key, stored);
+            putLarge(key, stored);
             savedBytes += row.length - stored.length;
         }
         tally.add(digest);
+    }
+
+    private void putLarge(byte[] key, byte[] stored) {
+        if (endsWithoutMarker) {
+            largeRows.put(key, stored);
+            return;
+        }
+        byte[] lastKey = largeRows.lastKey();
+        largeRows.put(key, stored);
+        if (lastKey != null && largeRows.get(lastKey).length == 0) {
+            largeRows.remove(lastKey);
+        }
+        endsWithoutMarker = true;
     }
 
     void delete(byte[] key) {
@@ -68,6 +90,15 @@ final class LargeRowMap {
         } else {
             tally.remove(key, stored);
         }
+    }
+
+    /** Called before each commit. The key of the marker is the lowest one above the last row, so that all later rows come behind it. */
+    void markEnd() {
+        if (endsWithoutMarker && !largeRows.isEmpty()) {
+            byte[] lastKey = largeRows.lastKey();
+            largeRows.put(Arrays.copyOf(lastKey, lastKey.length + 1), END_MARKER);
+        }
+        endsWithoutMarker = false;
     }
 
     /** Called before each commit that has changed rows. */

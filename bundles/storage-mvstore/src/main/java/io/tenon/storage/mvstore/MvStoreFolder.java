@@ -21,6 +21,9 @@ final class MvStoreFolder implements AutoCloseable {
     private static final byte[] NO_BOUND = {};
     /** Small chunks are cheaper to empty later. */
     private static final long BYTES_PER_COMMIT = 1L << 20;
+    /** Each commit leaves a dead copy of the last leaf, which in format 1 may hold a large row. A commit is this many times as large, up to a limit. */
+    private static final long LAST_LEAVES_PER_COMMIT = 10;
+    private static final long MAX_BYTES_PER_COMMIT = 16L << 20;
 
     private final StoreFolder folder;
     private final EngineOptions options;
@@ -114,7 +117,8 @@ final class MvStoreFolder implements AutoCloseable {
         view.scan(bucket, NO_BOUND, NO_BOUND, (key, value) -> {
             copy.put(bucket, key, value);
             uncommittedBytes[0] += key.length + value.length;
-            if (uncommittedBytes[0] > BYTES_PER_COMMIT) {
+            if (uncommittedBytes[0] > BYTES_PER_COMMIT
+                    && uncommittedBytes[0] > Math.min(LAST_LEAVES_PER_COMMIT * copy.lastLeafBytes(bucket), MAX_BYTES_PER_COMMIT)) {
                 copy.commit();
                 uncommittedBytes[0] = 0;
             }

@@ -11,6 +11,7 @@ import io.tenon.spi.storage.session.AppliedRows;
 import io.tenon.spi.storage.session.DiskSpace;
 import io.tenon.spi.storage.session.HeldSnapshots;
 import io.tenon.spi.storage.session.SessionGuard;
+import io.tenon.storage.mvstore.file.BlockFileStore.Effort;
 import io.tenon.storage.mvstore.file.FileFormat;
 import java.io.IOException;
 import org.h2.mvstore.DataUtils;
@@ -45,10 +46,11 @@ final class MvStoreSession implements EngineSession {
     private BucketStore store;
     /**
      * Bytes that {@link #reclaim} may write. The space that moved pages leave is free only when no view needs it, so with an open view the same pages could
-     * be moved endlessly. So only commits add to this budget, and a store without commits stops writing.
+     * be moved endlessly. So only commits add to this budget, and a store without commits stops writing. It begins at the size of the file, which is enough
+     * to remove the waste of earlier sessions.
      */
     private long movableBytes;
-    /** Bytes that commits have written since the last commit that freed all dead space. */
+    /** Bytes that commits and moves have written since the last commit that freed all dead space. */
     private long bytesSinceSettled;
     private int emptyCommits;
     /** True if there was a commit since the last {@link #reclaim}. Further commits then free space as well, without extra ones. */
@@ -61,7 +63,7 @@ final class MvStoreSession implements EngineSession {
         guard = new SessionGuard(folder.path(), this::translated);
         snapshots = new HeldSnapshots<>(store.applied(folder.path()), store.snapshot(), this::free);
         size = measure();
-        movableBytes = store.inUseBytes();
+        movableBytes = store.file().storedBytes();
     }
 
     static MvStoreSession open(MvStoreFolder folder, FileFormat formatOfNewStore) throws IOException {
@@ -158,18 +160,25 @@ final class MvStoreSession implements EngineSession {
     private boolean move(long bytes) {
         long before = store.file().writtenBytes();
         long moved = 0;
-        while (moved < bytes && movableBytes > moved && store.file().clean(PIECE_BYTES)) {
+        Effort effort = changing ? Effort.UNDER_LOAD : Effort.AT_REST;
+        changing = false;
+        while (moved < bytes && movableBytes > moved && store.file().clean(PIECE_BYTES, effort)) {
             store.commit();
             moved = store.file().writtenBytes() - before;
         }
         if (moved == 0) {
-            return settle();
+            return (effort == Effort.AT_REST && settle()) || hasWorkAtRest();
         }
         emptyCommits = 0;
         store.sync();
         snapshots.publish(applied(), store.snapshot());
         movableBytes -= moved;
+        bytesSinceSettled += moved;
         return true;
+    }
+
+    private boolean hasWorkAtRest() {
+        return bytesSinceSettled >= LEAST_BYTES_TO_SETTLE || (movableBytes > 0 && store.file().canClean(PIECE_BYTES, Effort.AT_REST));
     }
 
     /**
@@ -179,10 +188,6 @@ final class MvStoreSession implements EngineSession {
     private boolean settle() {
         if (bytesSinceSettled < LEAST_BYTES_TO_SETTLE) {
             return false;
-        }
-        if (changing) {
-            changing = false;
-            return true;
         }
         AppliedRows.put(applied(), store);
         store.commit();

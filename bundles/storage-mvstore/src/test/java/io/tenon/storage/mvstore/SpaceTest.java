@@ -22,6 +22,8 @@ import java.util.Deque;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The file stays in proportion to the rows, and the cache within its limit. */
 class SpaceTest extends StorageSpaceContract {
@@ -81,6 +83,50 @@ class SpaceTest extends StorageSpaceContract {
             }
             double atRest = session.size().allocatedBytes() / (double) defragmented;
             assertTrue(atRest < 1.8, atRest + " times what it was after the defragmentation, at rest");
+        }
+    }
+
+    @Test
+    void appendRewritesNoEarlierLargeRow() throws Exception {
+        try (MvStoreSession session = (MvStoreSession) engine().open(folder, OPTIONS)) {
+            long valuesBytes = append(session, new LargeValues(1_000_000, 1, 100));
+            assertTrue(session.writtenBytes() < valuesBytes * 11 / 10, session.writtenBytes() + " bytes were written for " + valuesBytes);
+            check(session);
+        }
+    }
+
+    /** In format 1 each commit leaves a dead copy of a large row. Files of format 2 have such copies if an earlier release wrote them. */
+    @ParameterizedTest
+    @CsvSource({"200000, 1", "1000000, 1", "1100000, 1", "1100000, 3"})
+    void deadCopiesOfAnEarlierSessionAreReclaimed(int valueBytes, int rowsPerCommit) throws Exception {
+        long valuesBytes;
+        try (EngineSession session = engine().create(folder, OPTIONS, 1)) {
+            valuesBytes = append(session, new LargeValues(valueBytes, rowsPerCommit, 100));
+        }
+        assertTrue(fileBytes() > valuesBytes * 5 / 4, "the file has too little waste for this test: " + fileBytes());
+        try (EngineSession session = engine().open(folder, OPTIONS)) {
+            commit(session, TestBatch.batch());
+            reclaimAll(session);
+            assertTrue(fileBytes() < valuesBytes * 12 / 10, fileBytes() + " bytes for " + valuesBytes + " of values");
+            session.defragment();
+            assertTrue(fileBytes() < valuesBytes * 12 / 10, fileBytes() + " bytes for " + valuesBytes + " of values, defragmented");
+            check(session);
+        }
+    }
+
+    /** The only live pages of the large chunk are branches, and the rows of their keys were removed earlier. */
+    @Test
+    void branchOfRemovedKeysDoesNotKeepItsChunk() throws Exception {
+        try (EngineSession session = engine().open(folder, OPTIONS)) {
+            TestBatch sparse = TestBatch.batch().put(Bucket.AUTH_USERS, key(0), new byte[500_000]);
+            LongStream.range(0, ROWS).forEach(i -> put(sparse, i));
+            LongStream.range(0, ROWS).filter(i -> i % 100 != 3).forEach(i -> sparse.delete(Bucket.KEY, key(i)));
+            commit(session, sparse);
+            commit(session, TestBatch.batch().delete(Bucket.KEY, key(5_003)).put(Bucket.LEASE, key(0), new byte[10_000_000]));
+            commit(session, TestBatch.batch().delete(Bucket.LEASE, key(0)));
+            reclaimAll(session);
+            assertTrue(fileBytes() < 5_000_000, fileBytes() + " bytes");
+            check(session);
         }
     }
 

@@ -3,6 +3,7 @@ package io.tenon.testkit.storage;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineException;
@@ -10,12 +11,17 @@ import io.tenon.spi.storage.EngineOptions;
 import io.tenon.spi.storage.EngineSession;
 import io.tenon.spi.storage.EngineView;
 import io.tenon.spi.storage.StorageEngine;
+import io.tenon.wire.mvccpb.KeyValue;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The files of an engine stay in proportion to its rows. Goes with {@link StorageEngineContract}, for engines that do not rewrite all rows at each flush. */
@@ -23,6 +29,7 @@ public abstract class StorageSpaceContract {
     protected static final EngineOptions OPTIONS = new EngineOptions(4 << 20, false);
     protected static final int ROWS = 10_000;
     protected static final long LIVE_BYTES = ROWS * (280L + Long.BYTES);
+    protected static final int LARGE_VALUES_BYTES = 24_000_000;
     private static final int ROWS_PER_COMMIT = 500;
     private static final long RECLAIM_NANOS = 10_000_000;
 
@@ -41,6 +48,11 @@ public abstract class StorageSpaceContract {
     /** False if files stay until no view reads them. */
     protected boolean releasesSpaceBeforeViewsClose() {
         return true;
+    }
+
+    /** Bytes that the format may leave empty behind a large row. */
+    protected int maxPaddingBytes() {
+        return 0;
     }
 
     protected final void commit(EngineSession session, TestBatch batch) throws EngineException {
@@ -67,6 +79,38 @@ public abstract class StorageSpaceContract {
                 put(batch, i);
             }
             commit(session, batch);
+        }
+    }
+
+    /**
+     * Puts of large values, none of which is overwritten.
+     *
+     * @param randomPercent the part of each value that cannot be compressed
+     */
+    public record LargeValues(int valueBytes, int rowsPerCommit, int randomPercent) {
+    }
+
+    /** Appends rows with about {@value #LARGE_VALUES_BYTES} bytes of values, and returns the exact number. */
+    protected final long append(EngineSession session, LargeValues values) throws EngineException {
+        int rows = LARGE_VALUES_BYTES / values.valueBytes;
+        for (int from = 0; from < rows; from += values.rowsPerCommit) {
+            TestBatch batch = TestBatch.batch();
+            for (int i = from; i < Math.min(rows, from + values.rowsPerCommit); i++) {
+                byte[] start = new byte[values.valueBytes / 100 * values.randomPercent];
+                random.nextBytes(start);
+                batch.put(Bucket.KEY, key(i), KeyValue.newBuilder().setKey(ByteString.copyFromUtf8("k" + i))
+                        .setValue(ByteString.copyFrom(Arrays.copyOf(start, values.valueBytes))).build().toByteArray());
+            }
+            commit(session, batch);
+        }
+        return (long) rows * values.valueBytes;
+    }
+
+    /** Calls {@code reclaim} as a member without writes does. */
+    protected static void reclaimAll(EngineSession session) throws EngineException {
+        int steps = 0;
+        while (session.reclaim(RECLAIM_NANOS)) {
+            assertTrue(++steps < 200, "pages are moved again and again, " + session.size());
         }
     }
 
@@ -116,6 +160,24 @@ public abstract class StorageSpaceContract {
             }
             assertTrue(largest < 4 * LIVE_BYTES, largest + " bytes for " + LIVE_BYTES + " of rows");
             check(session);
+        }
+    }
+
+    @TestFactory
+    Stream<DynamicTest> largeValuesTakeLittleMoreThanTheirSize() {
+        return Stream.of(new LargeValues(5_000, 10, 100), new LargeValues(10_000, 200, 40), new LargeValues(200_000, 1, 100), new LargeValues(530_000, 2, 100),
+                new LargeValues(1_100_000, 1, 100), new LargeValues(1_500_000, 1, 80))
+                .map(values -> DynamicTest.dynamicTest(values.toString(), () -> assertSmallFiles(values)));
+    }
+
+    private void assertSmallFiles(LargeValues values) throws IOException {
+        try (EngineSession session = engine().open(folder.resolve("values-" + values.valueBytes), OPTIONS)) {
+            long valuesBytes = append(session, values);
+            reclaimAll(session);
+            long neededBytes = valuesBytes + valuesBytes / values.valueBytes * maxPaddingBytes();
+            assertTrue(session.size().uncompressed().allocatedBytes() < neededBytes * 14 / 10, session.size() + " for " + valuesBytes + " of values");
+            session.defragment();
+            assertTrue(session.size().uncompressed().allocatedBytes() < neededBytes * 11 / 10, session.size() + " for " + valuesBytes + ", defragmented");
         }
     }
 

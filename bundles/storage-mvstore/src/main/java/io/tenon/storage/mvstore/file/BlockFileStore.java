@@ -8,9 +8,11 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.zip.CRC32C;
 import java.util.zip.ZipOutputStream;
@@ -48,6 +50,8 @@ public final class BlockFileStore extends RandomAccessStore {
     /** True until a commit of this session is durable, which lets a later search recognize abandoned chunks ({@link OpenPlan}). */
     private boolean syncsNextCommit = true;
     private List<SFChunk> cleaned = List.of();
+    /** Chunks of the file that were chosen for cleaning. One that is still live has a page of MVStore's own tables that cannot be moved. */
+    private final Set<SFChunk> tried = new HashSet<>();
 
     /** How the state of a file that was not closed is found. */
     public enum Recovery {
@@ -55,6 +59,14 @@ public final class BlockFileStore extends RandomAccessStore {
         BY_HEADER,
         /** By reading the whole file. */
         BY_SEARCH
+    }
+
+    /** How much work {@link #clean} spends on a byte of free space. */
+    public enum Effort {
+        /** Clients are writing: only chunks with many dead pages are emptied. */
+        UNDER_LOAD,
+        /** The disk has nothing else to write. */
+        AT_REST
     }
 
     /**
@@ -197,14 +209,25 @@ public final class BlockFileStore extends RandomAccessStore {
      * Moves about this many bytes of live pages, to make the file smaller. The next commit saves them, and after a sync their old space is free. False if
      * there is not enough to gain.
      */
-    public boolean clean(long liveBytes) {
-        ChunkCleaner chunkCleaner = new ChunkCleaner(getChunks().values(), lastChunkVersion());
-        cleaned = chunkCleaner.isDue() ? chunkCleaner.next(liveBytes) : List.of();
+    public boolean clean(long liveBytes, Effort effort) {
+        cleaned = chunksToClean(liveBytes, effort);
+        tried.addAll(cleaned);
         try {
             return !cleaned.isEmpty() && compact(EVERYTHING_PERCENT, Integer.MAX_VALUE);
         } finally {
             cleaned = List.of();
         }
+    }
+
+    /** Whether {@link #clean} would move pages. */
+    public boolean canClean(long liveBytes, Effort effort) {
+        return !chunksToClean(liveBytes, effort).isEmpty();
+    }
+
+    private List<SFChunk> chunksToClean(long liveBytes, Effort effort) {
+        tried.removeIf(chunk -> chunk.maxLenLive == 0);
+        ChunkCleaner chunkCleaner = new ChunkCleaner(getChunks().values(), tried, lastChunkVersion(), effort);
+        return chunkCleaner.isDue() ? chunkCleaner.next(liveBytes) : List.of();
     }
 
     /** The chunks that MVStore may choose from. */

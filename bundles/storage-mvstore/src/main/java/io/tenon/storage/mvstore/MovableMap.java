@@ -1,0 +1,38 @@
+package io.tenon.storage.mvstore;
+
+import io.tenon.storage.mvstore.ByteArrayType.KeyBlock;
+import java.util.Map;
+import org.h2.mvstore.MVMap;
+import org.h2.mvstore.MVStore;
+import org.h2.mvstore.type.DataType;
+
+/**
+ * A map all of whose pages can be moved. MVStore moves a page by writing the row of the page's first key again. A branch keeps a key after its row was
+ * removed; MVStore then moves nothing, and that one page keeps a whole chunk in the file.
+ */
+final class MovableMap extends MVMap<byte[], byte[]> {
+
+    private MovableMap(Map<String, Object> config, DataType<byte[]> valueType) {
+        super(config, KeyBlock.INSTANCE, valueType);
+    }
+
+    @SuppressWarnings("UndefinedEquals") // The map compares keys with their type, not with equals.
+    static MVMap<byte[], byte[]> open(MVStore store, String name, DataType<byte[]> valueType) {
+        return store.openMap(name, new MVMap.Builder<byte[], byte[]>() {
+            @Override
+            protected MVMap<byte[], byte[]> create(Map<String, Object> config) {
+                return new MovableMap(config, valueType);
+            }
+        }.keyType(KeyBlock.INSTANCE).valueType(valueType));
+    }
+
+    /** The engine only puts and removes, so any other operation is a move. The next row is below the same branch, since MVStore keeps no empty leaf. */
+    @Override
+    public byte[] operate(byte[] key, byte[] value, DecisionMaker<? super byte[]> decisionMaker) {
+        if (DecisionMaker.PUT.equals(decisionMaker) || DecisionMaker.REMOVE.equals(decisionMaker)) {
+            return super.operate(key, value, decisionMaker);
+        }
+        byte[] existingKey = ceilingKey(key);
+        return super.operate(existingKey == null ? key : existingKey, value, decisionMaker);
+    }
+}
