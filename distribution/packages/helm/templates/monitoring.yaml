@@ -48,7 +48,7 @@ spec:
           expr: histogram_quantile(0.99, rate(etcd_disk_wal_fsync_duration_seconds_bucket{ {{- $job -}} }[5m])) > 0.1
           for: 10m
         - alert: TenonStoreAlmostFull
-          expr: etcd_mvcc_db_total_size_in_bytes{ {{- $job -}} } / etcd_server_quota_backend_bytes > 0.8
+          expr: etcd_mvcc_db_total_size_in_use_in_bytes{ {{- $job -}} } / (etcd_server_quota_backend_bytes > 0) > 0.8
           for: 10m
         - alert: TenonHeapAlmostFull
           expr: min_over_time(jvm_memory_used_bytes{ {{- $job -}} ,area="heap"}[15m]) / jvm_memory_max_bytes > 0.7
