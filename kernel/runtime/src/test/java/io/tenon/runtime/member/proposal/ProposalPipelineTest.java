@@ -11,6 +11,7 @@ import io.tenon.api.consensus.ConfChange;
 import io.tenon.api.consensus.Consensus;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.api.consensus.Proposal;
+import io.tenon.api.proposal.Precondition;
 import io.tenon.testkit.state.RecordedReply;
 import io.tenon.wire.etcdserverpb.InternalRaftRequest;
 import io.tenon.wire.etcdserverpb.PutRequest;
@@ -140,7 +141,7 @@ class ProposalPipelineTest {
     @Test
     void forwardedMemberChangeIsProposedAgainInALaterTerm() {
         List<Proposal> given = consensus();
-        pipeline.changes().propose(new ConfChange.Step(ConfChange.Kind.REMOVE, 5), "", new RecordedReply<>());
+        pipeline.changes().propose(new ConfChange.Step(ConfChange.Kind.REMOVE, 5), "", Precondition.NONE, new RecordedReply<>());
         given.getFirst().forwarded(2);
         tick(10);
         assertEquals(1, given.size());
