@@ -68,6 +68,7 @@ public final class ClusterSimulation {
     private final SimulatedClients clients;
     private final MembershipChanges membershipChanges;
     private final RequestsSucceed requests;
+    private final ServiceResumes service;
 
     /** @param text takes every line of the trace; empty for no text */
     public ClusterSimulation(long seed, EngineKind engine, Optional<Consumer<String>> text) {
@@ -87,6 +88,7 @@ public final class ClusterSimulation {
         requests = new RequestsSucceed(kind, context);
         clients = new SimulatedClients(context, members, new SimulatedClients.Rules(history, new LinearizableOperations(history), leases, requests));
         membershipChanges = new MembershipChanges(context, members, random.split());
+        service = new ServiceResumes(context, members, membershipChanges::expected);
         addInvariants();
     }
 
@@ -106,6 +108,7 @@ public final class ClusterSimulation {
         long startNanos = System.nanoTime();
         Optional<Violation> violation = Optional.empty();
         try {
+            Optional<LongStall> stall = LongStall.of(seed, context, members, service);
             members.all().forEach(SimulatedMember::start);
             RandomStream ofEvents = random.split();
             clients.begin(Workload.drawn(random), random.split());
@@ -116,6 +119,7 @@ public final class ClusterSimulation {
             }
             trace.note(1, () -> "no faults from now on");
             converge();
+            stall.ifPresent(this::endure);
         } catch (Violation found) {
             violation = Optional.of(found);
         } finally {
@@ -151,6 +155,11 @@ public final class ClusterSimulation {
         members.all().forEach(SimulatedMember::recover);
     }
 
+    private void endure(LongStall stall) {
+        stall.run(membershipChanges::expected, random.split(), () -> runUntil(schedule.nowNanos() + LOOK_NANOS));
+        converge();
+    }
+
     private void runUntil(long untilNanos) {
         while (schedule.next(untilNanos)) {
             clients.verdict().require();
@@ -178,9 +187,10 @@ public final class ClusterSimulation {
 
     private void converge() {
         long deadlineNanos = schedule.nowNanos() + CONVERGENCE_NANOS;
-        var elections = new ElectionLiveness(members, context);
+        var elections = new ElectionLiveness(members, context, service);
         while (schedule.nowNanos() < deadlineNanos) {
             runUntil(schedule.nowNanos() + LOOK_NANOS);
+            service.look();
             elections.look();
             if (hasConverged()) {
                 requireSameState();
@@ -251,19 +261,24 @@ public final class ClusterSimulation {
      * campaigns at the same moment. If one does, or if the vote of a candidate that cannot win has restarted the timer, the next attempt
      * follows within 2 T. Two of the timers fire within a round trip in one of about fifty elections, so more than {@link #ATTEMPTS} attempts
      * are an error.
+     *
+     * <p>A leader with a stalled disk counts only by the writes that clients of healthy members get acknowledged. {@link ServiceResumes} bounds how long
+     * it may fail to do the rest of its work.
      */
     private static final class ElectionLiveness {
         private static final int ATTEMPTS = 4;
 
         private final SimulatedMembers members;
         private final SimulationContext context;
+        private final ServiceResumes service;
         private final long timeoutNanos;
         private long withoutLeaderSinceNanos;
         private boolean waiting;
 
-        ElectionLiveness(SimulatedMembers members, SimulationContext context) {
+        ElectionLiveness(SimulatedMembers members, SimulationContext context, ServiceResumes service) {
             this.members = members;
             this.context = context;
+            this.service = service;
             // The slowest clock of a member.
             timeoutNanos = (long) (members.settings().electionNanos() / SimulatedMember.SLOWEST_CLOCK);
             withoutLeaderSinceNanos = context.schedule().nowNanos();
@@ -274,7 +289,7 @@ public final class ClusterSimulation {
             long nowNanos = context.schedule().nowNanos();
             List<SimulatedMember> awake = members.up().stream().filter(SimulatedMember::isAwake).toList();
             boolean led = awake.stream().anyMatch(member -> member.process().orElseThrow().status().filter(ConsensusStatus::isLeader).isPresent())
-                    || members.up().stream().anyMatch(SimulatedMember::leadsWithoutBacklog);
+                    || service.hasWrittenSince(withoutLeaderSinceNanos);
             long waitedNanos = nowNanos - withoutLeaderSinceNanos;
             if (led || !canElect(awake)) {
                 if (led && waiting) {

@@ -2,6 +2,8 @@ package io.tenon.simulator.member;
 
 import io.tenon.api.loop.LoopRole;
 import io.tenon.simulator.world.RandomStream;
+import java.util.EnumMap;
+import java.util.Map;
 
 /** How fast a machine is: its processor, its disk, its clock. Faults change it while it runs. */
 public final class MachineSpeed {
@@ -10,6 +12,7 @@ public final class MachineSpeed {
     private static final long COMMIT_NANOS = 3_000 * MICROSECOND;
     private static final long USUAL_DISK_NANOS = 300 * MICROSECOND;
 
+    private final Map<LoopRole, Long> hangsUntilNanos = new EnumMap<>(LoopRole.class);
     private double clockRate = 1;
     private long diskMeanNanos = USUAL_DISK_NANOS;
     private long diskMaxNanos = Long.MAX_VALUE;
@@ -42,6 +45,22 @@ public final class MachineSpeed {
         diskStallsUntilNanos = nanos;
     }
 
+    /** The loops of this role make no step until then: they wait for a disk of their own, or hang in their code. */
+    public void hangsUntil(LoopRole role, long nanos) {
+        hangsUntilNanos.put(role, nanos);
+        impairedUntil(nanos);
+    }
+
+    /** Records a fault that lasts until then, for the checks. */
+    public void impairedUntil(long nanos) {
+        recoveredAtNanos = Math.max(recoveredAtNanos, nanos);
+    }
+
+    /** How long the loops of this role still hang. */
+    long hangNanos(LoopRole role, long nowNanos) {
+        return Math.max(0, hangsUntilNanos.getOrDefault(role, 0L) - nowNanos);
+    }
+
     /** The pace of a machine without faults, except for its clock. */
     public void recover() {
         diskMeanNanos = USUAL_DISK_NANOS;
@@ -49,7 +68,8 @@ public final class MachineSpeed {
         recoveredAtNanos = diskBusyUntilNanos;
     }
 
-    boolean isRecovered(long nowNanos) {
+    /** False while an injected stall lasts. */
+    public boolean isRecovered(long nowNanos) {
         return nowNanos >= recoveredAtNanos;
     }
 

@@ -97,6 +97,10 @@ final class SimulatedBundles implements DeployedProviders {
         }
     }
 
+    boolean isRunning(ReplaceableBundle bundle) {
+        return started.containsKey(bundle);
+    }
+
     /** The provider of a bundle that begins to stop; empty if it is stopped already. It can no longer be found. */
     Optional<Object> withdraw(ReplaceableBundle bundle) {
         return Optional.ofNullable(started.remove(bundle));

@@ -118,7 +118,8 @@ final class SimulatedHost implements LoopHost {
             plan(machineSpeed.wakeNanos(role, schedule.nowNanos(), random));
         }
 
-        private void plan(long delayNanos) {
+        private void plan(long earliestNanos) {
+            long delayNanos = Math.max(earliestNanos, machineSpeed.hangNanos(role, schedule.nowNanos()));
             long atNanos = schedule.nowNanos() + delayNanos;
             if (atNanos < plannedNanos) {
                 plannedNanos = atNanos;
@@ -132,7 +133,7 @@ final class SimulatedHost implements LoopHost {
                 return;
             }
             plannedNanos = NONE;
-            if (loop.step(nowNanos()) > 0) {
+            if (machineSpeed.hangNanos(role, schedule.nowNanos()) > 0 || loop.step(nowNanos()) > 0) {
                 wake();
             } else if (loop.wakeAtNanos() != Loop.NEVER) {
                 plan(Math.max(1, (long) ((loop.wakeAtNanos() - nowNanos()) / machineSpeed.clockRate()) + 1));

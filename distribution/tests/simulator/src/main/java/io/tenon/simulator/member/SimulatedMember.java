@@ -36,6 +36,8 @@ public final class SimulatedMember {
     private Set<ElectionRule> rules = EnumSet.allOf(ElectionRule.class);
     private Optional<SimulatedProcess> process = Optional.empty();
     private boolean gone;
+    /** More than any run writes. */
+    private long maxUnsavedBytes = 256L << 20;
 
     SimulatedMember(int number, long id, SimulatedSettings settings, SimulationContext context, EngineMatchesLog engines, RandomStream random) {
         this.engines = engines;
@@ -68,6 +70,15 @@ public final class SimulatedMember {
         return settings.segmentBytes();
     }
 
+    long maxUnsavedBytes() {
+        return maxUnsavedBytes;
+    }
+
+    /** Sets how many rows may wait for the engine in the processes that start from now on. */
+    public void maxUnsavedBytes(long bytes) {
+        maxUnsavedBytes = bytes;
+    }
+
     SimulatedMachine machine() {
         return machine;
     }
@@ -82,12 +93,6 @@ public final class SimulatedMember {
 
     public boolean isUp() {
         return process.isPresent();
-    }
-
-    /** True if it leads and has committed its whole log. Its engine may still wait for a stalled disk, which is no reason for an election. */
-    public boolean leadsWithoutBacklog() {
-        return process.filter(up -> !up.isPaused() && up.hasTransport() && up.consensus().filter(now -> !now.isLogStalled()).isPresent())
-                .flatMap(SimulatedProcess::status).filter(status -> status.isLeader() && status.commit() == status.lastIndex()).isPresent();
     }
 
     /** True if it has a transport and a consensus that runs, and no fault delays it. */

@@ -48,6 +48,7 @@ import java.util.function.Consumer;
 /** One life of a member: a whole node on a simulated machine. Its memory ends with it. */
 public final class SimulatedProcess implements SimulatedNetwork.Receiver {
     private static final int UNAVAILABLE = 503;
+    private static final long RETRY_NANOS = 10_000_000;
 
     private final SimulatedMember member;
     private final SimulatedMachine machine;
@@ -97,7 +98,7 @@ public final class SimulatedProcess implements SimulatedNetwork.Receiver {
     /** Opens the data on the disk and joins the cluster. */
     void start(Set<ElectionRule> first, RandomStream random) throws IOException, StartRefusedException {
         Node node = new Node(member.config(), new Node.Environment(host, machine.engines(), () -> context.schedule().nowNanos() / 1_000_000, random::bits,
-                new NewCluster(member.config()), book, EtcdDatabaseFiles.none(), this::failed));
+                new NewCluster(member.config()), book, EtcdDatabaseFiles.none(), this::failed, member.maxUnsavedBytes()));
         rules = new AllElectionRules(first);
         options.add(rules);
         bundles.all(PeerTransport.class).forEach(transports::add);
@@ -120,6 +121,18 @@ public final class SimulatedProcess implements SimulatedNetwork.Receiver {
     /** Stops a bundle, as an operator or a deployment does, and starts its next version a while later. Nothing happens while it is stopped. */
     public void replace(ReplaceableBundle bundle, long awayNanos) {
         lifecycle.execute(() -> replace(bundle, awayNanos, () -> { }));
+    }
+
+    /** Stops a bundle until this time of the schedule. If it is being replaced already, its next version is stopped. */
+    public void keepAway(ReplaceableBundle bundle, long untilNanos) {
+        call(() -> lifecycle.execute(() -> {
+            long leftNanos = untilNanos - context.schedule().nowNanos();
+            if (leftNanos > 0 && bundles.isRunning(bundle)) {
+                replace(bundle, leftNanos, () -> { });
+            } else if (leftNanos > 0) {
+                host.after(RETRY_NANOS, () -> keepAway(bundle, untilNanos));
+            }
+        }));
     }
 
     /** Updates a bundle as the host does: a leader that cannot hand leadership over refuses the update. Calls {@code done} in either case. */
