@@ -1,6 +1,7 @@
 package io.tenon.blackbox;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
@@ -15,6 +16,8 @@ import io.tenon.wire.etcdserverpb.AuthUserAddRequest;
 import io.tenon.wire.etcdserverpb.CompactionRequest;
 import io.tenon.wire.etcdserverpb.DeleteRangeRequest;
 import io.tenon.wire.etcdserverpb.LeaseGrantRequest;
+import io.tenon.wire.etcdserverpb.LeaseLeasesRequest;
+import io.tenon.wire.etcdserverpb.LeaseLeasesResponse;
 import io.tenon.wire.etcdserverpb.LeaseRevokeRequest;
 import io.tenon.wire.etcdserverpb.MemberAddRequest;
 import io.tenon.wire.etcdserverpb.RequestOp;
@@ -36,6 +39,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
@@ -44,6 +48,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** Members whose disk hangs, with all loops that need it on one thread: the default on machines with few cores. */
 class HangingDiskIT {
     private static final Map<String, String> ONE_THREAD = Map.of("TENON_JAVA_OPTS", "-XX:TieredStopAtLevel=1 -Dtenon.threads=shared");
+    /** An eighth of the heap may wait for the storage engine. */
+    private static final Map<String, String> SMALL_HEAP = Map.of("TENON_JAVA_OPTS", ONE_THREAD.get("TENON_JAVA_OPTS"), "TENON_HEAP", "128m");
+    private static final int MEGABYTES_THAT_BLOCK = 20;
     private static final String TIMED_OUT = "UNAVAILABLE: etcdserver: request timed out";
     private static final ByteString KEY = EtcdClient.bytes("key");
 
@@ -116,6 +123,37 @@ class HangingDiskIT {
         long leader = awaitLeader("a", id -> id != 0);
         String leading = nameOf(leader);
         hang(leading, allBut(leading).getFirst(), id -> id != 0 && id != leader);
+    }
+
+    /** The leader's log is on another disk and works, so the leader goes on committing entries that it cannot apply. */
+    @Test
+    void leasesExpireWhileStoreOfLeaderHangs() throws Exception {
+        InitialCluster cluster = InitialCluster.of("a", "b", "c");
+        for (String name : cluster.urls().keySet()) {
+            disks.put(name, HangingDisk.at(directory.resolve(name)));
+            String[] flags = Stream.concat(Stream.of(cluster.flags(name)), Stream.of("--wal-dir=" + directory.resolve(name + "-wal"))).toArray(String[]::new);
+            servers.put(name, TenonServer.launchWith(SMALL_HEAP, disks.get(name).place(), flags));
+        }
+        servers.values().forEach(TenonServer::awaitReady);
+        long leader = awaitLeader("a", id -> id != 0);
+        String hung = nameOf(leader);
+        String healthy = allBut(hung).getFirst();
+        disks.get(hung).hang();
+        try (EtcdClient client = new EtcdClient(servers.get(healthy)); GatewayClient http = new GatewayClient(servers.get(hung))) {
+            for (int key = 0; key < MEGABYTES_THAT_BLOCK; key++) {
+                client.putOk("large" + key, ByteString.copyFrom(new byte[1 << 20]));
+            }
+            client.ok("Lease/LeaseGrant", LeaseGrantRequest.newBuilder().setID(1).setTTL(1).build());
+            Await.value("the end of the lease", () -> LeaseLeasesResponse.parseFrom(client.ok("Lease/LeaseLeases", LeaseLeasesRequest.getDefaultInstance())),
+                    leases -> leases.getLeasesCount() == 0);
+            assertNotEquals(leader, awaitLeader(healthy, id -> id != 0));
+            Await.value("the reason in the status", () -> status(servers.get(hung)).getErrorsList().toString(), errors -> errors.contains("the apply loop"));
+            HttpRequest ready = HttpRequest.newBuilder(http.uri("http", "/readyz")).build();
+            assertEquals(503, http.http().send(ready, HttpResponse.BodyHandlers.ofString()).statusCode());
+            assertTrue(disks.get(hung).hangs(), "the disk went on before the last answer");
+            disks.get(hung).goOn();
+            Await.until("the member is ready again", () -> http.http().send(ready, HttpResponse.BodyHandlers.ofString()).statusCode() == 200);
+        }
     }
 
     private List<String> allBut(String name) {
