@@ -86,7 +86,7 @@ spec:
             periodSeconds: 2
             timeoutSeconds: 5
             failureThreshold: 3
-          # A restart helps neither a pod that waits for its cluster, nor one that loads a large store. So these probes only ask whether the process answers.
+          # A restart helps neither a pod that waits for its cluster, nor one that loads a large store. So these probes only ask whether the process hangs.
           startupProbe:
             httpGet: {path: "/livez?exclude=serializable_read", port: metrics}
             periodSeconds: 2
