@@ -55,6 +55,9 @@ spec:
         - alert: TenonStoreNotChecked
           expr: tenon_storage_check_age_seconds{ {{- $job -}} } > 24 * 3600
           for: 10m
+        - alert: TenonVersionHeldBack
+          expr: tenon_version_held_back{ {{- $job -}} } == 1
+          for: 30m
         - alert: TenonMemberDiffers
           expr: tenon_member_differs{ {{- $job -}} } == 1
           for: 5m

@@ -16,7 +16,6 @@ import io.tenon.api.config.Compat;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.maintenance.Maintenance;
 import io.tenon.api.proposal.Proposals;
-import io.tenon.cluster.ClusterProposer.VersionPoll;
 import io.tenon.cluster.Promotions.PromotionCall;
 import io.tenon.spi.transport.PeerAnswer;
 import io.tenon.spi.transport.PeerEndpoint;
@@ -110,15 +109,16 @@ public final class ClusterEndpoint implements PeerEndpoint {
     private void version(Reply<PeerAnswer> reply) {
         String versions = "{\"etcdserver\":" + text(compat.serverVersion()) + ",\"etcdcluster\":" + text(cluster.clusterVersion().orElse("not_decided"));
         if (!compat.atLeast(Compat.V3_6)) {
-            reply.accept(json(versions + "}"));
+            reply.accept(versionAnswer(versions + "}"));
             return;
         }
-        Consumer<String> answer = storage -> reply.accept(json(versions + ",\"storage\":" + text(storage.isEmpty() ? "unknown" : storage) + "}"));
+        Consumer<String> answer = storage -> reply.accept(versionAnswer(versions + ",\"storage\":" + text(storage.isEmpty() ? "unknown" : storage) + "}"));
         maintenance.status(new CallContext(Runnable::run, ""), Reply.of(status -> answer.accept(status.getStorageVersion()), refusal -> answer.accept("")));
     }
 
-    private static PeerAnswer json(String text) {
-        return PeerAnswer.of(OK, JSON, ByteString.copyFromUtf8(text));
+    private PeerAnswer versionAnswer(String json) {
+        PeerAnswer answer = PeerAnswer.of(OK, JSON, ByteString.copyFromUtf8(json));
+        return cluster.followsPeers() ? with(answer, VersionPoll.FOLLOWS_HEADER, "true") : answer;
     }
 
     private static String text(String value) {

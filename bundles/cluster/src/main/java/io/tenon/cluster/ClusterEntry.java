@@ -3,7 +3,6 @@ package io.tenon.cluster;
 import io.tenon.api.cluster.JsonReader;
 import io.tenon.api.cluster.MemberIds;
 import io.tenon.api.cluster.MemberJson;
-import io.tenon.api.config.Compat;
 import io.tenon.wire.etcdserverpb.InternalRaftRequest;
 import io.tenon.wire.etcdserverpb.Request;
 import io.tenon.wire.membershippb.Attributes;
@@ -15,7 +14,7 @@ import java.util.Optional;
 
 /**
  * An entry about the cluster, in either of two forms: a raw v2 request, as etcd up to 3.5 logs it, or a body of InternalRaftRequest, from 3.6 on.
- * Both are always read; the node's compat decides which is written. An unreadable entry, which would crash every Go etcd, is an empty one here.
+ * Both are always read; {@link EntryForm} decides which is written. An unreadable entry, which would crash every Go etcd, is an empty one here.
  */
 sealed interface ClusterEntry {
 
@@ -73,10 +72,10 @@ sealed interface ClusterEntry {
         }
     }
 
-    /** This as an entry, in the form of the compat; {@code id} is that of the v2 request. */
-    default InternalRaftRequest proposal(Compat compat, long id) {
+    /** This as an entry, in this form if it has two; {@code id} is that of the v2 request. */
+    default InternalRaftRequest proposal(EntryForm form, long id) {
         InternalRaftRequest.Builder entry = InternalRaftRequest.newBuilder();
-        boolean v2 = !compat.atLeast(Compat.V3_6);
+        boolean v2 = form == EntryForm.V2_REQUEST;
         switch (this) {
             case MemberAttributes(long memberId, String name, List<String> urls) when v2 -> entry.setV2(
                     v2Put(id, MEMBERS_PATH + MemberIds.hex(memberId) + ATTRIBUTES, MemberJson.writeAttributes(name, urls)));

@@ -44,6 +44,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
@@ -62,6 +63,8 @@ public final class ClusterMachine extends MemberCalls implements StateMachine, A
     private static final List<Bucket> STORED = List.of(Bucket.ALARM, Bucket.CLUSTER, Bucket.MEMBERS, Bucket.MEMBERS_REMOVED);
 
     private final ClusterProposer clusterProposer;
+    private final VersionFollower follower;
+    private final VersionRestart restart;
     private final RemovalShutdown shutdown;
     private final DowngradeCalls downgrades;
     /** Of the machines beside this one; set before the first entry is applied. */
@@ -71,7 +74,9 @@ public final class ClusterMachine extends MemberCalls implements StateMachine, A
     public ClusterMachine(@Reference(target = Slot.TARGET) Proposals proposals, @Reference NodeConfig config,
                           @Reference ClusterServices services) {
         super(proposals, config, services);
-        clusterProposer = new ClusterProposer(proposals, services.calls(), config);
+        clusterProposer = new ClusterProposer(proposals, services.calls(), services.links(), config);
+        follower = new VersionFollower(proposals, services, config.compat());
+        restart = services.restart();
         shutdown = new RemovalShutdown(services.control());
         downgrades = new DowngradeCalls(proposals, config, state::membership, () -> ports.orElseThrow().keyspace().revision());
     }
@@ -162,6 +167,7 @@ public final class ClusterMachine extends MemberCalls implements StateMachine, A
     public void tick(ApplyContext context, long nowNanos) {
         ResponseHeader header = context.header(0);
         clusterProposer.tick(state.membership(), context.mark(), header, nowNanos);
+        follower.tick(state.membership(), header.getMemberId(), nowNanos);
         shutdown.tick(state.membership(), header.getMemberId(), nowNanos);
         promotions.tick(header.getMemberId(), context.mark().index(), nowNanos);
         downgrades.tick(nowNanos);
@@ -215,6 +221,8 @@ public final class ClusterMachine extends MemberCalls implements StateMachine, A
     @Override
     public void report(MetricSink sink) {
         promotions.metrics().report(sink);
+        sink.gauge("tenon_version_held_back", "1 while the other members have moved to another version of etcd, and this member has not.",
+                follower.hold().isPresent() ? 1 : 0);
         for (AlarmMember alarm : alarms()) {
             sink.gauge("etcd_debugging_server_alarms", "1 for each alarm that is raised.", 1,
                     "alarm_type", alarm.getAlarm().name(), "server_id", MemberIds.hex(alarm.getMemberID()));
@@ -287,6 +295,11 @@ public final class ClusterMachine extends MemberCalls implements StateMachine, A
     }
 
     @Override
+    public ByteString snapshotDataWithoutV2Keys() {
+        return ByteString.copyFromUtf8(V2StoreJson.write(state.membership(), ports.orElseThrow().v2().index(), new TreeMap<>()));
+    }
+
+    @Override
     public void downgrade(DowngradeRequest request, CallContext context, Reply<DowngradeResponse> reply) {
         downgrades.call(request, reply);
     }
@@ -300,6 +313,16 @@ public final class ClusterMachine extends MemberCalls implements StateMachine, A
     public DowngradeInfo downgradeInfo() {
         Membership.Downgrade downgrade = state.membership().downgrade();
         return DowngradeInfo.newBuilder().setEnabled(downgrade.enabled()).setTargetVersion(downgrade.targetVersion()).build();
+    }
+
+    @Override
+    public boolean followsPeers() {
+        return restart.obstacle().isEmpty();
+    }
+
+    @Override
+    public Optional<String> versionHold() {
+        return follower.hold();
     }
 
     /** Ends the node of a member that was removed: a second after it applied the removal, so that the others learn of the commit. Called on the apply loop. */

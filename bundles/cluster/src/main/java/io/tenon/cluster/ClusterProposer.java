@@ -3,16 +3,13 @@ package io.tenon.cluster;
 import io.tenon.api.Refusals;
 import io.tenon.api.Reply;
 import io.tenon.api.cluster.ClusterMember;
-import io.tenon.api.cluster.JsonReader;
-import io.tenon.api.cluster.MemberIds;
 import io.tenon.api.config.Compat;
 import io.tenon.api.config.MembershipChoice;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.api.proposal.Proposals;
-import io.tenon.spi.transport.PeerAnswer;
 import io.tenon.spi.transport.PeerCalls;
-import io.tenon.spi.transport.PeerRequest;
+import io.tenon.spi.transport.PeerLinks;
 import io.tenon.wire.etcdserverpb.EmptyResponse;
 import io.tenon.wire.etcdserverpb.InternalRaftRequest;
 import io.tenon.wire.etcdserverpb.ResponseHeader;
@@ -21,9 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,6 +34,7 @@ final class ClusterProposer {
 
     private final Proposals proposals;
     private final PeerCalls calls;
+    private final PeerLinks links;
     private final Compat compat;
     private final VersionRules rules;
     private final String name;
@@ -57,11 +53,17 @@ final class ClusterProposer {
     private Optional<Long> downgradeCheckAtNanos = Optional.empty();
     private Optional<VersionPoll> poll = Optional.empty();
     /** The entry that the last round led to, until it is proposed. */
-    private Optional<ClusterEntry> decided = Optional.empty();
+    private Optional<Decided> decided = Optional.empty();
+    /** Asks for the versions that decide the form of the attributes, anew for each attempt. */
+    private Optional<VersionPoll> formPoll = Optional.empty();
 
-    ClusterProposer(Proposals proposals, PeerCalls calls, NodeConfig config) {
+    private record Decided(ClusterEntry entry, EntryForm form) {
+    }
+
+    ClusterProposer(Proposals proposals, PeerCalls calls, PeerLinks links, NodeConfig config) {
         this.proposals = proposals;
         this.calls = calls;
+        this.links = links;
         compat = config.compat();
         rules = new VersionRules(compat);
         name = config.name();
@@ -90,6 +92,7 @@ final class ClusterProposer {
             retryAtNanos = Optional.of(nowNanos + RETRY_NANOS);
         }
         if (proposals.leader() == 0) {
+            formPoll = Optional.empty();
             return;
         }
         if (proposals.leader() == header.getMemberId()) {
@@ -100,19 +103,38 @@ final class ClusterProposer {
         }
         if (!underway && retryAtNanos.filter(at -> nowNanos - at < 0).isEmpty()) {
             retryAtNanos = Optional.empty();
-            next(membership, header.getMemberId()).ifPresent(this::propose);
+            next(membership, header.getMemberId(), nowNanos).ifPresent(this::propose);
         }
     }
 
-    private Optional<ClusterEntry> next(Membership membership, long self) {
+    private Optional<Decided> next(Membership membership, long self, long nowNanos) {
         Optional<ClusterMember> member = membership.member(self);
         if (!published) {
             // A member that joins is not in its own membership before it has applied the change that added it.
-            return member.map(known -> new ClusterEntry.MemberAttributes(known.id(), name, clientUrls));
+            return member.flatMap(known -> formOfAttributes(membership, self, nowNanos))
+                    .map(form -> new Decided(new ClusterEntry.MemberAttributes(self, name, clientUrls), form));
         }
-        Optional<ClusterEntry> now = decided;
+        Optional<Decided> now = decided;
         decided = Optional.empty();
         return now;
+    }
+
+    /** Empty while the other members are being asked. */
+    private Optional<EntryForm> formOfAttributes(Membership membership, long self, long nowNanos) {
+        List<Long> others = othersOf(membership, self);
+        Optional<EntryForm> form = EntryForm.withoutAsking(membership, others, links);
+        if (form.isEmpty()) {
+            formPoll = formPoll.or(() -> Optional.of(VersionPoll.begin(calls, membership.others(self), nowNanos)));
+            form = formPoll.filter(asked -> asked.isOver(nowNanos)).map(asked -> EntryForm.of(membership, others, links, asked.answers()));
+        }
+        if (form.isPresent()) {
+            formPoll = Optional.empty();
+        }
+        return form;
+    }
+
+    private static List<Long> othersOf(Membership membership, long self) {
+        return membership.others(self).stream().map(ClusterMember::id).toList();
     }
 
     /** With the first entry of a term that is applied, then every few seconds. Entries applied since may have changed the result. */
@@ -123,13 +145,14 @@ final class ClusterProposer {
         if (known && poll.isEmpty() && (first || again) && !underway) {
             polledTerm = header.getRaftTerm();
             pollAtNanos = nowNanos + periodNanos;
-            poll = Optional.of(VersionPoll.begin(calls,
-                    membership.members().stream().filter(member -> member.id() != header.getMemberId()).toList(), nowNanos));
+            poll = Optional.of(VersionPoll.begin(calls, membership.others(header.getMemberId()), nowNanos));
         }
         if (poll.isPresent() && poll.get().isOver(nowNanos)) {
             List<Optional<ClusterVersion>> versions = new ArrayList<>(poll.get().versions());
             versions.add(Optional.of(ClusterVersion.of(compat.serverVersion())));
-            decided = rules.next(membership, versions).filter(entry -> !(entry instanceof ClusterEntry.DowngradeSet) || looksAtDowngrade(nowNanos));
+            EntryForm form = EntryForm.of(membership, othersOf(membership, header.getMemberId()), links, poll.get().answers());
+            decided = rules.next(membership, versions).filter(entry -> !(entry instanceof ClusterEntry.DowngradeSet) || looksAtDowngrade(nowNanos))
+                    .map(entry -> new Decided(entry, form));
             poll = Optional.empty();
         }
     }
@@ -143,9 +166,10 @@ final class ClusterProposer {
         return true;
     }
 
-    private void propose(ClusterEntry entry) {
+    private void propose(Decided next) {
         underway = true;
-        InternalRaftRequest request = entry.proposal(compat, proposals.nextId());
+        ClusterEntry entry = next.entry();
+        InternalRaftRequest request = entry.proposal(next.form(), proposals.nextId());
         Reply<EmptyResponse> reply = reply(entry);
         switch (entry) {
             case ClusterEntry.MemberAttributes attributes -> proposals.propose(request, reply);
@@ -165,73 +189,6 @@ final class ClusterProposer {
             underway = false;
             refused = true;
         });
-    }
-
-    /** One round of {@code GET /version} to all other members. Answers come on any thread; the apply loop checks whether all have arrived. */
-    static final class VersionPoll {
-        /** For one address. */
-        private static final Duration CALL_LIMIT = Duration.ofSeconds(1);
-        /** For all; the version of a member that has not answered by then is unknown. */
-        private static final long LIMIT_NANOS = Duration.ofSeconds(2).toNanos();
-        static final String PATH = "/version";
-
-        private final PeerCalls calls;
-        private final List<ClusterMember> others;
-        private final long deadlineNanos;
-        private final Map<Long, Optional<ClusterVersion>> answers = new ConcurrentHashMap<>();
-
-        private VersionPoll(PeerCalls calls, List<ClusterMember> others, long deadlineNanos) {
-            this.calls = calls;
-            this.others = others;
-            this.deadlineNanos = deadlineNanos;
-        }
-
-        static VersionPoll begin(PeerCalls calls, List<ClusterMember> others, long nowNanos) {
-            VersionPoll poll = new VersionPoll(calls, others, nowNanos + LIMIT_NANOS);
-            others.forEach(member -> poll.ask(member.id(), MemberUrls.callable(member)));
-            return poll;
-        }
-
-        boolean isOver(long nowNanos) {
-            return answers.size() == others.size() || nowNanos - deadlineNanos >= 0;
-        }
-
-        /** The others' versions in the order of the members; empty for those that have not answered. */
-        List<Optional<ClusterVersion>> versions() {
-            return others.stream().map(member -> answers.getOrDefault(member.id(), Optional.empty())).toList();
-        }
-
-        private void ask(long member, List<URI> urls) {
-            if (urls.isEmpty()) {
-                answers.put(member, Optional.empty());
-                return;
-            }
-            calls.call(urls.getFirst(), PeerRequest.get(PATH), CALL_LIMIT, Reply.of(answer -> {
-                Optional<ClusterVersion> version = read(answer);
-                if (version.isPresent()) {
-                    answers.put(member, version);
-                } else {
-                    askNext(member, urls, "status " + answer.status());
-                }
-            }, refusal -> askNext(member, urls, refusal.text())));
-        }
-
-        private void askNext(long member, List<URI> urls, String reason) {
-            LOG.debug("version of a member is unknown member={} url={} reason=\"{}\"", MemberIds.hex(member), urls.getFirst(), reason);
-            ask(member, urls.subList(1, urls.size()));
-        }
-
-        private static Optional<ClusterVersion> read(PeerAnswer answer) {
-            if (answer.status() != 200) {
-                return Optional.empty();
-            }
-            try {
-                return Optional.of(ClusterVersion.of(JsonReader.object(answer.body().toStringUtf8()).text("etcdserver")));
-            } catch (IllegalArgumentException unreadable) {
-                LOG.warn("a member's version cannot be read reason=\"{}\"", unreadable.getMessage());
-                return Optional.empty();
-            }
-        }
     }
 
     /**

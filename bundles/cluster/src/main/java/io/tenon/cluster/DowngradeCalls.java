@@ -105,7 +105,7 @@ final class DowngradeCalls {
     /** @param check of the first attempt, to be repeated before later ones */
     private void propose(Membership.Downgrade downgrade, Supplier<Optional<Refusal>> check, Reply<DowngradeResponse> reply) {
         Precondition again = Precondition.of(() -> ended ? Optional.of(Refusals.LEADER_CHANGED) : check.get());
-        proposals.propose(new ClusterEntry.DowngradeSet(downgrade).proposal(compat, proposals.nextId()), again, reply.<EmptyResponse>step(applied -> {
+        proposals.propose(new ClusterEntry.DowngradeSet(downgrade).proposal(EntryForm.V3_REQUEST, proposals.nextId()), again, reply.<EmptyResponse>step(applied -> {
             if (compat.atLeast(Compat.V3_6)) {
                 answer(reply);
             } else {

@@ -54,6 +54,11 @@ record Membership(List<ClusterMember> members, SortedSet<Long> removed, Optional
                 .filter(member -> member.id() != id && !Collections.disjoint(member.peerUrls(), peerUrls)).findFirst();
     }
 
+    /** All members but this one. */
+    List<ClusterMember> others(long self) {
+        return without(self);
+    }
+
     /** Members that have a vote, learners left out. */
     List<ClusterMember> voters() {
         return members.stream().filter(member -> !member.learner()).toList();

@@ -33,15 +33,15 @@ class ClusterEntryTest {
     void entriesOfVersion35EqualThoseOfEtcd() throws Exception {
         for (byte[] logged : List.of(ATTRIBUTES, VERSION)) {
             Request request = Request.parseFrom(logged);
-            assertArrayEquals(logged, ClusterEntry.of(request).orElseThrow().proposal(Compat.V3_5, request.getID()).getV2().toByteArray());
+            assertArrayEquals(logged, ClusterEntry.of(request).orElseThrow().proposal(EntryForm.V2_REQUEST, request.getID()).getV2().toByteArray());
         }
     }
 
     @Test
     void entriesOfVersion36HaveTheirOwnType() throws Exception {
-        InternalRaftRequest attributes = ClusterEntry.of(Request.parseFrom(ATTRIBUTES)).orElseThrow().proposal(Compat.V3_6, 5);
+        InternalRaftRequest attributes = ClusterEntry.of(Request.parseFrom(ATTRIBUTES)).orElseThrow().proposal(EntryForm.V3_REQUEST, 5);
         assertEquals(InternalRaftRequest.newBuilder().setClusterMemberAttrSet(attrSet(StateNode.MEMBER_ID)).build(), attributes);
-        InternalRaftRequest version = ClusterEntry.of(Request.parseFrom(VERSION)).orElseThrow().proposal(Compat.V3_7, 5);
+        InternalRaftRequest version = ClusterEntry.of(Request.parseFrom(VERSION)).orElseThrow().proposal(EntryForm.V3_REQUEST, 5);
         assertEquals("3.5.0", version.getClusterVersionSet().getVer());
     }
 

@@ -20,6 +20,7 @@ import io.tenon.spi.transport.PeerAnswer;
 import io.tenon.spi.transport.PeerCalls;
 import io.tenon.spi.transport.PeerLinks;
 import io.tenon.spi.transport.PeerRequest;
+import io.tenon.spi.transport.PeerVersion;
 import io.tenon.testkit.state.ImmediateProposals;
 import io.tenon.testkit.state.MemoryTables;
 import io.tenon.testkit.state.StateNode;
@@ -55,13 +56,17 @@ final class ClusterFixture {
     final Map<Long, Long> connectedNanos = new HashMap<>();
     /** The reasons with which the node was ended. */
     final List<String> ends = new ArrayList<>();
+    /** The version that each member has connected with. */
+    final Map<Long, PeerVersion> versions = new HashMap<>();
+    /** The versions that the node was asked to restart with. */
+    final List<Compat> restarts = new ArrayList<>();
+    Optional<String> restartObstacle = Optional.empty();
     final ClusterMachine machine;
     final StateNode node;
 
     ClusterFixture(Compat compat, MemoryTables tables) {
-        PeerLinks links = member -> connectedNanos.containsKey(member) ? OptionalLong.of(connectedNanos.get(member)) : OptionalLong.empty();
         machine = new ClusterMachine(proposals, config(compat),
-                new ClusterServices(reconfiguration, calls, links, new Ends(ends), () -> Instant.ofEpochSecond(unixSeconds)));
+                new ClusterServices(reconfiguration, calls, new Links(), new Ends(ends), new Restart(), () -> Instant.ofEpochSecond(unixSeconds)));
         node = StateNode.start(tables, machine);
         proposals.connect(node);
     }
@@ -94,6 +99,19 @@ final class ClusterFixture {
         return outcome(new ConfChange.Step(kind, member), context).change().steps().getFirst().nodeId();
     }
 
+    void apply(ClusterEntry entry) {
+        node.apply(entry.proposal(EntryForm.V3_REQUEST, 0));
+    }
+
+    /** The member at {@code http://m<id>:1} has been connected for long, and answers with these versions. A member of Tenon follows its peers. */
+    void connect(long member, PeerVersion.Program program, String server, String cluster) {
+        versions.put(member, PeerVersion.read(program, server + ".1").orElseThrow());
+        connectedNanos.put(member, Long.MAX_VALUE);
+        calls.answers.put("http://m" + Long.toUnsignedString(member) + ":1" + VersionPoll.PATH, new PeerAnswer(200,
+                program == PeerVersion.Program.TENON ? Map.of(VersionPoll.FOLLOWS_HEADER, "true") : Map.of(),
+                ByteString.copyFromUtf8("{\"etcdserver\":\"" + server + ".1\",\"etcdcluster\":\"" + cluster + "\"}")));
+    }
+
     /** Lets this many ticks of a tenth of a second go by. */
     void tick(int times) {
         for (int i = 0; i < times; i++) {
@@ -123,6 +141,32 @@ final class ClusterFixture {
         Map<String, String> given = new HashMap<>(flags);
         given.put("tenon-compat", compat.minorVersion());
         return Flags.parse(given);
+    }
+
+    private final class Links implements PeerLinks {
+
+        @Override
+        public OptionalLong connectedForNanos(long member) {
+            return connectedNanos.containsKey(member) ? OptionalLong.of(connectedNanos.get(member)) : OptionalLong.empty();
+        }
+
+        @Override
+        public Optional<PeerVersion> version(long member) {
+            return Optional.ofNullable(versions.get(member));
+        }
+    }
+
+    private final class Restart implements VersionRestart {
+
+        @Override
+        public Optional<String> obstacle() {
+            return restartObstacle;
+        }
+
+        @Override
+        public void begin(Compat version) {
+            restarts.add(version);
+        }
     }
 
     private record Ends(List<String> ends) implements NodeControl {

@@ -11,6 +11,7 @@ import io.tenon.api.consensus.ConfChange.Kind;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.cluster.ClusterFixture.FakePeerCalls;
 import io.tenon.spi.transport.PeerAnswer;
+import io.tenon.spi.transport.PeerVersion;
 import io.tenon.testkit.state.HeldProposals;
 import io.tenon.wire.etcdserverpb.InternalRaftRequest;
 import java.net.URI;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 /** When a member publishes its attributes and the cluster's version. */
@@ -28,17 +30,9 @@ class ClusterProposerTest {
     @Test
     void firstLeaderPublishesItselfThenVersion() {
         fixture.tick(10);
-        assertEquals(List.of("/0/members/8e9e05c52164694d/attributes", "/0/version"),
-                fixture.proposals.proposed().stream().map(request -> request.getV2().getPath()).toList());
-    }
-
-    @Test
-    void entriesOfVersion36HaveTheirOwnType() {
-        ClusterFixture newer = ClusterFixture.bootstrapped(Compat.V3_6);
-        newer.tick(10);
-        List<InternalRaftRequest> proposed = newer.proposals.proposed();
+        List<InternalRaftRequest> proposed = fixture.proposals.proposed();
         assertEquals("default", proposed.get(0).getClusterMemberAttrSet().getMemberAttributes().getName());
-        assertEquals("3.6.0", proposed.get(1).getClusterVersionSet().getVer());
+        assertEquals("3.5.0", proposed.get(1).getClusterVersionSet().getVer());
         assertEquals(2, proposed.size());
     }
 
@@ -80,6 +74,7 @@ class ClusterProposerTest {
     void leaderRaisesVersionWhenAllPeersAnswered() {
         fixture.change(Kind.ADD_VOTER, 5, "{\"id\":5,\"peerURLs\":[\"http://a:1\",\"http://b:1\"]}");
         fixture.calls.answers.put("http://a:1/version", PeerAnswer.text(404, "404 page not found"));
+        fixture.versions.put(5L, new PeerVersion(PeerVersion.Program.ETCD, 3, 5));
         fixture.tick(10);
         assertEquals(List.of(URI.create("http://a:1"), URI.create("http://b:1")), fixture.calls.asked);
         assertEquals("3.0.0", fixture.machine.clusterVersion().orElseThrow());
@@ -89,6 +84,7 @@ class ClusterProposerTest {
         assertEquals(2, fixture.calls.asked.size(), "not yet time to ask again");
         fixture.tick(20);
         assertEquals("3.4.0", fixture.machine.clusterVersion().orElseThrow());
+        assertEquals("/0/version", fixture.proposals.proposed().getLast().getV2().getPath(), "the form that 3.4 reads");
     }
 
     @Test
@@ -123,7 +119,7 @@ class ClusterProposerTest {
     @Test
     void refusedProposalIsRetriedAfterPause() {
         HeldProposals proposals = held();
-        ClusterProposer clusterProposer = new ClusterProposer(proposals, new FakePeerCalls(), ClusterFixture.config(Compat.V3_5));
+        ClusterProposer clusterProposer = new ClusterProposer(proposals, new FakePeerCalls(), _ -> OptionalLong.empty(), ClusterFixture.config(Compat.V3_5));
         Membership membership = Membership.NONE.with(MemberJson.read(ClusterFixture.BOOTSTRAP).member());
         clusterProposer.tick(membership, new LogMark(2, 1), proposals.header(0), 0);
         clusterProposer.tick(membership, new LogMark(2, 1), proposals.header(0), TICK_NANOS);
@@ -141,7 +137,7 @@ class ClusterProposerTest {
     @Test
     void downgradeEndIsCheckedAtConfiguredInterval() {
         HeldProposals proposals = held();
-        ClusterProposer clusterProposer = new ClusterProposer(proposals, new FakePeerCalls(),
+        ClusterProposer clusterProposer = new ClusterProposer(proposals, new FakePeerCalls(), _ -> OptionalLong.empty(),
                 ClusterFixture.config(Compat.V3_5, Map.of("downgrade-check-time", "1m")));
         clusterProposer.alreadyPublished();
         Membership done = Membership.NONE.with(MemberJson.read(ClusterFixture.BOOTSTRAP).member()).with(ClusterVersion.of("3.5.0"))

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.tenon.api.RefusedException;
 import io.tenon.api.Reply;
 import io.tenon.api.Slot;
+import io.tenon.api.StatusCode;
 import io.tenon.api.consensus.ConfChange;
 import io.tenon.api.metrics.MetricSink;
 import io.tenon.api.metrics.MetricSource;
@@ -40,6 +41,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * The tree of the v2 API as a part of the replicated state. Requests for paths of the membership go to the membership; all others change the tree.
@@ -305,7 +307,9 @@ public final class V2StoreMachine extends V2Calls implements StateMachine, Snaps
     private void expire() {
         Request sync = Request.newBuilder().setMethod("SYNC").setTime(wallNanos.getAsLong()).build();
         proposals.propose(InternalRaftRequest.newBuilder().setV2(sync).build(), Reply.of(done -> syncing = false, refusal -> {
-            LOG.warn("expiry of v2 nodes refused, will try again reason=\"{}\"", refusal.text());
+            // A member of etcd 3.6 or later refuses every attempt for as long as it is there.
+            LOG.atLevel(refusal.code() == StatusCode.FAILED_PRECONDITION ? Level.DEBUG : Level.WARN)
+                    .log("expiry of v2 nodes refused, will try again reason=\"{}\"", refusal.text());
             syncing = false;
         }));
     }

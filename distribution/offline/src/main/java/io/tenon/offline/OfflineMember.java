@@ -15,6 +15,7 @@ import io.tenon.auth.AuthMachine;
 import io.tenon.cluster.ClusterMachine;
 import io.tenon.cluster.ClusterServices;
 import io.tenon.cluster.EtcdDatabase;
+import io.tenon.cluster.VersionRestart;
 import io.tenon.lease.LeaseMachine;
 import io.tenon.mvcc.Mvcc;
 import io.tenon.raft.driver.RaftProvider;
@@ -95,7 +96,7 @@ final class OfflineMember implements NodeControl, AutoCloseable {
             threads.runBlocking("read", work);
             return true;
         };
-        return List.of(new ClusterMachine(proposals, config, new ClusterServices(proposals, noPeers, _ -> OptionalLong.empty(), this)),
+        return List.of(new ClusterMachine(proposals, config, new ClusterServices(proposals, noPeers, _ -> OptionalLong.empty(), this, VersionRestart.IMPOSSIBLE)),
                 new V2StoreMachine(proposals, V2Support.EVERYWHERE, (V2Tree) slots.get(V2Tree.class), () -> 0),
                 new LeaseMachine(proposals, workers, (Leases) slots.get(Leases.class), threads, noPeers, peers, config),
                 new AuthMachine(new AuthMachine.Services(proposals, (Gate) slots.get(Gate.class), (Auth) slots.get(Auth.class), threads::nowNanos,

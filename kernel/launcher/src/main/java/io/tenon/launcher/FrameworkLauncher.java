@@ -15,11 +15,13 @@ import java.util.HashMap;
 import java.util.Hashtable;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.osgi.framework.AllServiceListener;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
@@ -80,11 +82,26 @@ final class FrameworkLauncher {
         context.registerService(Consumer.class, (Consumer<Duration>) stopTimer::postpone, new Hashtable<>(Map.of("tenon.stop.postpone", true)));
         context.addBundleListener((SynchronousBundleListener) event -> {
             if (event.getBundle().getBundleId() == 0 && event.getType() == BundleEvent.STOPPING) {
-                notifier.stopping();
+                // systemd never takes back the state "stopping", and would kill the restarted process when its timeout ends.
+                if (!Main.isRestarting()) {
+                    notifier.stopping();
+                }
                 watchStop(stopTimer);
             }
         });
         return new FrameworkLauncher(framework, connector, stopTimer);
+    }
+
+    /**
+     * Lets the cluster's bundle restart the node with the version of its peers. Called before {@link #start}.
+     *
+     * @param obstacle why the node cannot do that
+     * @param restart  gets the version, and returns at once
+     */
+    void offerRestart(Supplier<Optional<String>> obstacle, Consumer<String> restart) {
+        BundleContext context = framework.getBundleContext();
+        context.registerService(Supplier.class, obstacle, new Hashtable<>(Map.of("tenon.version.restart", true)));
+        context.registerService(Consumer.class, restart, new Hashtable<>(Map.of("tenon.version.restart", true)));
     }
 
     private static Map<String, String> toolProperties(Image image, Path cache) {

@@ -2,12 +2,14 @@ package io.tenon.launcher;
 
 import io.tenon.api.config.BadFlagException;
 import io.tenon.api.config.BootstrapCheck;
+import io.tenon.api.config.DataVersions;
 import io.tenon.api.config.LogChoice;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.config.PeersChoice;
 import io.tenon.launcher.command.BuildInfo;
 import io.tenon.launcher.command.StartupAction;
 import io.tenon.launcher.compat.CompatChoice;
+import io.tenon.launcher.compat.CompatRestart;
 import io.tenon.launcher.compat.StoredVersions;
 import io.tenon.launcher.gateway.GatewayCommand;
 import io.tenon.launcher.log.LogLine;
@@ -46,7 +48,7 @@ public final class Main {
     static final String EXIT_CODE = "tenon.exit.code";
     /** Set by the kernel when a bundle of the folder {@code deploy} has stopped the node; the next start leaves it out. */
     private static final String AGAIN = "tenon.deploy.again";
-    /** Set by the kernel when the node has stopped because its cluster has this version, newer than the one that the node followed. */
+    /** Set when the node has stopped because its cluster or its peers have this version, and not the one that the node followed. */
     private static final String CLUSTER_VERSION = "tenon.cluster.version";
     /** Set by the kernel when a member with {@code --tenon-peers} was removed from the cluster with this id. */
     private static final String REMOVED_FROM = "tenon.removed.from";
@@ -66,7 +68,7 @@ public final class Main {
         LoggingSetup.install();
         noHandlers.ifPresent(reason -> log(new LogLine(Severity.INFO, "signals will end the process with an exit code, as in any JVM").with("reason", reason)));
         int exitCode = GatewayCommand.isAskedFor(List.of(arguments)) ? GatewayCommand.run(List.of(arguments), notifier()::ready)
-                : answer(invocation(List.of(arguments), System.getenv()), Main::run);
+                : answer(invocation(List.of(arguments), System.getenv()), start -> run(start, List.of(arguments)));
         Optional<String> clusterVersion = Optional.ofNullable(System.getProperty(CLUSTER_VERSION));
         if (exitCode != 0 && clusterVersion.isPresent() && !Signals.isEnding()) {
             exitCode = follow(List.of(arguments), clusterVersion.get());
@@ -100,11 +102,40 @@ public final class Main {
         };
     }
 
-    /** The cluster has a newer version than this node followed: restarts the process with that version, or logs why that is impossible. */
-    private static int follow(List<String> arguments, String clusterVersion) {
+    private static Map<String, String> environmentFor(String clusterVersion) {
         var environment = new HashMap<>(System.getenv());
         environment.put(CompatChoice.CLUSTER_VERSION, clusterVersion);
-        return answer(invocation(arguments, environment), start -> {
+        return environment;
+    }
+
+    /** Why a start with this version would be refused. It does not read the data, which the running node has open. */
+    private static Optional<String> refusalOfStart(List<String> arguments, String clusterVersion) {
+        return switch (StartupAction.of(arguments, environmentFor(clusterVersion), BuildInfo.current(), directory -> DataVersions.NONE)) {
+            case StartupAction.Start start -> start.versionFixedBy().map(setting -> setting + " has been set meanwhile");
+            case StartupAction.Refuse refuse -> Optional.of(refuse.reason().fields().getOrDefault("error", refuse.reason().text()));
+            case StartupAction.Print print -> Optional.of(print.err().lines().findFirst().orElse(""));
+        };
+    }
+
+    /** True if the process starts again when the node has stopped. */
+    static boolean isRestarting() {
+        return !Signals.isEnding() && (System.getProperty(CLUSTER_VERSION) != null || System.getProperty(REMOVED_FROM) != null);
+    }
+
+    /** Stops the node for {@link #follow}. If the stop hangs, the exit code makes a service manager start the process again. */
+    private static void stopToFollow(FrameworkLauncher framework, String clusterVersion) {
+        System.setProperty(CLUSTER_VERSION, clusterVersion);
+        System.setProperty(EXIT_CODE, "1");
+        try {
+            framework.stop(STOP_MAX);
+        } catch (BundleException | InterruptedException e) {
+            LoggerFactory.getLogger(Main.class).error("cannot stop the framework", e);
+        }
+    }
+
+    /** The cluster has another version than this node followed: restarts the process with that version, or logs why that is impossible. */
+    private static int follow(List<String> arguments, String clusterVersion) {
+        return answer(invocation(arguments, environmentFor(clusterVersion)), start -> {
             log(new LogLine(Severity.INFO, "restarting with the version of the cluster").with("cluster-version", clusterVersion)
                     .with("compat", start.config().compat().serverVersion()));
             try {
@@ -116,7 +147,7 @@ public final class Main {
         });
     }
 
-    private static int run(StartupAction.Start start) {
+    private static int run(StartupAction.Start start, List<String> arguments) {
         // On a thread of its own, because the first call of a C function takes some milliseconds.
         Thread.ofPlatform().daemon().name("tenon-priority").start(Main::lowerCompiler);
         NodeConfig config = start.config();
@@ -136,7 +167,7 @@ public final class Main {
             LoggingSetup.replaceStandardStreams();
             int exitCode;
             try (DataDirectorySetup.FrameworkCache cache = directory.claimCache()) {
-                exitCode = runFramework(config, cache.folder(), levels);
+                exitCode = runFramework(config, cache.folder(), levels, new CompatRestart(start.versionFixedBy(), version -> refusalOfStart(arguments, version)));
             }
             if (System.getProperty(REMOVED_FROM) != null) {
                 applyAgain(config);
@@ -181,7 +212,7 @@ public final class Main {
         return discovered;
     }
 
-    private static int runFramework(NodeConfig config, Path cache, List<Image.StartLevel> levels) throws IOException, BundleException {
+    private static int runFramework(NodeConfig config, Path cache, List<Image.StartLevel> levels, CompatRestart restart) throws IOException, BundleException {
         log(new LogLine(Severity.INFO, "starting").with("name", config.name()).with("data-dir", config.dataDirectory().toString())
                 .with("compat", config.compat().serverVersion()));
         if (config.isOn("memory-mlock")) {
@@ -189,6 +220,8 @@ public final class Main {
         }
         SystemdNotifier notifier = notifier();
         FrameworkLauncher framework = FrameworkLauncher.create(config, Image.current(), cache, notifier);
+        framework.offerRestart(restart::obstacle, version -> Thread.ofPlatform().daemon().name("tenon-follow")
+                .start(() -> restart.request(version, () -> stopToFollow(framework, version))));
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stopOnSignal(framework), "tenon-stop"));
         try {
             if (!start(framework, levels, notifier)) {

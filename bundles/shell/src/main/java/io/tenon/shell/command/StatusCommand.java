@@ -47,6 +47,7 @@ public final class StatusCommand extends Command {
         status.running().ifPresent(running -> report.fact("id", Cell.id(running.identity().memberId())));
         report.fact("version", Cell.of(status.serverVersion()));
         report.fact("cluster version", Cell.of(status.clusterVersion()).reads(status.clusterVersion().orElse("not decided")));
+        status.versionHold().ifPresent(hold -> report.fact("version held back", Cell.of(hold).reads(String.join("\n", wrapped(hold)))));
         status.running().ifPresent(running -> running(report, running));
         status.options().forEach(option -> option(report, option));
         if (status.options().isEmpty()) {

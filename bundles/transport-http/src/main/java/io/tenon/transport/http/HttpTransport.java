@@ -16,6 +16,7 @@ import io.tenon.spi.transport.PeerBook;
 import io.tenon.spi.transport.PeerEndpoint;
 import io.tenon.spi.transport.PeerInbox;
 import io.tenon.spi.transport.PeerTransport;
+import io.tenon.spi.transport.PeerVersion;
 import io.tenon.transport.http.client.HttpCalls;
 import io.tenon.transport.http.client.PeerDialer;
 import io.tenon.transport.http.server.EndpointHandler;
@@ -186,6 +187,11 @@ public final class HttpTransport implements PeerTransport, MetricSource, AutoClo
     @Override
     public boolean hasIdentified(long member) {
         return peerRegistry.find(member).filter(Peer::isIdentified).isPresent();
+    }
+
+    @Override
+    public Optional<PeerVersion> version(long member) {
+        return peerRegistry.find(member).flatMap(Peer::version);
     }
 
     /** True if streams to and from this member are up. */

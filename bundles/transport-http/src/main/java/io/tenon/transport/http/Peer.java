@@ -2,10 +2,13 @@ package io.tenon.transport.http;
 
 import io.tenon.api.consensus.Message;
 import io.tenon.api.metrics.MetricSink;
+import io.tenon.spi.transport.PeerVersion;
 import io.tenon.transport.http.codec.StreamType;
 import java.net.URI;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.UnaryOperator;
 
 /** The connections and traffic of one other member. Thread-safe. */
 final class Peer {
@@ -16,13 +19,13 @@ final class Peer {
     private final List<IncomingStream> incoming;
     private volatile boolean canonical;
     private volatile boolean identified;
+    private volatile Optional<PeerVersion> version = Optional.empty();
 
     private Peer(long id, List<URI> peerUrls, PeerServices parts, List<StreamType> received) {
         target = new PeerTarget(id, new PeerTarget.UrlPicker(peerUrls), new PeerTraffic());
         appends = new MessageSender(StreamType.APPEND, target, parts);
         others = new MessageSender(StreamType.MESSAGE, target, parts);
-        incoming = received.stream().map(type -> new IncomingStream(type, target, parts,
-                head -> wantsSnapshots(head.header(PeerHeaders.TENON_SNAPSHOT)))).toList();
+        incoming = received.stream().map(type -> new IncomingStream(type, target, parts, head -> identify(head::header))).toList();
     }
 
     /** A member: messages go both ways. */
@@ -49,10 +52,17 @@ final class Peer {
         return target.urls();
     }
 
-    /** @param form the form of snapshots that it asked for last */
-    void wantsSnapshots(String form) {
-        canonical = form.equals(PeerHeaders.CANONICAL);
+    /** @param header the value of a header of its latest request or answer; only Tenon asks for a form of snapshots */
+    void identify(UnaryOperator<String> header) {
+        boolean tenon = header.apply(PeerHeaders.TENON_SNAPSHOT).equals(PeerHeaders.CANONICAL);
+        canonical = tenon;
+        version = PeerVersion.read(tenon ? PeerVersion.Program.TENON : PeerVersion.Program.ETCD, header.apply(PeerHeaders.SERVER_VERSION));
         identified = true;
+    }
+
+    /** Empty until it is identified. */
+    Optional<PeerVersion> version() {
+        return version;
     }
 
     /** True once the headers of a request or an answer have shown whether it is a member of Tenon. */

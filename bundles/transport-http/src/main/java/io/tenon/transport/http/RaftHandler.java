@@ -109,7 +109,7 @@ final class RaftHandler extends Handler.Abstract {
             } else if (!header(request, PeerHeaders.RAFT_TO).equals(self.hex())) {
                 PeerAnswers.write(PeerAnswer.text(412, "to field mismatch"), response, callback);
             } else {
-                peer.get().wantsSnapshots(header(request, PeerHeaders.TENON_SNAPSHOT));
+                peer.get().identify(name -> header(request, name));
                 response.setStatus(200);
                 response.getHeaders().put(PeerHeaders.TENON_SNAPSHOT, PeerHeaders.CANONICAL);
                 peer.get().attach(type.get(), new StreamSink(request, response, callback, peer.get().traffic()));
@@ -138,7 +138,7 @@ final class RaftHandler extends Handler.Abstract {
         learn(request);
         OptionalLong from = parseId(header(request, PeerHeaders.SERVER_FROM));
         if (from.isPresent()) {
-            peerRegistry.find(from.getAsLong()).ifPresent(peer -> peer.wantsSnapshots(header(request, PeerHeaders.TENON_SNAPSHOT)));
+            peerRegistry.find(from.getAsLong()).ifPresent(peer -> peer.identify(name -> header(request, name)));
         }
     }
 

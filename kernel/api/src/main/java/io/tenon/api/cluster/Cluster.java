@@ -49,4 +49,14 @@ public interface Cluster {
 
     /** The downgrade in progress; the default instance if there is none. */
     DowngradeInfo downgradeInfo();
+
+    /** True if this member restarts by itself with the version that the other members have moved to. */
+    default boolean followsPeers() {
+        return false;
+    }
+
+    /** A sentence for the operator while the cluster's version, or the end of its downgrade, waits for this member. */
+    default Optional<String> versionHold() {
+        return Optional.empty();
+    }
 }

@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The etcd version that this node follows: reported versions, proposed entry forms, error codes and defaults. */
+/** The etcd version that this node follows: reported versions, error codes and defaults. */
 public enum Compat {
     V3_5("3.5.33", "3.5.0"), V3_6("3.6.14", "3.6.0"), V3_7("3.7.1", "3.7.0");
 

@@ -13,9 +13,16 @@ import java.util.Optional;
  * @param running        empty until the log is open and the state restored, and after the node has stopped
  * @param options        deployed election options, by name; the status of consensus has the rules in force
  * @param transports     names of the deployed transports, preferred ones first
+ * @param versionHold    as {@link io.tenon.api.cluster.Cluster#versionHold}
  */
 public record NodeStatus(String name, String serverVersion, Optional<String> clusterVersion, Optional<Running> running,
-                         List<OptionStatus> options, List<String> transports) {
+                         List<OptionStatus> options, List<String> transports, Optional<String> versionHold) {
+
+    /** The status of a member that does not hold the cluster's version back. */
+    public NodeStatus(String name, String serverVersion, Optional<String> clusterVersion, Optional<Running> running, List<OptionStatus> options,
+                      List<String> transports) {
+        this(name, serverVersion, clusterVersion, running, options, transports, Optional.empty());
+    }
 
     /**
      * A node that has booted.

@@ -66,4 +66,9 @@ public interface MembershipPort {
 
     /** Membership and the tree of the v2 API as the JSON that etcd puts into a Raft snapshot. */
     ByteString snapshotData();
+
+    /** As {@link #snapshotData} without the keys of the v2 API, for a member of etcd 3.6 or later. */
+    default ByteString snapshotDataWithoutV2Keys() {
+        return snapshotData();
+    }
 }

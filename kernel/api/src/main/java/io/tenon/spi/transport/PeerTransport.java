@@ -2,6 +2,7 @@ package io.tenon.spi.transport;
 
 import io.tenon.api.consensus.Message;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.osgi.annotation.versioning.ProviderType;
 
@@ -47,6 +48,11 @@ public interface PeerTransport {
      */
     default boolean hasIdentified(long member) {
         return true;
+    }
+
+    /** The member's server as of its last connection, also while it is down; empty before the first one. A cheap read. Thread-safe. */
+    default Optional<PeerVersion> version(long member) {
+        return Optional.empty();
     }
 
     /** Sends a snapshot apart from the messages, so that it delays none; returns at once. Thread-safe. */

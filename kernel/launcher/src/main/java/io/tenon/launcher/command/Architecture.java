@@ -34,6 +34,6 @@ record Architecture(String name) {
         }
         List<LogLine> notices = new ArrayList<>(start.notices());
         notices.add(new LogLine(Severity.WARN, "running etcd on unsupported architecture since " + VARIABLE + " is set").with("architecture", name));
-        return new StartupAction.Start(start.config(), List.copyOf(notices));
+        return new StartupAction.Start(start.config(), List.copyOf(notices), start.versionFixedBy());
     }
 }

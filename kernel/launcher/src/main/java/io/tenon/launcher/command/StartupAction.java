@@ -33,9 +33,10 @@ public sealed interface StartupAction {
     /**
      * Runs a node.
      *
-     * @param notices to log once logging is set up
+     * @param notices        to log once logging is set up
+     * @param versionFixedBy the setting that names the version of etcd; without one the node follows its cluster
      */
-    record Start(NodeConfig config, List<LogLine> notices) implements StartupAction {
+    record Start(NodeConfig config, List<LogLine> notices, Optional<String> versionFixedBy) implements StartupAction {
     }
 
     /** Prints and exits. */
@@ -109,7 +110,7 @@ public sealed interface StartupAction {
         var own = new HashMap<>(environment);
         own.keySet().retainAll(Set.of(CompatChoice.CLUSTER_VERSION, CompatChoice.IMAGE_VERSION));
         return switch (withEnvironment(flags, own, data)) {
-            case Start start -> new Start(start.config(), joined(notices, start.notices()));
+            case Start start -> new Start(start.config(), joined(notices, start.notices()), start.versionFixedBy());
             case Refuse refuse -> new Refuse(joined(notices, refuse.notices()), placed(refuse.reason(), path, file));
             // Errors of the command line show its usage, which does not help with a file.
             case Print speak -> new Refuse(notices, placed(LogLine.unverified(speak.err().lines().findFirst().orElse("")), path, file));
@@ -149,7 +150,7 @@ public sealed interface StartupAction {
             var asGiven = new GivenFlags(flags, compat);
             asGiven.notices().forEach(notice -> notices.add(line(notice)));
             asGiven.check();
-            return new Start(Flags.parse(flags), notices);
+            return new Start(Flags.parse(flags), notices, new CompatFlag(given, environment).setting());
         } catch (BadFlagException e) {
             return e.reason() == Reason.REFUSED ? new Refuse(notices, LogLine.unverified(e.getMessage())) : misuse(e.getMessage());
         }
@@ -195,6 +196,11 @@ public sealed interface StartupAction {
                     .map(version -> Flags.compat(Map.of(FLAG, version)));
         }
 
+        /** The setting that {@link #flag} comes from, for messages. */
+        Optional<String> setting() {
+            return flag().map(version -> (value(FLAG).isPresent() ? "--" + FLAG : "the image's " + CompatChoice.IMAGE_VERSION) + "=" + version.minorVersion());
+        }
+
         /**
          * Decides by flag, data and cluster.
          *
@@ -208,7 +214,7 @@ public sealed interface StartupAction {
                 notices.add(new LogLine(Severity.WARN, "cannot read the version of the data").with("error", String.valueOf(unreadable.getMessage())));
             }
             Optional<String> cluster = Optional.ofNullable(environment.get(CompatChoice.CLUSTER_VERSION));
-            return CompatChoice.choose(flag(), cluster.isEmpty() ? versions : new DataVersions(versions.played(), cluster, Optional.empty()), Compat.V3_5);
+            return CompatChoice.choose(flag(), cluster.isEmpty() ? versions : new DataVersions(Optional.empty(), cluster, Optional.empty()), Compat.V3_5);
         }
 
         private Optional<String> value(String flag) {

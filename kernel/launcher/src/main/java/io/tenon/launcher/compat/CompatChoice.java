@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 
 /** Chooses the etcd version that the node follows: by the flag, else by the data and the cluster. */
 public final class CompatChoice {
-    /** Set in the environment of a process that restarts because its cluster has this version, which the data directory does not name. */
+    /** Set in the environment of a process that restarts because its cluster, or all of its peers, have this version. */
     public static final String CLUSTER_VERSION = "TENON_CLUSTER_VERSION";
     /**
      * Set by a container image whose tag is a version of etcd. Unlike {@code ETCD_TENON_COMPAT} it gives way to the flag, and holds beside a configuration

@@ -47,7 +47,7 @@ final class StatusService implements StatusBoard {
     @Override
     public NodeStatus read() {
         return new NodeStatus(config.name(), config.compat().serverVersion(), services.slots().cluster().clusterVersion(), booted.map(this::running),
-                services.options().deployed(), services.transports().names());
+                services.options().deployed(), services.transports().names(), services.slots().cluster().versionHold());
     }
 
     @Override

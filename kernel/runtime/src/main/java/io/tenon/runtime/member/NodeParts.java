@@ -7,6 +7,7 @@ import io.tenon.api.config.NodeConfig;
 import io.tenon.api.config.SlowWarnings;
 import io.tenon.api.consensus.Consensus;
 import io.tenon.api.consensus.ConsensusStatus;
+import io.tenon.api.consensus.Entry;
 import io.tenon.api.consensus.Message;
 import io.tenon.api.consensus.Snapshot;
 import io.tenon.api.loop.LoopHost;
@@ -16,6 +17,7 @@ import io.tenon.runtime.member.consensus.CurrentConsensus;
 import io.tenon.runtime.member.consensus.CurrentLog;
 import io.tenon.runtime.member.peer.MessageRouter;
 import io.tenon.runtime.member.peer.PeerAddresses;
+import io.tenon.runtime.member.peer.PeerCompatibility;
 import io.tenon.runtime.member.proposal.ProposalPipeline;
 import io.tenon.runtime.member.proposal.QuotaGate;
 import io.tenon.runtime.member.proposal.RequestCodec;
@@ -84,7 +86,8 @@ public final class NodeParts {
                 new ChangeBuffer(identity, backupBufferBytes(config, heapBytes), environment.wallMillis()));
         damage = new DamageRecorder(environment.engines(), environment.wallMillis(), onFailure);
         storage.onDamage(damage::recordAndStop);
-        messageRouter = new MessageRouter(this::sendSnapshot, this::peerUnreachable);
+        messageRouter = new MessageRouter(this::sendSnapshot, this::sendSnapshotInstead, this::peerUnreachable);
+        PeerCompatibility peers = new PeerCompatibility(environment.peerAddresses(), messageRouter::version);
         // The rows count against the quota, not the space that the engine will reuse.
         QuotaGate quota = new QuotaGate(options.quotaBytes(), () -> storage.size().uncompressed().inUseBytes(),
                 () -> machines.alarms().active(AlarmType.NOSPACE),
@@ -92,7 +95,7 @@ public final class NodeParts {
         pipeline = new ProposalPipeline(new RequestCodec(config.compat()), new RequestIds(identity.memberId(), environment.wallMillis().getAsLong()),
                 new ProposalPipeline.Bounds(config.limits().maxRequestBytes(), requestTimeoutNanos, ProposalPipeline.Bounds.MOST_WAITING,
                         heapBytes / PROPOSALS_SHARE_OF_HEAP, SlowWarnings.of(config.flags()).apply()),
-                new ProposalPipeline.Environment(ProposalPipeline.ProposalCheck.unlessBehind(this::entriesBehind, quota),
+                new ProposalPipeline.Environment(ProposalPipeline.ProposalCheck.unlessBehind(this::entriesBehind, peers.before(quota)),
                         new TimeoutCause(config.timing().election().toNanos(), this::consensusStatus, this::members, this::connectedForNanos),
                         host::nowNanos, this::wakeApplyLoop));
         PeerAddresses peerAddresses = environment.peerAddresses();
@@ -137,6 +140,10 @@ public final class NodeParts {
 
     private void sendSnapshot(Message message) {
         snapshots.send(message);
+    }
+
+    private void sendSnapshotInstead(Message append, Entry entry) {
+        snapshots.sendInstead(append, entry);
     }
 
     private void peerUnreachable(long member) {

@@ -435,6 +435,16 @@ public final class Slots {
             slotQueue.provider().ifPresent(now -> lastDowngrade = now.downgradeInfo());
             return lastDowngrade;
         }
+
+        @Override
+        public boolean followsPeers() {
+            return slotQueue.provider().filter(Cluster::followsPeers).isPresent();
+        }
+
+        @Override
+        public Optional<String> versionHold() {
+            return slotQueue.provider().flatMap(Cluster::versionHold);
+        }
     }
 
     /** The slot of the gate. Without a provider it is closed, and calls wait before it. */

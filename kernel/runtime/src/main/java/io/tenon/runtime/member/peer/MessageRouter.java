@@ -1,32 +1,38 @@
 package io.tenon.runtime.member.peer;
 
+import io.tenon.api.consensus.Entry;
 import io.tenon.api.consensus.Message;
 import io.tenon.api.consensus.MessageType;
 import io.tenon.spi.consensus.MessageSink;
 import io.tenon.spi.transport.PeerTransport;
+import io.tenon.spi.transport.PeerVersion;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
  * Gives each message to the first transport that reaches its member; without one it is dropped, and consensus is notified. Snapshot messages
- * go to the first callback, because the state has to be added to them.
+ * go to the first callback, because the state has to be added to them. A member of etcd gets a snapshot instead of entries that it cannot apply.
  */
 public final class MessageRouter implements MessageSink {
     private volatile List<PeerTransport> transports = List.of();
     private final Consumer<Message> onSnapshot;
+    private final BiConsumer<Message, Entry> onInapplicable;
     private final LongConsumer onUnreachable;
 
     /**
-     * Both callbacks run on the raft loop and return at once.
+     * All callbacks run on the raft loop and return at once.
      *
-     * @param onSnapshot    sends a snapshot message with its state
-     * @param onUnreachable told of a member that no transport reaches
+     * @param onSnapshot     sends a snapshot message with its state
+     * @param onInapplicable told of an append that was dropped, and of its entry that the member cannot apply
+     * @param onUnreachable  told of a member that no transport reaches
      */
-    public MessageRouter(Consumer<Message> onSnapshot, LongConsumer onUnreachable) {
+    public MessageRouter(Consumer<Message> onSnapshot, BiConsumer<Message, Entry> onInapplicable, LongConsumer onUnreachable) {
         this.onSnapshot = onSnapshot;
+        this.onInapplicable = onInapplicable;
         this.onUnreachable = onUnreachable;
     }
 
@@ -38,6 +44,11 @@ public final class MessageRouter implements MessageSink {
     /** The transport that messages to this member go by now. Thread-safe. */
     public Optional<PeerTransport> reaching(long member) {
         return transports.stream().filter(transport -> transport.reaches(member)).findFirst();
+    }
+
+    /** The member's server as of its last connection. Thread-safe. */
+    public Optional<PeerVersion> version(long member) {
+        return reaching(member).flatMap(transport -> transport.version(member));
     }
 
     @Override
@@ -89,15 +100,30 @@ public final class MessageRouter implements MessageSink {
     }
 
     /** Returns the messages that this transport cannot carry. */
-    private static List<Message> sendBy(PeerTransport transport, List<Message> messages) {
+    private List<Message> sendBy(PeerTransport transport, List<Message> messages) {
         List<Message> carried = new ArrayList<>(messages.size());
         List<Message> others = new ArrayList<>();
         for (Message message : messages) {
-            (transport.reaches(message.to()) ? carried : others).add(message);
+            if (!transport.reaches(message.to())) {
+                others.add(message);
+            } else if (message.type() != MessageType.APPEND || !withholds(transport, message)) {
+                carried.add(message);
+            }
         }
         if (!carried.isEmpty()) {
             transport.send(carried);
         }
         return others;
+    }
+
+    /** Consensus takes a withheld append for a lost one, and sends it again until the member answers the snapshot. */
+    private boolean withholds(PeerTransport transport, Message append) {
+        Optional<PeerVersion> member = transport.version(append.to());
+        if (member.isEmpty() || member.get().appliesAllEntries()) {
+            return false;
+        }
+        Optional<Entry> entry = PeerCompatibility.lastInapplicable(member.get(), append.entries());
+        entry.ifPresent(inapplicable -> onInapplicable.accept(append, inapplicable));
+        return entry.isPresent();
     }
 }

@@ -2,9 +2,11 @@ package io.tenon.runtime.member.peer;
 
 import io.tenon.spi.transport.PeerLinks;
 import io.tenon.spi.transport.PeerTransport;
+import io.tenon.spi.transport.PeerVersion;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,6 +58,11 @@ public final class Transports implements PeerLinks {
     public OptionalLong connectedForNanos(long member) {
         return inOrder().stream().filter(transport -> transport.reaches(member)).findFirst()
                 .map(transport -> transport.connectedForNanos(member)).orElse(OptionalLong.empty());
+    }
+
+    @Override
+    public Optional<PeerVersion> version(long member) {
+        return inOrder().stream().flatMap(transport -> transport.version(member).stream()).findFirst();
     }
 
     /** The same, by name. */

@@ -1,8 +1,12 @@
 package io.tenon.runtime.member.snapshot;
 
+import com.google.protobuf.ByteString;
+import io.tenon.api.consensus.ConfState;
 import io.tenon.api.consensus.Consensus;
+import io.tenon.api.consensus.Entry;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.api.consensus.Message;
+import io.tenon.api.consensus.MessageType;
 import io.tenon.api.consensus.Snapshot;
 import io.tenon.api.consensus.SnapshotOutcome;
 import io.tenon.runtime.member.storage.StorageCoordinator;
@@ -13,10 +17,13 @@ import io.tenon.spi.storage.export.DatabaseForm;
 import io.tenon.spi.storage.export.ExportSource;
 import io.tenon.spi.transport.OutgoingSnapshot;
 import io.tenon.spi.transport.PeerTransport;
+import io.tenon.spi.transport.PeerVersion;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -33,10 +40,14 @@ public final class SnapshotSender {
     public static final int MOST_IN_FLIGHT = 16;
     /** The log is kept at least this long for a member that has received its snapshot and needs the following entries. */
     static final long KEPT_AFTER_END_NANOS = TimeUnit.SECONDS.toNanos(30);
+    /** The pause between two snapshots that replace entries for one member, in which its answer to the first arrives. */
+    private static final long REPLACEMENT_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotSender.class);
 
     private final Snapshots.Dependencies parts;
     private final List<Transfer> transfers = new ArrayList<>();
+    /** For each member that was sent a snapshot lately, when that ended; empty while it is on its way. */
+    private final Map<Long, Optional<Long>> lastEndedAtNanos = new HashMap<>();
     /** The last logged problem: consensus retries with every heartbeat, and one line is enough. */
     private String complaint = "";
 
@@ -71,7 +82,35 @@ public final class SnapshotSender {
         parts.applyLoop().mustRun(() -> parts.storage().whenEntryComplete(() -> begin(message)));
     }
 
+    /**
+     * Sends a snapshot to a member of etcd that cannot apply this entry. Consensus does not know of it, and goes on asking with every heartbeat.
+     * Thread-safe.
+     */
+    public void sendInstead(Message append, Entry entry) {
+        Message message = new Message(MessageType.SNAPSHOT, append.to(), append.from(), append.term(), 0, 0, List.of(), 0,
+                new Snapshot(entry.index(), entry.term(), ConfState.EMPTY, ByteString.EMPTY), false, 0, ByteString.EMPTY);
+        parts.applyLoop().mustRun(() -> parts.storage().whenEntryComplete(() -> beginInstead(message)));
+    }
+
+    private void beginInstead(Message message) {
+        if (lastEndedAtNanos.containsKey(message.to()) && !hasPaused(lastEndedAtNanos.get(message.to()))) {
+            return;
+        }
+        if (parts.applyLoop().applied().index() < message.snapshot().index()) {
+            complain(message, "it cannot apply entry " + message.snapshot().index() + ", which the other members have to commit first");
+            return;
+        }
+        LOG.warn("a member gets a snapshot, because its version cannot apply an entry to={} server=\"{}\" index={}", Long.toHexString(message.to()),
+                parts.messageRouter().version(message.to()).map(PeerVersion::toString).orElse(""), message.snapshot().index());
+        begin(message);
+    }
+
+    private boolean hasPaused(Optional<Long> endedAtNanos) {
+        return endedAtNanos.filter(ended -> parts.host().nowNanos() - ended >= REPLACEMENT_PAUSE_NANOS).isPresent();
+    }
+
     private void begin(Message message) {
+        lastEndedAtNanos.values().removeIf(this::hasPaused);
         oldestNeeded(parts.host().nowNanos());
         LogMark mark = parts.applyLoop().applied();
         Optional<String> obstacle = obstacle(message, mark);
@@ -80,8 +119,11 @@ public final class SnapshotSender {
             return;
         }
         complaint = "";
+        boolean hasV2Store = parts.messageRouter().version(message.to()).map(PeerVersion::hasV2Store).orElse(true);
         MembershipPort membership = parts.machines().membership();
-        Snapshot snapshot = new Snapshot(mark.index(), mark.term(), membership.confState(), membership.snapshotData());
+        Snapshot snapshot = new Snapshot(mark.index(), mark.term(), membership.confState(),
+                hasV2Store ? membership.snapshotData() : membership.snapshotDataWithoutV2Keys());
+        lastEndedAtNanos.put(message.to(), Optional.empty());
         Transfer transfer = new Transfer(message.snapshot().index(), parts.host().nowNanos());
         transfers.add(transfer);
         parts.storage().viewAt(mark, parts.host().nowNanos(), new StorageCoordinator.Outcome<>(
@@ -137,7 +179,10 @@ public final class SnapshotSender {
     private void arrived(Message message, Transfer transfer, SnapshotOutcome outcome) {
         long member = message.to();
         LOG.info("snapshot sent to={} snapshot-index={} outcome={}", Long.toHexString(member), message.snapshot().index(), outcome);
-        parts.applyLoop().mustRun(() -> ended(transfer, outcome));
+        parts.applyLoop().mustRun(() -> {
+            lastEndedAtNanos.put(member, Optional.of(parts.host().nowNanos()));
+            ended(transfer, outcome);
+        });
         parts.consensus().get().ifPresent(consensus -> consensus.snapshotSent(member, outcome));
     }
 
@@ -152,12 +197,17 @@ public final class SnapshotSender {
     }
 
     private void fail(Message message, String reason) {
+        complain(message, reason);
+        lastEndedAtNanos.put(message.to(), Optional.of(parts.host().nowNanos()));
+        parts.consensus().get().ifPresent(consensus -> consensus.snapshotSent(message.to(), SnapshotOutcome.FAILED));
+    }
+
+    private void complain(Message message, String reason) {
         String now = "snapshot not sent to=" + Long.toHexString(message.to()) + " reason=\"" + reason + "\"";
         if (!now.equals(complaint)) {
             LOG.warn(now);
             complaint = now;
         }
-        parts.consensus().get().ifPresent(consensus -> consensus.snapshotSent(message.to(), SnapshotOutcome.FAILED));
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.tenon.runtime.member.snapshot;
 
+import io.tenon.api.consensus.Entry;
 import io.tenon.api.consensus.Message;
 import io.tenon.api.consensus.Snapshot;
 import io.tenon.api.loop.LoopHost;
@@ -44,6 +45,11 @@ public final class Snapshots {
     /** Sends a snapshot message with the current state. Thread-safe. */
     public void send(Message message) {
         sender.send(message);
+    }
+
+    /** Sends the current state to a member that cannot apply this entry of an append. Thread-safe. */
+    public void sendInstead(Message append, Entry entry) {
+        sender.sendInstead(append, entry);
     }
 
     /** The log has this snapshot: installs its state, which was received before. Called on the apply loop. */
