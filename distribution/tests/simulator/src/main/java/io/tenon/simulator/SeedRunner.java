@@ -34,20 +34,24 @@ public final class SeedRunner {
     /** Whether to run the remaining seeds after a violation. */
     public enum OnViolation { STOP, GO_ON }
 
-    /** Who changes the members: the simulation, or the members themselves. */
-    public enum Membership { STATIC, MANAGED }
+    /** How the members change: by the simulation, by themselves, or in their versions. */
+    public enum Membership { STATIC, MANAGED, VERSIONS }
 
     /** The simulation that a seed is given to. */
     public record Variant(Membership membership, EngineKind engine) {
 
         /** @param text takes every line of the trace; empty for no text */
         SimulationResult run(long seed, Optional<Consumer<String>> text) {
-            return membership == Membership.MANAGED ? new ManagedSimulation(seed, engine, text).run() : new ClusterSimulation(seed, engine, text).run();
+            return switch (membership) {
+                case STATIC -> new ClusterSimulation(seed, engine, text).run();
+                case MANAGED -> new ManagedSimulation(seed, engine, text).run();
+                case VERSIONS -> new VersionSimulation(seed, engine, text).run();
+            };
         }
 
         /** The options of the command that choose it, each after a space. */
         String options() {
-            return (membership == Membership.MANAGED ? " --managed" : "")
+            return (membership == Membership.STATIC ? "" : " --" + membership.name().toLowerCase(Locale.ROOT))
                     + (engine == EngineKind.STRICT ? "" : " --engine " + engine.name().toLowerCase(Locale.ROOT));
         }
     }

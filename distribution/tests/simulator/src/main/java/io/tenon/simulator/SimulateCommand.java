@@ -12,6 +12,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 
 /** Runs many seeds, or one of them to examine. */
 @Command(name = "simulate", mixinStandardHelpOptions = true, sortOptions = false, version = "tenon simulator 0.1.0",
@@ -45,6 +46,9 @@ final class SimulateCommand implements Callable<Integer> {
     @Option(names = "--managed", description = "members with --tenon-peers found and change the cluster, while disks, addresses and its size change")
     private boolean managed;
 
+    @Option(names = "--versions", description = "members of Tenon, and members that stand for etcd 3.4 to 3.7, are upgraded and downgraded in random orders")
+    private boolean versions;
+
     @Option(names = "--keep-going", description = "do not stop at the first violation")
     private boolean keepGoing;
 
@@ -74,7 +78,11 @@ final class SimulateCommand implements Callable<Integer> {
     }
 
     private SeedRunner.Variant variant() {
-        return new SeedRunner.Variant(managed ? SeedRunner.Membership.MANAGED : SeedRunner.Membership.STATIC, engine);
+        if (managed && versions) {
+            throw new ParameterException(new CommandLine(this), "--managed and --versions are different simulations: choose one");
+        }
+        return new SeedRunner.Variant(managed ? SeedRunner.Membership.MANAGED : versions ? SeedRunner.Membership.VERSIONS : SeedRunner.Membership.STATIC,
+                engine);
     }
 
     private int runOne(long number) {

@@ -28,6 +28,13 @@ class ClusterSimulationTest {
     }
 
     @Test
+    void upgradesAndDowngradesViolateNoInvariant() {
+        for (long seed = FIRST_SEED; seed < FIRST_SEED + FEW_SEEDS; seed++) {
+            assertEquals(Optional.empty(), new VersionSimulation(seed, EngineKind.STRICT, Optional.empty()).run().complaint());
+        }
+    }
+
+    @Test
     void defaultEngineViolatesNoInvariant() {
         for (long seed = 1000; seed < 1010; seed++) {
             assertEquals(Optional.empty(), new ClusterSimulation(seed, EngineKind.MVSTORE, Optional.empty()).run().complaint());

@@ -8,6 +8,7 @@ import io.tenon.api.Reply;
 import io.tenon.api.consensus.Message;
 import io.tenon.api.consensus.SnapshotOutcome;
 import io.tenon.api.kv.KeyHistory;
+import io.tenon.cluster.ClusterMachine;
 import io.tenon.lease.LeaseMachine;
 import io.tenon.mvcc.Mvcc;
 import io.tenon.mvcc.MvccHistory;
@@ -22,6 +23,7 @@ import io.tenon.spi.transport.PeerBook;
 import io.tenon.spi.transport.PeerCalls;
 import io.tenon.spi.transport.PeerRequest;
 import io.tenon.spi.transport.PeerTransport;
+import io.tenon.spi.transport.PeerVersion;
 import io.tenon.wal.WalStore;
 import io.tenon.watch.WatchComponent;
 import java.io.ByteArrayOutputStream;
@@ -71,16 +73,24 @@ final class SimulatedBundles implements DeployedProviders {
             case ENGINE -> member.machine().engine();
             case LOG -> new ObservedLog(new WalStore(member.machine().disk(), DirectBackground::new), context, member.segmentBytes());
             case CONSENSUS -> new ObservedConsensus(new RaftProvider(), context.cluster());
-            case TRANSPORT -> new SimulatedTransport(context.network(), host, member.id());
-            // There are no calls over HTTP; MembershipChanges ends a removed member, when enough others have applied the removal.
-            case CLUSTER -> JointMembership.of(machines.cluster((base, _, _, reply) -> reply.refuse(Refusal.unknown("no answer from " + base)),
-                    _ -> OptionalLong.of(Long.MAX_VALUE), new Removal()));
+            case TRANSPORT -> new SimulatedTransport(context.network(), host, member.id(), member.release());
+            case CLUSTER -> JointMembership.of(cluster());
             case V2STORE -> machines.v2store(() -> context.schedule().nowNanos());
             case LEASE -> machines.leases(new SimulatedCalls(context.network(), host, book, member.id()), book);
             case AUTH -> machines.auth();
             case MVCC -> machines.keys(control);
             case WATCH -> new WatchComponent(host, host.workers(), new SimulatedKeyHistory(() -> first(Mvcc.class)), machines.proposals(), member.config());
         };
+    }
+
+    /** Only members with versions call one another. MembershipChanges ends a removed member, when enough others have applied the removal. */
+    private ClusterMachine cluster() {
+        if (member.release().isPresent()) {
+            return member.release().get().cluster(new ServerRelease.Parts(member.config(), machines.proposals(),
+                    new SimulatedCalls(context.network(), host, book, member.id()), new Removal()));
+        }
+        return machines.cluster((base, _, _, reply) -> reply.refuse(Refusal.unknown("no answer from " + base)),
+                _ -> OptionalLong.of(Long.MAX_VALUE), new Removal());
     }
 
     /** Lets a removed member run on. */
@@ -174,7 +184,12 @@ final class SimulatedBundles implements DeployedProviders {
     }
 
     /** The transport of a simulated node. */
-    private record SimulatedTransport(SimulatedNetwork network, SimulatedHost host, long self) implements PeerTransport {
+    private record SimulatedTransport(SimulatedNetwork network, SimulatedHost host, long self, Optional<ServerRelease> release) implements PeerTransport {
+
+        @Override
+        public Optional<PeerVersion> version(long other) {
+            return release.flatMap(own -> own.versionOf(other));
+        }
 
         @Override
         public String name() {

@@ -16,6 +16,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -32,7 +33,8 @@ public final class SimulatedMember {
     private final RandomStream random;
     private final SimulatedMachine machine;
     private final MachineSpeed machineSpeed = new MachineSpeed();
-    private final NodeConfig config;
+    private NodeConfig config;
+    private Optional<ServerRelease> release = Optional.empty();
     private Set<ElectionRule> rules = EnumSet.allOf(ElectionRule.class);
     private Optional<SimulatedProcess> process = Optional.empty();
     private boolean gone;
@@ -47,7 +49,7 @@ public final class SimulatedMember {
         this.context = context;
         this.random = random;
         machine = new SimulatedMachine(settings.engine(), random.split());
-        config = settings.config(number);
+        config = settings.config(number, Map.of());
     }
 
     public String name() {
@@ -64,6 +66,15 @@ public final class SimulatedMember {
 
     NodeConfig config() {
         return config;
+    }
+
+    /** Gives it a program and a version, before its first start. */
+    public void release(ServerRelease given) {
+        release = Optional.of(given);
+    }
+
+    Optional<ServerRelease> release() {
+        return release;
     }
 
     long segmentBytes() {
@@ -129,6 +140,7 @@ public final class SimulatedMember {
         if (isUp() || gone) {
             return;
         }
+        release.ifPresent(now -> config = settings.config(number, now.flags()));
         SimulatedProcess started = new SimulatedProcess(this, context, random);
         process = Optional.of(started);
         note("starts");

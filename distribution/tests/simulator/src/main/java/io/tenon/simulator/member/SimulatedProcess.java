@@ -258,11 +258,13 @@ public final class SimulatedProcess implements SimulatedNetwork.Receiver {
 
     @Override
     public void receive(Message message) {
+        member.release().ifPresent(release -> release.receives(message));
         run(() -> consensus().ifPresent(now -> now.receive(message)));
     }
 
     @Override
     public void receiveSnapshot(Message message, byte[] export, Consumer<SnapshotOutcome> answer) {
+        member.release().ifPresent(release -> release.receives(message));
         host.runBlocking("snapshot-receive", () -> {
             try {
                 parts.snapshots().inbox().receiveSnapshot(message, new ByteArrayInputStream(export));
@@ -276,6 +278,10 @@ public final class SimulatedProcess implements SimulatedNetwork.Receiver {
 
     @Override
     public void ask(PeerRequest request, Consumer<PeerAnswer> answer) {
+        if (request.path().equals("/version")) {
+            answer.accept(member.release().orElseThrow().versionAnswer());
+            return;
+        }
         run(() -> bundles.first(LeaseMachine.class).ifPresentOrElse(leases -> leases.handle(request,
                 Reply.of(answer, refusal -> answer.accept(PeerAnswer.text(UNAVAILABLE, refusal.text())))),
                 () -> answer.accept(PeerAnswer.text(UNAVAILABLE, Refusals.SERVER_STOPPED.text()))));

@@ -73,8 +73,8 @@ public record SimulatedSettings(int members, EngineKind engine, int snapshotCoun
     }
 
     /** The configuration of a member; one that joins later starts with an empty log, so the initial cluster does not matter to it. */
-    NodeConfig config(int number) {
-        Map<String, String> flags = new HashMap<>();
+    NodeConfig config(int number, Map<String, String> more) {
+        Map<String, String> flags = new HashMap<>(more);
         flags.put("name", name(number));
         flags.put("data-dir", "/data");
         flags.put("initial-advertise-peer-urls", url(name(number)));

@@ -12,6 +12,7 @@ import io.tenon.api.v2.V2Tree;
 import io.tenon.auth.AuthMachine;
 import io.tenon.cluster.ClusterMachine;
 import io.tenon.cluster.ClusterServices;
+import io.tenon.cluster.VersionRestart;
 import io.tenon.lease.LeaseMachine;
 import io.tenon.mvcc.Mvcc;
 import io.tenon.runtime.host.slot.Slots;
@@ -40,7 +41,7 @@ public record StateMachineFactory(NodeConfig config, ProposalService proposals, 
 
     /** @param control called when the member was removed from the cluster */
     public ClusterMachine cluster(PeerCalls calls, PeerLinks links, NodeControl control) {
-        return new ClusterMachine(proposals, config, new ClusterServices(proposals, calls, links, control));
+        return new ClusterMachine(proposals, config, new ClusterServices(proposals, calls, links, control, VersionRestart.IMPOSSIBLE));
     }
 
     public V2StoreMachine v2store(LongSupplier clockNanos) {
