@@ -33,7 +33,7 @@ class DisclosureIT {
         var environment = Map.of("ETCD_DISCOVERY_USER", "root:" + SECRET, "ETCD_ROOT_PASSWORD", SECRET, "APPLICATION_PASSWORD", SECRET,
                 "TENON_JAVA_OPTS", "-Dtrust.store.password=" + SECRET);
         try (TenonServer node = TenonServer.startWith(environment, folder.resolve("node.etcd"), "--discovery-password", SECRET, "--enable-pprof",
-                "--log-level=debug"); GatewayClient client = new GatewayClient(node)) {
+                "--log-level=debug", "--tenon-require-auth=false"); GatewayClient client = new GatewayClient(node)) {
             var shell = node.shell();
             for (String command : List.of("config", "config --all", "config --all --json", "status", "diag")) {
                 String text = shell.run(command).output();

@@ -14,7 +14,7 @@ public final class Secrets {
     private static final Set<String> FLAGS = Set.of("discovery-user", "discovery-password");
     private static final Pattern ARGUMENT = Pattern.compile("(--?(" + String.join("|", FLAGS) + "))(=.*)?", Pattern.DOTALL);
     /** Words in the names of variables that are no flags, such as {@code ETCD_ROOT_PASSWORD} of container images. */
-    private static final Pattern VARIABLE = Pattern.compile(".*(PASS|SECRET|TOKEN|CREDENTIAL).*", Pattern.CASE_INSENSITIVE);
+    private static final Pattern VARIABLE = Pattern.compile(".*(PAS[SW]|SECRET|TOKEN|CREDENTIAL).*", Pattern.CASE_INSENSITIVE);
 
     private Secrets() {
     }

@@ -3,6 +3,7 @@ package io.tenon.launcher.command;
 import io.tenon.api.config.Flag;
 import io.tenon.api.config.Flag.Standing;
 import io.tenon.api.config.FlagKind;
+import io.tenon.api.config.Flags;
 import io.tenon.api.config.Secrets;
 import io.tenon.launcher.log.LogLine;
 import io.tenon.launcher.log.LogLine.Severity;
@@ -27,6 +28,11 @@ record EnvironmentFlags(Map<String, String> flags, List<LogLine> notices, Option
 
     static String variable(String flag) {
         return PREFIX + flag.toUpperCase(Locale.ROOT).replace('-', '_');
+    }
+
+    /** True if no flag has this variable. */
+    static boolean setsNoFlag(String variable) {
+        return Flags.names().stream().map(EnvironmentFlags::variable).noneMatch(variable::equals);
     }
 
     static EnvironmentFlags read(Map<String, String> environment, Map<String, Flag> table, Map<String, String> commandLine) {

@@ -13,6 +13,7 @@ import io.tenon.launcher.compat.CompatChoice.CompatException;
 import io.tenon.launcher.compat.StoredVersions.VersionSource;
 import io.tenon.launcher.file.ConfigFile;
 import io.tenon.launcher.file.ConfigFileException;
+import io.tenon.launcher.file.IgnoredSetting;
 import io.tenon.launcher.log.LogLine;
 import io.tenon.launcher.log.LogLine.Severity;
 import java.io.IOException;
@@ -74,7 +75,8 @@ public sealed interface StartupAction {
                 return new Print(build.describe(new CompatFlag(line.flags(), environment).flag().orElse(Compat.V3_5)), "", 0);
             }
             Optional<String> file = configFile(line.flags(), environment);
-            return file.isPresent() ? withFile(file.get(), environment, data) : withEnvironment(line.flags(), environment, data);
+            return file.isPresent() ? withFile(file.get(), line.flags(), environment, data)
+                    : withEnvironment(line.flags(), environment, ProtectionCheck.variables(environment, EnvironmentFlags::setsNoFlag), data);
         } catch (ConfigFileException e) {
             return refuse(e.getMessage());
         } catch (CompatException e) {
@@ -93,7 +95,8 @@ public sealed interface StartupAction {
     }
 
     /** With a file all else is ignored, except for the version of the image, and that of the cluster which this process has found itself. */
-    private static StartupAction withFile(String path, Map<String, String> environment, VersionSource data) throws ConfigFileException, CompatException {
+    private static StartupAction withFile(String path, Map<String, String> given, Map<String, String> environment, VersionSource data)
+            throws ConfigFileException, CompatException {
         ConfigFile file = ConfigFile.read(path);
         var notices = new ArrayList<LogLine>();
         notices.add(new LogLine(Severity.INFO,
@@ -109,7 +112,10 @@ public sealed interface StartupAction {
         }
         var own = new HashMap<>(environment);
         own.keySet().retainAll(Set.of(CompatChoice.CLUSTER_VERSION, CompatChoice.IMAGE_VERSION));
-        return switch (withEnvironment(flags, own, data)) {
+        var ignored = new ArrayList<>(file.ignored());
+        given.forEach((name, value) -> ignored.add(new IgnoredSetting("the flag --" + name, name, value)));
+        ignored.addAll(ProtectionCheck.variables(environment, _ -> true));
+        return switch (withEnvironment(flags, own, ignored, data)) {
             case Start start -> new Start(start.config(), joined(notices, start.notices()), start.versionFixedBy());
             case Refuse refuse -> new Refuse(joined(notices, refuse.notices()), placed(refuse.reason(), path, file));
             // Errors of the command line show its usage, which does not help with a file.
@@ -127,7 +133,8 @@ public sealed interface StartupAction {
         return Stream.concat(first.stream(), second.stream()).toList();
     }
 
-    private static StartupAction withEnvironment(Map<String, String> given, Map<String, String> environment, VersionSource data) throws CompatException {
+    private static StartupAction withEnvironment(Map<String, String> given, Map<String, String> environment, List<IgnoredSetting> ignored, VersionSource data)
+            throws CompatException {
         var notices = new ArrayList<LogLine>();
         Compat compat = new CompatFlag(given, environment).choose(data, notices);
         var fromEnvironment = EnvironmentFlags.read(environment, FlagTable.of(compat), given);
@@ -147,6 +154,7 @@ public sealed interface StartupAction {
         notices.addAll(fromEnvironment.notices());
         try {
             ManagedFlags.complete(flags);
+            notices.addAll(ProtectionCheck.complete(flags, ignored));
             var asGiven = new GivenFlags(flags, compat);
             asGiven.notices().forEach(notice -> notices.add(line(notice)));
             asGiven.check();

@@ -31,13 +31,16 @@ import java.util.regex.Pattern;
  * @param flags   by name, in the order of the file, each readable in its notation
  * @param lines   of the flags, counted from 1
  * @param notices log lines about them: keys that nothing reads, and keys that come twice
+ * @param ignored the keys that nothing reads, with those below them
  */
-public record ConfigFile(Map<String, String> flags, Map<String, Integer> lines, List<LogLine> notices) {
+public record ConfigFile(Map<String, String> flags, Map<String, Integer> lines, List<LogLine> notices, List<IgnoredSetting> ignored) {
     private static final String DISCOVERY = "discovery-config";
     /** The sections below {@link #DISCOVERY}. */
     private static final Set<String> INNER_SECTIONS = Set.of("secure", "auth");
 
     private static final int NOTICES_MAX = 30;
+    /** More than a file can have without aliases, which can repeat a section exponentially often. */
+    private static final int MAX_IGNORED_KEYS = 20_000;
     /** A duration below a millisecond: seconds were meant, or milliseconds. */
     private static final Pattern TINY = Pattern.compile("[1-9][0-9]{0,5}ns");
 
@@ -62,7 +65,7 @@ public record ConfigFile(Map<String, String> flags, Map<String, Integer> lines, 
             }
             reader.top(keys);
         }
-        return new ConfigFile(reader.flags, reader.lines, reader.notices);
+        return new ConfigFile(reader.flags, reader.lines, reader.notices, reader.ignored);
     }
 
     /** Walks through the keys of one file. */
@@ -72,6 +75,7 @@ public record ConfigFile(Map<String, String> flags, Map<String, Integer> lines, 
         private final Map<String, String> flags = new LinkedHashMap<>();
         private final Map<String, Integer> lines = new HashMap<>();
         private final List<LogLine> notices = new ArrayList<>();
+        private final List<IgnoredSetting> ignored = new ArrayList<>();
 
         Reader(String file) {
             this.file = file;
@@ -111,6 +115,9 @@ public record ConfigFile(Map<String, String> flags, Map<String, Integer> lines, 
             if (flag.isEmpty()) {
                 refuseLostProtection(section, entry);
                 notice(() -> unknown(section, entry));
+                if (!section.equals(DISCOVERY)) {
+                    ignore(section, entry);
+                }
                 return;
             }
             Optional<String> value = FileValue.of(new FileLocation(file, entry.line()), flag.get(), entry);
@@ -120,6 +127,24 @@ public record ConfigFile(Map<String, String> flags, Map<String, Integer> lines, 
             value.ifPresent(_ -> lines.put(flag.get().name(), entry.line()));
             value.filter(TINY.asMatchPredicate())
                     .ifPresent(nanos -> notice(() -> line("a number without a unit means nanoseconds", entry).with("value", nanos)));
+        }
+
+        /** Also walks through a section with a misspelled name. Keys that begin with {@code x-} or a dot hold anchors, by convention. */
+        private void ignore(String section, Entry entry) {
+            String key = entry.key().strip().toLowerCase(Locale.ROOT);
+            if (key.startsWith("x-") || key.startsWith(".") || ignored.size() == MAX_IGNORED_KEYS) {
+                return;
+            }
+            String name = section.contains("peer") && !key.startsWith("peer") ? "peer-" + key : key;
+            String value = switch (entry.value()) {
+                case Scalar scalar -> scalar.isNull() ? "" : scalar.text();
+                case Sequence list -> list.items().isEmpty() ? "" : "a list";
+                case Mapping _ -> "";
+            };
+            ignored.add(new IgnoredSetting("the key " + entry.key() + " in line " + entry.line() + " of " + file, name, value));
+            if (entry.value() instanceof Mapping below) {
+                below.entries().forEach(each -> ignore(name, each));
+            }
         }
 
         /** Etcd has this key without a flag. Ignoring it would admit clients that it keeps out. */
@@ -183,34 +208,13 @@ public record ConfigFile(Map<String, String> flags, Map<String, Integer> lines, 
             int best = word.length() / 3 + 1;
             Optional<FileKey> nearest = Optional.empty();
             for (var each : meant.entrySet()) {
-                int distance = distance(word, each.getKey(), best);
+                int distance = EditDistance.between(word, each.getKey(), best);
                 if (distance < best) {
                     best = distance;
                     nearest = Optional.of(each.getValue());
                 }
             }
             return nearest;
-        }
-
-        /** Levenshtein distance; not counted beyond {@code enough}. */
-        private static int distance(String one, String other, int enough) {
-            if (Math.abs(one.length() - other.length()) >= enough) {
-                return enough;
-            }
-            int[] row = new int[other.length() + 1];
-            for (int at = 0; at < row.length; at++) {
-                row[at] = at;
-            }
-            for (int line = 1; line <= one.length(); line++) {
-                int diagonal = row[0];
-                row[0] = line;
-                for (int at = 1; at < row.length; at++) {
-                    int changed = diagonal + (one.charAt(line - 1) == other.charAt(at - 1) ? 0 : 1);
-                    diagonal = row[at];
-                    row[at] = Math.min(changed, 1 + Math.min(row[at], row[at - 1]));
-                }
-            }
-            return row[other.length()];
         }
     }
 

@@ -57,7 +57,7 @@ class ConfigFileTest {
         for (String flag : Flags.names()) {
             FileKey key = FileKey.of(flag);
             String text = key.section().isEmpty() ? key.name() + ": null\n" : key.section() + ":\n  " + key.name() + ": null\n";
-            assertEquals(new ConfigFile(Map.of(), Map.of(), List.of()), parse(text), text);
+            assertEquals(new ConfigFile(Map.of(), Map.of(), List.of(), List.of()), parse(text), text);
         }
         assertEquals(new FileKey("peer-transport-security", "allowed-cn"), FileKey.of("peer-cert-allowed-cn"));
         assertEquals(new FileKey("socket-options", "reuse-port"), FileKey.of("socket-reuse-port"));

@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * {@code --tenon-root-password-file}: enables authentication before the member serves, so that no client ever finds a new cluster open. All members may do
- * so at once, because each step can be repeated. Used by the lifecycle thread.
+ * so at once, because each step can be repeated. {@code --tenon-require-auth} ends the start instead, if there is no such file. Used by the lifecycle thread.
  */
 public final class RootAccount {
     private static final Logger LOG = LoggerFactory.getLogger(RootAccount.class);
@@ -45,12 +45,14 @@ public final class RootAccount {
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final String file;
+    private final boolean required;
     private final Proposals proposals;
     private final Auth auth;
     private final Gate gate;
 
     public RootAccount(NodeConfig config, Proposals proposals, Auth auth, Gate gate) {
         file = config.text(FLAG);
+        required = config.isOn("tenon-require-auth");
         this.proposals = proposals;
         this.auth = auth;
         this.gate = gate;
@@ -61,11 +63,16 @@ public final class RootAccount {
      *
      * @param over true once the node stops
      * @param then run once, on the lifecycle thread, when authentication is on or the flag is not set
-     * @throws StartRefusedException the file has no usable password
+     * @throws StartRefusedException the file has no usable password, or authentication is required and there is no file
      */
     public void require(LifecycleExecutor thread, BooleanSupplier over, LifecycleExecutor.Step then) throws IOException, StartRefusedException {
         if (over.getAsBoolean()) {
             return;
+        }
+        if (file.isEmpty() && required && gate.isOpen()) {
+            throw new StartRefusedException("authentication is off, but --tenon-require-auth asks for it; ETCD_ROOT_PASSWORD, ETCD_ROOT_PASSWORD_FILE and "
+                    + "ALLOW_NONE_AUTHENTICATION=no turn that flag on. To enable authentication in the whole cluster, name a file with root's password by --"
+                    + FLAG + " (in the configuration file, if there is one). To serve without authentication, set --tenon-require-auth=false");
         }
         if (file.isEmpty() || !gate.isOpen()) {
             then.run();

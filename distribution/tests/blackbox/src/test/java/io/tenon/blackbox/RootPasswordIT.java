@@ -1,0 +1,35 @@
+package io.tenon.blackbox;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The variables of Bitnami's image never leave a member open. */
+class RootPasswordIT {
+    @TempDir
+    private Path folder;
+
+    @Test
+    void startEndsUntilAuthenticationIsOn() throws Exception {
+        var variables = Map.of("ETCD_ROOT_PASSWORD", "sesame", "ALLOW_NONE_AUTHENTICATION", "no");
+        try (TenonServer open = TenonServer.launchWith(variables, folder.resolve("node.etcd"))) {
+            assertEquals(1, open.awaitExit(), open::log);
+            assertTrue(open.log().contains("name a file with root's password by --tenon-root-password-file"), open::log);
+            assertFalse(open.log().contains("ready to serve client requests") || open.log().contains("sesame"), open::log);
+            try (TenonServer advised = open.withFlags("--tenon-root-password-file=" + Files.writeString(folder.resolve("password"), "sesame\n"))) {
+                advised.start();
+            }
+            open.start();
+            try (GatewayClient stranger = new GatewayClient(open)) {
+                String answer = stranger.send("/v3/kv/put", "{\"key\":\"YQ==\"}").body();
+                assertTrue(answer.contains("user name is empty"), answer);
+            }
+        }
+    }
+}
