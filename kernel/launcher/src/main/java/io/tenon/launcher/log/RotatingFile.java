@@ -30,6 +30,7 @@ final class RotatingFile extends OutputStream {
     private final LogRotation rotation;
     private FileOutputStream out;
     private long bytes;
+    private long lastBackupMillis;
     /** Thread of the last clean-up; the next one waits for it. */
     private Thread cleanUp = Thread.ofPlatform().unstarted(() -> { });
 
@@ -71,10 +72,12 @@ final class RotatingFile extends OutputStream {
         cleanUp = Thread.ofPlatform().daemon().name("tenon-log-rotation").start(() -> cleanUpAfter(before));
     }
 
+    /** Each name is later than the last one, whose file may have been compressed meanwhile and would be overwritten. */
     private Path backup(Instant now) {
+        lastBackupMillis = Math.max(now.toEpochMilli(), lastBackupMillis + 1);
         ZoneId zone = rotation.localTime() ? ZoneId.systemDefault() : ZoneOffset.UTC;
-        Path backup = file.resolveSibling(prefix() + TIME.withZone(zone).format(now) + extension());
-        return Files.exists(backup) ? backup(now.plusMillis(1)) : backup;
+        Path backup = file.resolveSibling(prefix() + TIME.withZone(zone).format(Instant.ofEpochMilli(lastBackupMillis)) + extension());
+        return Files.exists(backup) ? backup(now) : backup;
     }
 
     private String extension() {

@@ -67,6 +67,12 @@ class RotatingFileTest {
     }
 
     @Test
+    void quickRotationsOverwriteNoCompressedBackup() throws Exception {
+        write(rotation(0, true), 900);
+        assertEquals(300, names().size());
+    }
+
+    @Test
     void oldBackupsAreDeletedAndOtherFilesStay() throws Exception {
         Path old = Files.writeString(folder.resolve("etcd-2020-01-01T00-00-00.000.log.gz"), "");
         Files.setLastModifiedTime(old, FileTime.from(Instant.now().minus(Duration.ofDays(2))));
