@@ -4,6 +4,7 @@ import io.tenon.tls.TlsSettings.Access;
 import io.tenon.tls.TlsSettings.Files;
 import io.tenon.tls.TlsSettings.SelfMade;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
@@ -21,6 +22,7 @@ import java.util.Set;
 public record TlsFlags(Map<String, String> values, Path dataDirectory) {
     /** As Go reads it. */
     private static final Set<String> TRUE = Set.of("1", "t", "T", "TRUE", "true", "True");
+    private static final BigInteger MAX_VALIDITY_YEARS = BigInteger.valueOf(1000);
     private static final String SKIP_SAN = "peer-skip-client-san-verification";
 
     /**
@@ -81,7 +83,8 @@ public record TlsFlags(Map<String, String> values, Path dataDirectory) {
     }
 
     private Optional<SelfMade> selfMade(String flag, String folder, List<String> hosts) {
-        int years = Math.clamp(Long.parseLong(text("self-signed-cert-validity").isEmpty() ? "1" : text("self-signed-cert-validity")), 1, 1000);
+        String given = text("self-signed-cert-validity");
+        int years = given.isEmpty() ? 1 : new BigInteger(given).min(MAX_VALIDITY_YEARS).max(BigInteger.ONE).intValue();
         return isTrue(flag) ? Optional.of(new SelfMade(dataDirectory.resolve("fixtures").resolve(folder), hosts, years)) : Optional.empty();
     }
 

@@ -36,6 +36,8 @@ public record PortSettings(List<ListenAddress> listen, NodeConfig.Limits limits,
     /** Share of the heap per open call; a call takes about a tenth of it. */
     private static final long STREAM_BYTES = 16 << 10;
     private static final long FEWEST_STREAMS = 1000;
+    /** Go's gRPC server pings no more often either. */
+    private static final Duration MIN_KEEPALIVE_INTERVAL = Duration.ofSeconds(1);
 
     public PortSettings {
         listen = List.copyOf(listen);
@@ -91,11 +93,25 @@ public record PortSettings(List<ListenAddress> listen, NodeConfig.Limits limits,
 
     /**
      * Limit of open calls per connection. etcd sets none by itself and grows; a heap does not, and one client must not be able to fill it. Clients that want
-     * more calls wait, as HTTP/2 specifies.
+     * more calls wait, as HTTP/2 specifies. The flag's value 0 means no limit, as in etcd.
      */
     int mostStreams(long heapBytes) {
         long fits = Math.max(FEWEST_STREAMS, heapBytes / STREAM_BYTES);
-        return (int) Math.min(Integer.MAX_VALUE, Math.min(limits.maxConcurrentStreams(), fits));
+        return (int) Math.min(Integer.MAX_VALUE, limits.maxConcurrentStreams() == 0 ? fits : Math.min(limits.maxConcurrentStreams(), fits));
+    }
+
+    /** The time between pings to an idle client; {@link Long#MAX_VALUE} for never. As in etcd, zero for the interval or for its timeout turns them off. */
+    long keepaliveIntervalNanos() {
+        return hasKeepalive() ? Math.max(MIN_KEEPALIVE_INTERVAL.toNanos(), limits.keepaliveInterval().toNanos()) : Long.MAX_VALUE;
+    }
+
+    /** The time that a client has to answer a ping; always positive. */
+    long keepaliveTimeoutNanos() {
+        return hasKeepalive() ? limits.keepaliveTimeout().toNanos() : Long.MAX_VALUE;
+    }
+
+    private boolean hasKeepalive() {
+        return limits.keepaliveInterval().isPositive() && limits.keepaliveTimeout().isPositive();
     }
 
     /** One thread leaves the loops of consensus and state enough of a small machine; larger machines spread connections. */

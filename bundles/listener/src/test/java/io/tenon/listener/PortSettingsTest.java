@@ -4,12 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.tenon.api.config.ClientPortChoice;
+import io.tenon.api.config.Flags;
 import io.tenon.listener.port.ClientPortException;
 import io.tenon.listener.port.ListenAddress;
 import io.tenon.listener.port.ListenAddress.Encryption;
 import io.tenon.listener.port.ListenAddress.Services;
 import java.net.URI;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -47,6 +49,23 @@ class PortSettingsTest {
         var clash = new ClientPortChoice(urls("http://127.0.0.1:1"), List.of(), urls("http://127.0.0.1:1"));
         assertEquals("listen tcp 127.0.0.1:1: bind: address already in use", assertThrows(ClientPortException.class, () -> PortSettings.addresses(clash))
                 .getMessage());
+    }
+
+    private static PortSettings with(String flag, String value) {
+        return new PortSettings(List.of(), Flags.parse(Map.of(flag, value)).limits(), 1, PortSettings.NEGOTIATION_TIMEOUT, TestSettings.HTTP);
+    }
+
+    @Test
+    void zeroTurnsKeepaliveAndStreamLimitOff() {
+        assertEquals(Long.MAX_VALUE, with("grpc-keepalive-interval", "0").keepaliveIntervalNanos());
+        assertEquals(Long.MAX_VALUE, with("grpc-keepalive-timeout", "0").keepaliveIntervalNanos());
+        assertEquals(Long.MAX_VALUE, with("grpc-keepalive-timeout", "0").keepaliveTimeoutNanos());
+        assertEquals(16_384, with("max-concurrent-streams", "0").mostStreams(256L << 20));
+    }
+
+    @Test
+    void largestRequestLimitIsLowered() {
+        assertEquals(512 << 20, with("max-request-bytes", "2147483647").limits().maxRequestBytes());
     }
 
     @Test

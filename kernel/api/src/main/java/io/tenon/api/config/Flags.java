@@ -36,6 +36,8 @@ public final class Flags {
     private static final int DEFAULT_BATCH_LIMIT = 10_000;
     private static final int DEFAULT_COMPACTION_BATCH_LIMIT = 1_000;
     private static final Duration LEASE_CHECKPOINT_INTERVAL = Duration.ofMinutes(5);
+    /** People write the largest number for "no limit". With this one the largest form of a request, which is that of the v2 API, fits an int. */
+    private static final int MAX_REQUEST_BYTES = 512 << 20;
 
     private Flags() {
     }
@@ -198,7 +200,7 @@ public final class Flags {
     }
 
     private static Limits limits(FlagValues values) {
-        return new Limits(values.count("max-txn-ops"), values.count("max-request-bytes"), values.number("max-concurrent-streams"),
+        return new Limits(values.count("max-txn-ops"), Math.min(values.count("max-request-bytes"), MAX_REQUEST_BYTES), values.number("max-concurrent-streams"),
                 values.duration("grpc-keepalive-min-time"), values.duration("grpc-keepalive-interval"),
                 values.duration("grpc-keepalive-timeout"));
     }
