@@ -113,6 +113,7 @@ class DebianPackageIT {
         String members = machine.ok(client + "etcdctl put k v >&2; etcdctl member list");
         assertTrue(machine.ok(INSTALL + " 2>&1").contains("Tenon was not started"));
         assertTrue(machine.ok("tenon take-over-etcd --dry-run").contains("copy /var/lib/etcd/default/member"));
+        assertTrue(machine.ok("tenon take-over-etcd --dry-run").contains("the list of members needs a login"));
         assertRefused("tenon take-over-etcd --yes", "etcd is running");
         assertRefused("systemctl stop etcd; echo n | tenon take-over-etcd", "nothing was changed");
         machine.ok("test ! -e /var/lib/tenon/member; echo y | tenon take-over-etcd; ! systemctl start etcd");
