@@ -88,6 +88,8 @@ final class InteractionInterpreter implements ScenarioTest.Interpreter {
             case "step-down" -> step(command.id(0), new Input.StepDown());
             case "begin-leaving" -> step(command.id(0), new Input.BeginLeaving());
             case "end-leaving" -> step(command.id(0), new Input.EndLeaving());
+            case "begin-stall" -> step(command.id(0), new Input.BeginStall());
+            case "end-stall" -> step(command.id(0), new Input.EndStall());
             case "report-snapshot" -> step(command.id(0), new Input.ReportSnapshot(command.id(1), command.isSet("failed")
                     ? SnapshotOutcome.FAILED : SnapshotOutcome.DELIVERED));
             default -> "unknown command " + command.name();
