@@ -11,6 +11,7 @@ import io.tenon.simulator.check.KeyspaceHistory;
 import io.tenon.simulator.check.LeasesNotRevokedEarly;
 import io.tenon.simulator.check.LeavingMembersDoNotLead;
 import io.tenon.simulator.check.LinearizableOperations;
+import io.tenon.simulator.check.NoAttemptAfterTheCall;
 import io.tenon.simulator.check.ObservedCluster;
 import io.tenon.simulator.check.RaftInvariants;
 import io.tenon.simulator.check.Violation;
@@ -86,7 +87,9 @@ public final class ClusterSimulation {
         members = new SimulatedMembers(kind == RunKind.FAULTS ? drawn : drawn.forMaintenance(), context, new EngineMatchesLog(history::revisionAt), ofMembers);
         members.createInitial();
         requests = new RequestsSucceed(kind, context);
-        clients = new SimulatedClients(context, members, new SimulatedClients.Rules(history, new LinearizableOperations(history), leases, requests));
+        NoAttemptAfterTheCall attempts = new NoAttemptAfterTheCall(schedule, trace);
+        cluster.add(attempts);
+        clients = new SimulatedClients(context, members, new SimulatedClients.Rules(history, new LinearizableOperations(history), leases, requests, attempts));
         membershipChanges = new MembershipChanges(context, members, random.split());
         service = new ServiceResumes(context, members, membershipChanges::expected);
         addInvariants();
@@ -120,6 +123,9 @@ public final class ClusterSimulation {
             trace.note(1, () -> "no faults from now on");
             converge();
             stall.ifPresent(this::endure);
+            if (kind == RunKind.MAINTENANCE) {
+                new LostMemberChange(context, members, random.split(), () -> runUntil(schedule.nowNanos() + LOOK_NANOS)).run();
+            }
         } catch (Violation found) {
             violation = Optional.of(found);
         } finally {

@@ -4,6 +4,7 @@ import io.tenon.simulator.check.EngineMatchesLog;
 import io.tenon.simulator.check.KeyspaceHistory;
 import io.tenon.simulator.check.LeasesNotRevokedEarly;
 import io.tenon.simulator.check.LinearizableOperations;
+import io.tenon.simulator.check.NoAttemptAfterTheCall;
 import io.tenon.simulator.check.ObservedCluster;
 import io.tenon.simulator.check.RaftInvariants;
 import io.tenon.simulator.check.Violation;
@@ -58,8 +59,10 @@ final class ManagedSimulation {
         SimulatedSettings settings = new SimulatedSettings(drawn.members(), engine, drawn.snapshotCount(), drawn.catchUp(), drawn.segmentBytes(),
                 drawn.compactionBatch(), drawn.checkpointed(), HEARTBEAT_MILLIS);
         members = new SimulatedMembers(settings, context, new EngineMatchesLog(history::revisionAt), random.split());
+        NoAttemptAfterTheCall attempts = new NoAttemptAfterTheCall(context.schedule(), context.trace());
+        context.cluster().add(attempts);
         clients = new SimulatedClients(context, members,
-                new SimulatedClients.Rules(history, new LinearizableOperations(history), leases, new RequestsSucceed(RunKind.FAULTS, context)));
+                new SimulatedClients.Rules(history, new LinearizableOperations(history), leases, new RequestsSucceed(RunKind.FAULTS, context), attempts));
         platform = new Platform(context, members, random.split());
         cluster.add(leases);
         cluster.add(history);

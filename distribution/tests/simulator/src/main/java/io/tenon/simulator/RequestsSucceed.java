@@ -70,6 +70,11 @@ final class RequestsSucceed implements Invariant {
         return context.schedule().nowNanos();
     }
 
+    /** False in a run in which every request has to succeed: there clients wait for every answer. */
+    boolean mayFail() {
+        return kind == RunKind.FAULTS;
+    }
+
     Request begin(SimulatedProcess process) {
         Request request = new Request(process);
         if (kind != RunKind.FAULTS) {

@@ -1,6 +1,7 @@
 package io.tenon.simulator;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
 import io.tenon.api.CallContext;
 import io.tenon.api.Refusal;
 import io.tenon.api.Reply;
@@ -24,6 +25,9 @@ import java.util.function.Consumer;
 /** One client: one operation after the other, each at some member, with its own timeout. */
 final class SimulatedClient {
     private static final long PATIENCE_NANOS = 3_000_000_000L;
+    /** Among faults, every third operation has a deadline that is shorter than an election. */
+    private static final long DEADLINE_NANOS = 300_000_000L;
+    private static final int DEADLINE_PERIOD = 3;
     private static final int MOST_LEASES = 4;
     private static final int MOST_TTL_SECONDS = 5;
 
@@ -83,12 +87,26 @@ final class SimulatedClient {
         private final RequestsSucceed.Request outcome;
         private final long begun = clients.operations().begun();
         private final long askedNanos = clients.schedule().nowNanos();
+        private final long givesUpNanos;
 
         Call(SimulatedProcess process, int operation) {
             this.process = process;
             this.operation = operation;
             context = new CallContext(process.home(), "");
             outcome = clients.requests().begin(process);
+            givesUpNanos = clients.requests().mayFail() && operation % DEADLINE_PERIOD == 0 ? askedNanos + DEADLINE_NANOS : Long.MAX_VALUE;
+        }
+
+        /** The reply of a write that no other request equals, so that its attempts can be followed. */
+        private <T> Reply<T> answer(MessageLite request, String kind, Consumer<T> check) {
+            if (givesUpNanos != Long.MAX_VALUE) {
+                clients.attempts().ends(request, givesUpNanos);
+            }
+            Reply<T> reply = answer(kind, check);
+            return reply.step(reply::accept, refusal -> {
+                clients.attempts().ends(request, clients.schedule().nowNanos() + 1);
+                reply.refuse(refusal);
+            });
         }
 
         private <T> CheckedReply<T> answer(String kind, Consumer<T> check) {
@@ -141,7 +159,7 @@ final class SimulatedClient {
                 request.setLease(someLease());
             }
             PutRequest made = request.build();
-            process.keys().put(made, context, answer("puts", response -> clients.operations().put(made, response, begun)));
+            process.keys().put(made, context, answer(made, "puts", response -> clients.operations().put(made, response, begun)));
         }
 
         private void delete() {
@@ -169,7 +187,7 @@ final class SimulatedClient {
                 request.addSuccess(RequestOp.newBuilder().setRequestPut(PutRequest.newBuilder().setKey(other).setValue(newValue())));
             }
             TxnRequest made = request.build();
-            process.keys().txn(made, context, answer("transacts", response -> clients.operations().transacted(made, response, begun)));
+            process.keys().txn(made, context, answer(made, "transacts", response -> clients.operations().transacted(made, response, begun)));
         }
 
         private void compact() {
@@ -193,7 +211,7 @@ final class SimulatedClient {
             }
             long id = (long) number << 32 | operation;
             LeaseGrantRequest request = LeaseGrantRequest.newBuilder().setID(id).setTTL(1 + random.below(MOST_TTL_SECONDS)).build();
-            process.leases().grant(request, context, answer("grants", response -> {
+            process.leases().grant(request, context, answer(request, "grants", response -> {
                 leases.add(id);
                 clients.leases().renewed(id, response.getTTL(), askedNanos);
             }));
@@ -239,6 +257,11 @@ final class SimulatedClient {
             call.outcome.answered();
             clients.verdict().check(() -> check.accept(answer));
             next(call.operation);
+        }
+
+        @Override
+        public boolean isWanted() {
+            return clients.schedule().nowNanos() < call.givesUpNanos;
         }
 
         @Override

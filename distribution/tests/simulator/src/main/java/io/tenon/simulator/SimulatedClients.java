@@ -4,6 +4,7 @@ import io.tenon.api.consensus.ConsensusStatus;
 import io.tenon.simulator.check.KeyspaceHistory;
 import io.tenon.simulator.check.LeasesNotRevokedEarly;
 import io.tenon.simulator.check.LinearizableOperations;
+import io.tenon.simulator.check.NoAttemptAfterTheCall;
 import io.tenon.simulator.check.Violation;
 import io.tenon.simulator.member.SimulatedMember;
 import io.tenon.simulator.member.SimulatedMembers;
@@ -29,7 +30,8 @@ public final class SimulatedClients {
     private long answers;
 
     /** The invariants that check answers. */
-    record Rules(KeyspaceHistory history, LinearizableOperations operations, LeasesNotRevokedEarly leases, RequestsSucceed requests) {
+    record Rules(KeyspaceHistory history, LinearizableOperations operations, LeasesNotRevokedEarly leases, RequestsSucceed requests,
+                 NoAttemptAfterTheCall attempts) {
     }
 
     SimulatedClients(SimulationContext context, SimulatedMembers members, Rules rules) {
@@ -87,6 +89,10 @@ public final class SimulatedClients {
 
     RequestsSucceed requests() {
         return rules.requests();
+    }
+
+    NoAttemptAfterTheCall attempts() {
+        return rules.attempts();
     }
 
     KeyspaceHistory history() {

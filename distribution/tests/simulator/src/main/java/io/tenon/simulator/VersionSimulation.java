@@ -4,6 +4,7 @@ import io.tenon.simulator.check.EngineMatchesLog;
 import io.tenon.simulator.check.KeyspaceHistory;
 import io.tenon.simulator.check.LeasesNotRevokedEarly;
 import io.tenon.simulator.check.LinearizableOperations;
+import io.tenon.simulator.check.NoAttemptAfterTheCall;
 import io.tenon.simulator.check.ObservedCluster;
 import io.tenon.simulator.check.RaftInvariants;
 import io.tenon.simulator.check.Violation;
@@ -47,8 +48,10 @@ final class VersionSimulation {
         SimulatedSettings settings = SimulatedSettings.drawn(SIZES[random.below(SIZES.length)], engine, random).forMaintenance();
         members = new SimulatedMembers(settings, context, new EngineMatchesLog(history::revisionAt), random.split());
         members.createInitial();
+        NoAttemptAfterTheCall attempts = new NoAttemptAfterTheCall(context.schedule(), context.trace());
+        context.cluster().add(attempts);
         clients = new SimulatedClients(context, members,
-                new SimulatedClients.Rules(history, new LinearizableOperations(history), leases, new RequestsSucceed(RunKind.FAULTS, context)));
+                new SimulatedClients.Rules(history, new LinearizableOperations(history), leases, new RequestsSucceed(RunKind.FAULTS, context), attempts));
         cluster.add(leases);
         cluster.add(history);
         new RaftInvariants(cluster, settings.members()).all().forEach(cluster::add);

@@ -1,8 +1,10 @@
 package io.tenon.simulator.check;
 
+import com.google.protobuf.ByteString;
 import io.tenon.api.consensus.ConfState;
 import io.tenon.api.consensus.ConsensusStatus;
 import io.tenon.api.consensus.Entry;
+import io.tenon.api.consensus.EntryType;
 import io.tenon.api.consensus.Message;
 import io.tenon.api.consensus.Snapshot;
 import io.tenon.spi.log.LogAppend;
@@ -36,6 +38,10 @@ public interface Invariant {
 
     /** The log reported that an append is durable. */
     default void durable(long member, LogAppend append) {
+    }
+
+    /** Consensus has logged or forwarded a proposal of this member: one attempt. */
+    default void proposed(long member, EntryType type, ByteString data) {
     }
 
     /** A message left the member. */

@@ -1,5 +1,6 @@
 package io.tenon.simulator.member;
 
+import io.tenon.api.cluster.Cluster;
 import io.tenon.api.consensus.ConfChange;
 import io.tenon.cluster.ClusterMachine;
 import io.tenon.spi.state.AlarmPort;
@@ -18,8 +19,8 @@ import java.util.Optional;
 record JointMembership(ClusterMachine machine) implements InvocationHandler {
 
     static Object of(ClusterMachine machine) {
-        return Proxy.newProxyInstance(JointMembership.class.getClassLoader(), new Class<?>[] {StateMachine.class, MembershipPort.class, AlarmPort.class},
-                new JointMembership(machine));
+        return Proxy.newProxyInstance(JointMembership.class.getClassLoader(),
+                new Class<?>[] {StateMachine.class, MembershipPort.class, AlarmPort.class, Cluster.class}, new JointMembership(machine));
     }
 
     @Override

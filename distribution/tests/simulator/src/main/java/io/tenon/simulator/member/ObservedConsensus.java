@@ -7,6 +7,7 @@ import io.tenon.api.consensus.Entry;
 import io.tenon.api.consensus.EntryType;
 import io.tenon.api.consensus.HardState;
 import io.tenon.api.consensus.Message;
+import io.tenon.api.consensus.Proposal;
 import io.tenon.api.consensus.Snapshot;
 import io.tenon.api.consensus.Stall;
 import io.tenon.api.loop.Loop;
@@ -182,6 +183,18 @@ final class ObservedConsensus implements ConsensusProvider {
                     step.configured(configuration);
                     applied.accept(configuration);
                 };
+            }
+            if (method.equals("propose")) {
+                arguments[0] = observed((Proposal) arguments[0], step);
+            }
+            return target.call();
+        });
+    }
+
+    private static Proposal observed(Proposal proposal, Step step) {
+        return Interception.of(Proposal.class, proposal, (method, _, target) -> {
+            if (method.equals("accepted") || method.equals("forwarded")) {
+                step.cluster.tell(each -> each.proposed(step.member, proposal.type(), proposal.data()));
             }
             return target.call();
         });

@@ -89,8 +89,16 @@ final class SimulatedBundles implements DeployedProviders {
             return member.release().get().cluster(new ServerRelease.Parts(member.config(), machines.proposals(),
                     new SimulatedCalls(context.network(), host, book, member.id()), new Removal()));
         }
-        return machines.cluster((base, _, _, reply) -> reply.refuse(Refusal.unknown("no answer from " + base)),
-                _ -> OptionalLong.of(Long.MAX_VALUE), new Removal());
+        return machines.cluster(this::callForCluster, other -> context.network().connectedForNanos(member.id(), other), new Removal());
+    }
+
+    /** Of the cluster's calls, only the probe for running members is answered. */
+    private void callForCluster(URI base, PeerRequest request, Duration limit, Reply<PeerAnswer> reply) {
+        if (request.path().equals(SimulatedProcess.MEMBERS_PATH)) {
+            new SimulatedCalls(context.network(), host, book, member.id()).call(base, request, limit, reply);
+        } else {
+            reply.refuse(Refusal.unknown("no answer from " + base));
+        }
     }
 
     /** Lets a removed member run on. */

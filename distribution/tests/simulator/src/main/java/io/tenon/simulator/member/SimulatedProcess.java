@@ -3,6 +3,7 @@ package io.tenon.simulator.member;
 import io.tenon.api.NodeControl;
 import io.tenon.api.Refusals;
 import io.tenon.api.Reply;
+import io.tenon.api.cluster.Cluster;
 import io.tenon.api.consensus.Consensus;
 import io.tenon.api.consensus.ConsensusStatus;
 import io.tenon.api.consensus.Message;
@@ -47,6 +48,8 @@ import java.util.function.Consumer;
 
 /** One life of a member: a whole node on a simulated machine. Its memory ends with it. */
 public final class SimulatedProcess implements SimulatedNetwork.Receiver {
+    static final String MEMBERS_PATH = "/members";
+    private static final int OK = 200;
     private static final int UNAVAILABLE = 503;
     private static final long RETRY_NANOS = 10_000_000;
 
@@ -278,6 +281,11 @@ public final class SimulatedProcess implements SimulatedNetwork.Receiver {
 
     @Override
     public void ask(PeerRequest request, Consumer<PeerAnswer> answer) {
+        if (request.path().equals(MEMBERS_PATH)) {
+            // Its callers ask only whether this process runs, so a paused one does not answer.
+            call(() -> answer.accept(PeerAnswer.text(OK, "[]")));
+            return;
+        }
         if (request.path().equals("/version")) {
             answer.accept(member.release().orElseThrow().versionAnswer());
             return;
@@ -329,6 +337,10 @@ public final class SimulatedProcess implements SimulatedNetwork.Receiver {
 
     public KeyValues keys() {
         return machines.slot(KeyValues.class);
+    }
+
+    public Cluster cluster() {
+        return machines.slot(Cluster.class);
     }
 
     public Leases leases() {
