@@ -23,6 +23,8 @@ import io.tenon.spi.transport.PeerCalls;
 import io.tenon.spi.transport.PeerLinks;
 import io.tenon.v2store.V2StoreMachine;
 import io.tenon.v2store.V2Support;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.function.LongSupplier;
 
 /**
@@ -41,7 +43,9 @@ public record StateMachineFactory(NodeConfig config, ProposalService proposals, 
 
     /** @param control called when the member was removed from the cluster */
     public ClusterMachine cluster(PeerCalls calls, PeerLinks links, NodeControl control) {
-        return new ClusterMachine(proposals, config, new ClusterServices(proposals, calls, links, control, VersionRestart.IMPOSSIBLE));
+        // The id of an added member depends on the time of day, and a run must not.
+        InstantSource clock = InstantSource.fixed(Instant.EPOCH);
+        return new ClusterMachine(proposals, config, new ClusterServices(proposals, calls, links, control, VersionRestart.IMPOSSIBLE, clock));
     }
 
     public V2StoreMachine v2store(LongSupplier clockNanos) {
