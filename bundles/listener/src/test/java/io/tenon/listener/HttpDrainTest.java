@@ -102,8 +102,9 @@ class HttpDrainTest {
 
     /** The open request makes the port ask twice whether to wait: before and after it begins to refuse requests. */
     private String answerInTheLastMoment(String method) throws IOException, InterruptedException {
-        addHangingHandler("/hangs");
+        // Jetty closes a connection whose last request it completes after the close has begun, so another round trip lies between the two.
         Connection late = connect();
+        addHangingHandler("/hangs");
         var questions = new AtomicInteger();
         List<String> answers = new ArrayList<>();
         ports.http().close(_ -> {
