@@ -20,7 +20,8 @@ final class ProtectionFlags {
     static final String ALLOW_NONE = "allow-none-authentication";
 
     /** Flags of the group for security that relax a check, or only tune one. */
-    private static final Set<String> NOT_PROTECTING = Set.of("cors", "host-whitelist", "self-signed-cert-validity", "peer-skip-client-san-verification");
+    private static final Set<String> NOT_PROTECTING = Set.of("cors", "host-whitelist", "self-signed-cert-validity", "peer-skip-client-san-verification",
+            "tls-max-version");
     private static final Set<String> IN_OTHER_GROUPS = Set.of(REQUIRE_AUTH, ROOT_PASSWORD_FILE, "auth-token", "tenon-backup-key-file",
             "tenon-console-cert-file", "tenon-console-key-file");
     /** Names of Bitnami's image and of etcd 3.3, keys outside of their sections, and names with a word too many or too few. */
@@ -35,6 +36,8 @@ final class ProtectionFlags {
             Map.entry("crl-file", "client-crl-file"), Map.entry("allowed-hostname", "client-cert-allowed-hostname"),
             Map.entry("allowed-cn", "peer-cert-allowed-cn"), Map.entry("peer-allowed-cn", "peer-cert-allowed-cn"),
             Map.entry("peer-allowed-hostname", "peer-cert-allowed-hostname"), Map.entry("backup-key-file", "tenon-backup-key-file"));
+    /** Variables of clients that resemble a flag, and may be in the same file. */
+    private static final Set<String> OF_CLIENTS = Set.of("client-ca-file", "client-cert-path", "peer-cert-path");
     /** A name of fewer letters may have one wrong letter, and a longer one two. */
     private static final int MIN_LETTERS_FOR_TWO_ERRORS = 12;
 
@@ -43,6 +46,7 @@ final class ProtectionFlags {
 
     ProtectionFlags() {
         Flags.names().forEach(flag -> flags.put(letters(flag), flag));
+        OF_CLIENTS.forEach(name -> flags.put(letters(name), name));
         OTHER_NAMES.forEach((name, flag) -> flags.put(letters(name), flag));
     }
 

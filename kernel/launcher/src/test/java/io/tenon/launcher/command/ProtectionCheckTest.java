@@ -86,7 +86,7 @@ class ProtectionCheckTest {
 
     @Test
     void eachProtectingFlagBesideAFileIsNoticed() throws IOException {
-        List<String> flags = Flags.names().stream().filter(flag -> flag.matches("(?!discovery|client-(cert|key)-file).*(tls|-file|-auth|allowed|cipher).*"))
+        List<String> flags = Flags.names().stream().filter(flag -> flag.matches("(?!discovery|tls-max|client-(cert|key)-file).*(tls|-file|-auth|allowed|cipher).*"))
                 .toList();
         assertTrue(flags.size() > 20, flags::toString);
         for (String flag : flags) {
@@ -99,6 +99,7 @@ class ProtectionCheckTest {
     @ValueSource(strings = {"ALLOW_NONE_AUTHENTICATION=yes ETCD_ROOT_PASSWORD=", "ETCD_ROOT_PASSWORD=sesame --tenon-require-auth=false",
         "ETCD_PORT=tcp://10.0.0.1:2379 ETCD_SERVICE_HOST=10.0.0.1 ETCD_PORT_2379_TCP_PROTO=tcp ETCD_AUTH_PORT=tcp://10.0.0.2:1 ETCD_TLS_SERVICE_PORT=1",
         "ETCD_USERNAME=a ETCD_PASSWORD=b ETCD_CA_CERT_FILE=/ca ETCD_CERT=/c ETCD_KEY=/k ETCDCTL_CERT_FILE=/c ETCD_CONF_FILE=/f ETCD_LOG_FILE=/l",
+        "ETCD_CLIENT_CA_FILE=/ca ETCD_CLIENT_CERT_PATH=/c ETCD_PEER_CERT_PATH=/c", "ETCD_TLS_MAX_VERSION=TLS1.3 file name: a",
         "ETCD_AUTH_TOKEN_TL=5 ETCD_CLIENT_CERT_AUHT=false TENON_HEAP=1g CERT_FILE=/c", "ETCD_AUTH_TOKEN=simple ETCD_AUTO_TLS=false ETCD_CORS=* file name: a",
         "ETCD_PEER_CERT_AUTH=true ETCD_PEER_CA_FILE=/ca --peer-trusted-ca-file=/ca", "--tls-min-version=TLS1.3 file tls-min-version: TLS1.3",
         "file {client-transport-security: {ca-file: null}, client-cert-auth: false, discovery-config: {cert-file: /c}}",
