@@ -46,6 +46,8 @@ class UndeleteIT {
                 EtcdClient client = new EtcdClient(go.endpoint())) {
             first.awaitReady();
             second.awaitReady();
+            // At a member's first start, compactions do not wait for the bundle that saves values (ADR 39).
+            assertEquals(0, json(first, "deleted").getAsJsonArray("deleted").size());
             fill(client);
             Map<String, String> before = keys(go.endpoint());
             client.ok("KV/DeleteRange", DeleteRangeRequest.newBuilder().setKey(PREFIX).setRangeEnd(END).build());
