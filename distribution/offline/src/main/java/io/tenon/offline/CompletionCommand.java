@@ -1,5 +1,6 @@
 package io.tenon.offline;
 
+import io.tenon.offline.command.CommandGroup;
 import java.io.PrintWriter;
 import java.util.Arrays;
 import java.util.stream.Collectors;

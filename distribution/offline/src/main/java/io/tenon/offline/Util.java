@@ -9,6 +9,18 @@ import ch.qos.logback.core.ConsoleAppender;
 import io.tenon.api.config.BadFlagException;
 import io.tenon.api.config.Compat;
 import io.tenon.api.config.Flags;
+import io.tenon.offline.command.CommandException;
+import io.tenon.offline.command.CommandGroup;
+import io.tenon.offline.command.OutputFormat;
+import io.tenon.offline.convert.ConvertCommand;
+import io.tenon.offline.convert.DefragCommand;
+import io.tenon.offline.convert.MigrateCommand;
+import io.tenon.offline.convert.MigrateV2Command;
+import io.tenon.offline.rescue.CheckCommand;
+import io.tenon.offline.rescue.RescueCommand;
+import io.tenon.offline.snapshot.BackupCommand;
+import io.tenon.offline.snapshot.HashKvCommand;
+import io.tenon.offline.snapshot.SnapshotCommand;
 import io.tenon.wal.disk.FileInUseException;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -51,7 +63,7 @@ public final class Util extends CommandGroup {
      *
      * @throws CommandException there is no such format
      */
-    static OutputFormat format(CommandSpec command) throws CommandException {
+    public static OutputFormat format(CommandSpec command) throws CommandException {
         return OutputFormat.of(((Util) command.root().userObject()).format);
     }
 

@@ -2,6 +2,10 @@ package io.tenon.offline;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.tenon.offline.snapshot.TestSnapshots;
+import io.tenon.offline.store.MemberFolder;
+import io.tenon.offline.store.MemberStore;
+import io.tenon.offline.store.PrivateFiles;
 import io.tenon.servers.ChildProcess;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineView;

@@ -5,9 +5,9 @@ import java.io.StringWriter;
 import picocli.CommandLine;
 
 /** How a command ended, and what it printed. */
-record UtilResult(int exit, String out, String err) {
+public record UtilResult(int exit, String out, String err) {
 
-    static UtilResult of(Object... arguments) {
+    public static UtilResult of(Object... arguments) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
         CommandLine line = Util.line().setOut(new PrintWriter(out, true)).setErr(new PrintWriter(err, true));
@@ -20,7 +20,7 @@ record UtilResult(int exit, String out, String err) {
     }
 
     /** Output of a command that must succeed without warnings; a restore reports on the standard error. */
-    String ok() {
+    public String ok() {
         if (exit != 0 || !err.lines().allMatch(line -> line.startsWith("added member ") || line.startsWith("restored snapshot "))) {
             throw new AssertionError("ended with " + exit + ": " + err);
         }

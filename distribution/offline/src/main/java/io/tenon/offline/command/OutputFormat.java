@@ -1,0 +1,102 @@
+package io.tenon.offline.command;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+
+/** The output formats of etcd's tools. */
+public enum OutputFormat {
+    SIMPLE {
+        @Override
+        public String text(List<Figure> figures) {
+            return figures.stream().map(Figure::shown).collect(Collectors.joining(", "));
+        }
+    },
+    JSON {
+        @Override
+        public String text(List<Figure> figures) {
+            return figures.stream().map(figure -> "\"" + figure.jsonName + "\":" + figure.value).collect(Collectors.joining(",", "{", "}"));
+        }
+    },
+    TABLE {
+        @Override
+        public String text(List<Figure> figures) {
+            List<Integer> widths = figures.stream().map(figure -> Math.max(figure.title.length(), figure.shown.length())).toList();
+            String line = widths.stream().map(width -> "-".repeat(width + 2)).collect(Collectors.joining("+", "+", "+"));
+            List<String> titles = new ArrayList<>();
+            List<String> values = new ArrayList<>();
+            for (int i = 0; i < figures.size(); i++) {
+                Figure figure = figures.get(i);
+                int gap = widths.get(i) - figure.title.length();
+                titles.add(" ".repeat(gap / 2) + figure.title + " ".repeat(gap - gap / 2));
+                values.add(" ".repeat(widths.get(i) - figure.shown.length()) + figure.shown);
+            }
+            return String.join("\n", line, row(titles), line, row(values), line);
+        }
+    },
+    FIELDS {
+        @Override
+        public String text(List<Figure> figures) {
+            return figures.stream().map(figure -> "\"" + figure.fieldName + "\" : " + figure.value).collect(Collectors.joining("\n"));
+        }
+    };
+
+    public abstract String text(List<Figure> figures);
+
+    private static String row(List<String> cells) {
+        return cells.stream().collect(Collectors.joining(" | ", "| ", " |"));
+    }
+
+    /** @param word the value of {@code --write-out} */
+    public static OutputFormat of(String word) throws CommandException {
+        for (OutputFormat format : values()) {
+            if (format.name().toLowerCase(Locale.ROOT).equals(word)) {
+                return format;
+            }
+        }
+        throw CommandException.unsupported(word.equals("protobuf") ? "protobuf not supported as output format" : "unsupported output format");
+    }
+
+    /**
+     * One number with its names.
+     *
+     * @param shown for people
+     */
+    public record Figure(String jsonName, String fieldName, String title, long value, String shown) {
+
+        public static Figure of(String jsonName, String fieldName, String title, long value) {
+            return new Figure(jsonName, fieldName, title, value, Long.toString(value));
+        }
+
+        /** A checksum of 32 bits. */
+        public static Figure ofHash(String fieldName, int hash) {
+            return new Figure("hash", fieldName, "HASH", Integer.toUnsignedLong(hash), Integer.toHexString(hash));
+        }
+    }
+
+    /** Sizes as etcd's tools print them: 25 kB, 1.2 GB. */
+    public static final class SizeFormat {
+        private static final String[] UNITS = {"B", "kB", "MB", "GB", "TB", "PB", "EB"};
+        private static final int STEP = 1000;
+        private static final int WITHOUT_FRACTION = 10;
+
+        private SizeFormat() {
+        }
+
+        public static String text(long bytes) {
+            if (bytes < WITHOUT_FRACTION) {
+                return bytes + " B";
+            }
+            int unit = 0;
+            double power = 1;
+            while (bytes / power >= STEP && unit + 1 < UNITS.length) {
+                power *= STEP;
+                unit++;
+            }
+            double value = Math.floor(bytes / power * 10 + 0.5) / 10;
+            // A half is rounded to the even number, as in Go.
+            return value < WITHOUT_FRACTION ? String.format(Locale.ROOT, "%.1f %s", value, UNITS[unit]) : (long) Math.rint(value) + " " + UNITS[unit];
+        }
+    }
+}

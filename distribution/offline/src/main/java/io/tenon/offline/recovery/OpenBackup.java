@@ -1,0 +1,124 @@
+package io.tenon.offline.recovery;
+
+import io.tenon.api.backup.BackupStatus;
+import io.tenon.api.backup.BackupUrl;
+import io.tenon.backup.archive.BackupKey;
+import io.tenon.backup.archive.BackupStore;
+import io.tenon.backup.archive.Catalog;
+import io.tenon.backup.archive.Recovery;
+import io.tenon.backup.archive.RecoveryPoint;
+import io.tenon.backup.archive.Timeline;
+import io.tenon.offline.command.CommandException;
+import io.tenon.offline.command.OutputFormat;
+import io.tenon.spi.backup.BackupTarget;
+import io.tenon.spi.backup.BackupTargetProvider;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.ServiceLoader;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** A continuous backup that a command has opened, and the choice among its timelines. Used by one thread. */
+final class OpenBackup implements AutoCloseable {
+    private final URI url;
+    private final Options options;
+    private final BackupTarget target;
+    private final BackupStore store;
+
+    /** The options of all commands on a continuous backup. */
+    static final class Options {
+        @Parameters(paramLabel = "URL", description = "The value of --tenon-backup-url: s3://bucket/prefix, or a directory.")
+        private String url;
+
+        @Option(names = "--timeline", paramLabel = "NAME", description = "One of those that \"backup list\" shows; needed if there are several.")
+        private Optional<String> timeline = Optional.empty();
+
+        @Option(names = "--key-file", paramLabel = "FILE", description = "The key of an encrypted backup.")
+        private Optional<Path> keyFile = Optional.empty();
+    }
+
+    OpenBackup(Options options) throws IOException {
+        this.options = options;
+        try {
+            url = BackupUrl.parse(options.url);
+        } catch (IllegalArgumentException unusable) {
+            throw CommandException.badArguments(unusable.getMessage());
+        }
+        Optional<BackupKey> key = options.keyFile.isPresent() ? Optional.of(BackupKey.read(options.keyFile.get())) : Optional.empty();
+        target = ServiceLoader.load(BackupTargetProvider.class).stream().map(ServiceLoader.Provider::get)
+                .filter(provider -> provider.scheme().equals(url.getScheme())).findFirst()
+                .orElseThrow(() -> new CommandException("no bundle of this installation provides targets of the scheme " + url.getScheme())).open(url);
+        store = new BackupStore(() -> target, key);
+    }
+
+    /** The chosen timeline, or all; at least one. */
+    List<Timeline> timelines() throws IOException {
+        if (options.timeline.isPresent()) {
+            Timeline named = store.open(Timeline.Name.parse(options.timeline.get().strip())
+                    .orElseThrow(() -> CommandException.badArguments(options.timeline.get() + " is no name of a timeline; \"backup list\" shows them")));
+            if (!store.timelines().contains(named.name()) && named.head().isEmpty()) {
+                throw new CommandException(url + " has no timeline " + named.name() + "; \"backup list\" shows those that it has");
+            }
+            return List.of(named);
+        }
+        List<Timeline> all = store.timelines().stream().map(store::open).toList();
+        if (all.isEmpty()) {
+            throw new CommandException(url + " has no backup: its folder timelines/ is empty or missing; give the whole URL of the member, with its prefix");
+        }
+        return all;
+    }
+
+    /**
+     * The only timeline, or the only one that has a time. The newest one is never taken by default: it may be that of an empty cluster, which was started by
+     * mistake after the loss.
+     */
+    Timeline timelineOf(RecoveryPoint point) throws IOException {
+        List<Timeline> all = timelines();
+        if (all.size() == 1) {
+            return all.getFirst();
+        }
+        List<Catalog> catalogs = new ArrayList<>();
+        for (Timeline timeline : all) {
+            catalogs.add(Catalog.of(timeline));
+        }
+        if (point instanceof RecoveryPoint.Time(Instant time) && all.stream().map(timeline -> timeline.name().clusterId()).distinct().count() == 1) {
+            List<Catalog> begun = catalogs.stream().filter(catalog -> catalog.ranges().stream().anyMatch(range -> !range.first().time().isAfter(time)))
+                    .toList();
+            List<Catalog> having = begun.stream().filter(catalog -> !catalog.ranges().getLast().last().time().isBefore(time)).toList();
+            if (having.size() == 1) {
+                return having.getFirst().timeline();
+            }
+        }
+        throw new CommandException(url + " has several timelines; choose one with --timeline:\n"
+                + catalogs.stream().map(this::describe).collect(Collectors.joining("\n")));
+    }
+
+    /** Some lines. */
+    String describe(Catalog catalog) {
+        List<String> lines = new ArrayList<>();
+        String keyId = catalog.timeline().name().keyId();
+        lines.add(catalog.timeline().name() + ": " + OutputFormat.SizeFormat.text(catalog.sizeBytes()) + ", " + catalog.bases().size()
+                + (catalog.bases().size() == 1 ? " base" : " bases") + (keyId.isEmpty() ? "" : options.keyFile.isEmpty() ? ", encrypted"
+                : keyId.equals(store.keyId()) ? ", encrypted with this key" : ", encrypted with ANOTHER key"));
+        for (BackupStatus.Range range : catalog.ranges()) {
+            lines.add("  recoverable from " + Recovery.text(range.first()) + " to " + Recovery.text(range.last()));
+            catalog.gaps().stream().filter(gap -> gap.after().equals(range.last())).forEach(gap -> lines.add("  GAP: " + gap.reason()));
+        }
+        if (catalog.ranges().isEmpty()) {
+            lines.add("  nothing is recoverable: there is no complete base");
+        }
+        return String.join("\n", lines);
+    }
+
+    @Override
+    public void close() throws IOException {
+        store.close();
+        target.close();
+    }
+}

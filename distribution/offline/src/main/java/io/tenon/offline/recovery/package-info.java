@@ -1,0 +1,2 @@
+/** Lists, verifies and restores a continuous backup. */
+package io.tenon.offline.recovery;

@@ -1,0 +1,243 @@
+package io.tenon.offline.snapshot;
+
+import io.tenon.api.cluster.ClusterMember;
+import io.tenon.api.cluster.MemberIds;
+import io.tenon.cluster.EtcdDatabase;
+import io.tenon.offline.Util;
+import io.tenon.offline.command.CommandException;
+import io.tenon.offline.command.CommandGroup;
+import io.tenon.offline.command.OutputFormat;
+import io.tenon.offline.command.ProgressLine;
+import io.tenon.offline.remote.ConnectionOptions;
+import io.tenon.offline.remote.Endpoint;
+import io.tenon.offline.remote.RemoteMember;
+import io.tenon.offline.snapshot.Restoration.Content;
+import io.tenon.offline.snapshot.SnapshotFile.HashCheck;
+import io.tenon.offline.store.Engines;
+import io.tenon.offline.store.MemberFolder;
+import io.tenon.offline.store.MemberStore;
+import io.tenon.spi.log.LogIdentity;
+import io.tenon.spi.storage.EngineView;
+import io.tenon.spi.storage.StorageEngine;
+import io.tenon.spi.storage.export.DatabaseForm.DatabaseFile;
+import io.tenon.spi.storage.export.ExportSource;
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+@Command(name = "snapshot", description = "Saves, checks and restores snapshots.",
+        subcommands = {SnapshotCommand.Save.class, SnapshotCommand.Status.class, SnapshotCommand.Restore.class})
+public final class SnapshotCommand extends CommandGroup {
+
+    /** Warns of entries that are only in the log of a store that was copied. */
+    static void warnOfEntriesBehind(MemberStore store, PrintWriter err) {
+        if (store.entriesBehind() > 0) {
+            err.println("Warning: " + store.entriesBehind() + " entries at the end of the log are not in the snapshot; "
+                    + "start the member once to have them applied");
+        }
+    }
+
+    @Command(name = "status", description = "Prints hash, revision, total keys and total size of a snapshot, and checks that the file is complete.")
+    static final class Status implements Callable<Integer> {
+        @Spec
+        private CommandSpec command;
+
+        @Parameters(paramLabel = "FILE", description = "The snapshot, or a database copied from a data directory.")
+        private Path file;
+
+        @Override
+        public Integer call() throws IOException {
+            OutputFormat format = Util.format(command);
+            ProgressLine progress = ProgressLine.onTerminal();
+            SnapshotFile.of(file).check(progress);
+            command.commandLine().getOut().println(format.text(SnapshotStatus.of(file, progress).figures()));
+            return 0;
+        }
+    }
+
+    @Command(name = "save", sortOptions = false, description = {
+        "Saves a snapshot of a running member of Tenon or etcd, or with --data-dir of a stopped one."})
+    static final class Save implements Callable<Integer> {
+        @Spec
+        private CommandSpec command;
+
+        @Parameters(paramLabel = "FILE", description = "The file to create.")
+        private Path file;
+
+        @Option(names = "--endpoints", paramLabel = "URL", defaultValue = "${env:ETCDCTL_ENDPOINTS:-127.0.0.1:2379}",
+                description = "Client port of the member (default: ${DEFAULT-VALUE}).")
+        private String endpoint;
+
+        @Mixin
+        private ConnectionOptions connectionOptions;
+
+        @Option(names = "--data-dir", paramLabel = "DIR", description = "Data directory of a stopped member.")
+        private Optional<Path> dataDirectory;
+
+        @Option(names = "--wal-dir", paramLabel = "DIR", description = "Its write-ahead log, if it is not in --data-dir.")
+        private Optional<Path> walDirectory;
+
+        @Override
+        public Integer call() throws IOException {
+            if (dataDirectory.isPresent()) {
+                saveStore(new MemberFolder(dataDirectory.get(), walDirectory), file, command.commandLine().getErr());
+            } else {
+                Endpoint from = Endpoint.of(endpoint);
+                try (SnapshotWriter snapshot = SnapshotWriter.at(file); RemoteMember member = RemoteMember.connect(from, connectionOptions)) {
+                    snapshot.received(stream -> member.snapshot(stream, ProgressLine.onTerminal()));
+                }
+            }
+            command.commandLine().getOut().println("Snapshot saved at " + file);
+            return 0;
+        }
+
+        /** @param err for a warning about entries that are only in the log */
+        static void saveStore(MemberFolder folder, Path file, PrintWriter err) throws IOException {
+            ProgressLine progress = ProgressLine.onTerminal();
+            try (SnapshotWriter snapshot = SnapshotWriter.at(file); MemberStore store = MemberStore.open(folder); EngineView view = store.session().view()) {
+                DatabaseFile database = new EtcdDatabase().file(ExportSource.of(view));
+                progress.begin("saving", database.sizeBytes());
+                snapshot.database(stream -> database.writeTo(new Counted(stream, progress)));
+                progress.end();
+                warnOfEntriesBehind(store, err);
+            }
+        }
+
+        /** Reports the written bytes. */
+        private static final class Counted extends FilterOutputStream {
+            private final ProgressLine progress;
+
+            Counted(OutputStream target, ProgressLine progress) {
+                super(target);
+                this.progress = progress;
+            }
+
+            @Override
+            public void write(byte[] bytes, int from, int count) throws IOException {
+                out.write(bytes, from, count);
+                progress.advance(count);
+            }
+        }
+    }
+
+    @Command(name = "restore", sortOptions = false, description = {
+        "Makes a data directory from a snapshot. Its member starts a new cluster, so restore every member of the cluster from the same snapshot, "
+            + "each with its own --name and --initial-advertise-peer-urls."})
+    static final class Restore implements Callable<Integer> {
+        @Spec
+        private CommandSpec command;
+
+        @Parameters(paramLabel = "FILE", description = "The snapshot, or DIR/member/snap/db of a stopped member.")
+        private Path file;
+
+        @Option(names = "--data-dir", required = true, paramLabel = "DIR", description = "The data directory to make; it must not exist, or be empty.")
+        private Path dataDirectory;
+
+        @Option(names = "--wal-dir", paramLabel = "DIR", description = "Directory for the write-ahead log (default: inside --data-dir).")
+        private Optional<Path> walDirectory;
+
+        @Option(names = "--name", defaultValue = "default", description = "Name of this member (default: ${DEFAULT-VALUE}).")
+        private String name;
+
+        @Option(names = "--initial-cluster", defaultValue = "default=http://localhost:2380", paramLabel = "NAME=URL,...",
+                description = "All members of the new cluster (default: ${DEFAULT-VALUE}).")
+        private String initialCluster;
+
+        @Option(names = "--initial-cluster-token", defaultValue = "etcd-cluster", paramLabel = "TOKEN",
+                description = "Makes the ids of this cluster differ from those of others (default: ${DEFAULT-VALUE}).")
+        private String token;
+
+        @Option(names = "--initial-advertise-peer-urls", defaultValue = "http://localhost:2380", paramLabel = "URL,...",
+                description = "Peer URLs of this member (default: ${DEFAULT-VALUE}).")
+        private String peerUrls;
+
+        @Option(names = "--skip-hash-check", description = "Restore a file whose hash is wrong or missing, such as a database copied from a data directory.")
+        private boolean skipsHashCheck;
+
+        @Option(names = "--bump-revision", paramLabel = "N", description = "Increase the latest revision by this much, so that watchers and caches notice "
+                + "the restore. Needs --mark-compacted.")
+        private long bump;
+
+        @Option(names = "--mark-compacted", description = "Mark the latest revision as compacted. Only with --bump-revision.")
+        private boolean marksCompacted;
+
+        @Option(names = "--engine", paramLabel = "ENGINE", description = "Storage engine to fill now: bolt, mvstore, rocksdb or memory. Without it, "
+                + "etcd 3.5 and Tenon can both start on the directory; Tenon then converts it to its own --tenon-storage-engine.")
+        private Optional<String> engine;
+
+        @Option(names = "--tenon-compat", paramLabel = "X.Y", defaultValue = "${env:TENON_ETCD_VERSION:-}",
+                description = "Version of etcd to roll back to, if it is older than the snapshot's (default: that of the container image).")
+        private String version;
+
+        /** Accepted for scripts that were written for etcdutl: the database is not mapped into memory here. */
+        @Option(names = "--initial-memory-map-size", hidden = true)
+        void ignoreMapSize(long bytes) {
+            // Has no effect.
+        }
+
+        @Override
+        public Integer call() throws IOException {
+            if (dataDirectory.toString().isEmpty()) {
+                // As in etcdutl, an empty value stands for the directory that a member of this name uses by default.
+                dataDirectory = Path.of(name + ".etcd");
+            }
+            if (bump != 0 != marksCompacted) {
+                throw CommandException.badArguments("--mark-compacted required if --revision-bump > 0");
+            }
+            if (initialCluster.isEmpty() || peerUrls.isEmpty()) {
+                // With the defaults, a script with an unset variable would restore each member as a cluster of its own.
+                throw new CommandException("--initial-cluster and --initial-advertise-peer-urls must not be empty");
+            }
+            Optional<StorageEngine> filled = engine.isPresent() ? Optional.of(Engines.of(engine.get())) : Optional.empty();
+            MemberFolder target = new MemberFolder(dataDirectory, walDirectory);
+            ProgressLine progress = ProgressLine.onTerminal();
+            Restoration restoration = new Restoration(target, flags(), progress);
+            Optional<Path> member = SnapshotFile.memberWithOwnStore(file).filter(folder -> folder.endsWith("member") && Files.exists(folder.resolve("wal")));
+            if (member.isEmpty()) {
+                Content content = Content.of(SnapshotFile.of(file), skipsHashCheck ? HashCheck.SKIPPED : HashCheck.REQUIRED, progress);
+                report(restoration, content, target, restoration.run(content, bump, filled));
+                return 0;
+            }
+            // A runbook for etcd takes this path for the data of the member.
+            try (MemberStore store = MemberStore.open(new MemberFolder(member.get().getParent(), Optional.empty()))) {
+                Content content = Content.of(member.get().resolve("tenon").toString(), store, progress);
+                report(restoration, content, target, restoration.run(content, bump, filled));
+                warnOfEntriesBehind(store, command.commandLine().getErr());
+            }
+            return 0;
+        }
+
+        /** Prints to the standard error, where etcdutl logs. Scripts search for its texts "added member" and "restored snapshot". */
+        private void report(Restoration restoration, Content content, MemberFolder target, long revision) {
+            PrintWriter err = command.commandLine().getErr();
+            LogIdentity self = restoration.identity();
+            for (ClusterMember member : restoration.members()) {
+                err.println("added member name=" + member.name() + " id=" + MemberIds.hex(member.id()) + " peer-urls=" + String.join(",", member.peerUrls()));
+            }
+            err.println("restored snapshot path=" + content.name() + " revision=" + revision + " data-dir=" + target.root() + " wal-dir=" + target.wal()
+                    + " member=" + MemberIds.hex(self.memberId()) + " cluster=" + MemberIds.hex(self.clusterId()));
+        }
+
+        private Map<String, String> flags() {
+            Map<String, String> flags = new HashMap<>(Map.of("name", name, "initial-cluster", initialCluster, "initial-cluster-token", token,
+                    "initial-advertise-peer-urls", peerUrls));
+            if (!version.isEmpty()) {
+                flags.put(Restoration.VERSION_FLAG, version);
+            }
+            return flags;
+        }
+    }
+}

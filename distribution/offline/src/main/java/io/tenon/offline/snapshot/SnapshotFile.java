@@ -1,0 +1,143 @@
+package io.tenon.offline.snapshot;
+
+import io.tenon.offline.command.CommandException;
+import io.tenon.offline.command.ProgressLine;
+import io.tenon.offline.store.PrivateFiles;
+import io.tenon.storage.bolt.file.DatabaseLock;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * A snapshot as a file: etcd's database and 32 bytes behind it, its SHA-256. A database that was copied from a data directory lacks them.
+ *
+ * @param databaseBytes size of the database alone
+ * @param hashed        whether the SHA-256 is there
+ */
+public record SnapshotFile(Path path, long databaseBytes, boolean hashed) {
+    static final int HASH_BYTES = 32;
+    /** The smallest unit of a database's size. */
+    private static final int SECTOR_BYTES = 512;
+    private static final int PIECE_BYTES = 1 << 20;
+
+    public static SnapshotFile of(Path path) throws IOException {
+        if (Files.isDirectory(path)) {
+            throw new CommandException("open " + path + ": is a directory");
+        }
+        Optional<Path> member = memberWithOwnStore(path);
+        if (member.isPresent()) {
+            throw new CommandException(noDatabase(path, member.get()));
+        }
+        requireUnused(path);
+        long size = Files.size(path);
+        boolean hashed = size % SECTOR_BYTES == HASH_BYTES;
+        return new SnapshotFile(path, hashed ? size - HASH_BYTES : size, hashed);
+    }
+
+    /** The folder {@code member}, or a copy of it, if the path is its {@code snap/db}, which is absent because another engine keeps the data. */
+    static Optional<Path> memberWithOwnStore(Path path) {
+        Path file = path.toAbsolutePath().normalize();
+        return Optional.of(file).filter(_ -> file.endsWith(Path.of("snap", "db")) && Files.notExists(file)).map(_ -> file.getParent().getParent())
+                .filter(member -> Files.exists(member.resolve("tenon").resolve("MANIFEST")));
+    }
+
+    /** The message for such a path, with the command that makes a file from the store. */
+    static String noDatabase(Path path, Path member) {
+        String directory = member.endsWith("member") ? member.getParent().toString() : "DIR, after moving " + member + " to DIR/member";
+        return path + ": no such file, because the store of this member is in " + member.resolve("tenon") + ". To get a file, stop the member and run: "
+                + "tenon util snapshot save FILE --data-dir " + directory + " (with its --wal-dir, if it has one)";
+    }
+
+    /** A database that a member has open changes while it is read. */
+    private static void requireUnused(Path path) throws IOException {
+        if (!Files.isWritable(path)) {
+            return;
+        }
+        try (DatabaseLock _ = DatabaseLock.take(path)) {
+            // No other process has it open.
+        } catch (DatabaseLock.LockedException running) {
+            throw new CommandException(running.getMessage() + "; ask the running member for a snapshot: tenon util snapshot save");
+        }
+    }
+
+    static MessageDigest newHash() {
+        try {
+            return MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java platform has SHA-256", e);
+        }
+    }
+
+    /** @throws CommandException the SHA-256 does not match the database */
+    public void check(ProgressLine progress) throws IOException {
+        if (hashed) {
+            progress.begin("comparing the hash", databaseBytes);
+            read(OutputStream.nullOutputStream(), progress, HashCheck.REQUIRED);
+        }
+    }
+
+    /** Whether a wrong or missing SHA-256 matters. */
+    public enum HashCheck {
+        REQUIRED, SKIPPED
+    }
+
+    /** Copies the database alone into a new file; durable on return. */
+    void copyDatabase(Path target, ProgressLine progress, HashCheck check) throws IOException {
+        if (!hashed && check == HashCheck.REQUIRED) {
+            throw new CommandException("snapshot missing hash but --skip-hash-check=false");
+        }
+        progress.begin("copying", databaseBytes);
+        try (FileChannel file = FileChannel.open(target, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), PrivateFiles.OWNER_FILE)) {
+            read(Channels.newOutputStream(file), progress, check);
+            file.force(true);
+        }
+    }
+
+    private void read(OutputStream target, ProgressLine progress, HashCheck check) throws IOException {
+        MessageDigest hash = newHash();
+        try (InputStream file = Files.newInputStream(path)) {
+            byte[] piece = new byte[PIECE_BYTES];
+            for (long left = databaseBytes; left > 0;) {
+                int count = file.read(piece, 0, (int) Math.min(piece.length, left));
+                if (count < 0) {
+                    throw new EOFException(path + " was cut off while it was read");
+                }
+                target.write(piece, 0, count);
+                if (check == HashCheck.REQUIRED) {
+                    hash.update(piece, 0, count);
+                }
+                left -= count;
+                progress.advance(count);
+            }
+            if (check == HashCheck.REQUIRED) {
+                compare(file.readNBytes(HASH_BYTES), hash.digest());
+            }
+        }
+    }
+
+    public static void compare(byte[] expected, byte[] found) throws CommandException {
+        if (!Arrays.equals(expected, found)) {
+            throw new CommandException("expected sha256 " + numbers(expected) + ", got " + numbers(found));
+        }
+    }
+
+    /** As Go prints bytes. */
+    private static String numbers(byte[] bytes) {
+        StringBuilder text = new StringBuilder("[");
+        for (byte one : bytes) {
+            text.append(text.length() == 1 ? "" : " ").append(Byte.toUnsignedInt(one));
+        }
+        return text.append(']').toString();
+    }
+}

@@ -1,0 +1,78 @@
+package io.tenon.offline.snapshot;
+
+import io.tenon.bolt.BoltException;
+import io.tenon.bolt.BoltFile;
+import io.tenon.bolt.BoltVisitor;
+import io.tenon.offline.command.OutputFormat;
+import io.tenon.offline.command.OutputFormat.Figure;
+import io.tenon.offline.command.ProgressLine;
+import io.tenon.spi.storage.Bucket;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.zip.CRC32C;
+
+/**
+ * The status of a snapshot, as etcdutl prints it.
+ *
+ * @param hash      CRC-32C of all buckets, their names, keys and values
+ * @param revision  the newest
+ * @param totalKeys rows of all buckets
+ * @param sizeBytes of the pages in use
+ */
+record SnapshotStatus(int hash, long revision, long totalKeys, long sizeBytes) {
+
+    /** Reads and checks the whole database in the memory of a few pages. */
+    static SnapshotStatus of(Path file, ProgressLine progress) throws IOException {
+        try (BoltFile database = BoltFile.open(file)) {
+            progress.begin("reading", database.sizeBytes());
+            Reader reader = new Reader(progress);
+            database.read(reader);
+            return new SnapshotStatus((int) reader.crc.getValue(), reader.revision, reader.rows, database.sizeBytes());
+        } catch (BoltException damage) {
+            throw new IOException(file + ": " + damage.getMessage(), damage);
+        } finally {
+            progress.end();
+        }
+    }
+
+    List<Figure> figures() {
+        return List.of(Figure.ofHash("Hash", hash), Figure.of("revision", "Revision", "REVISION", revision),
+                Figure.of("totalKey", "Keys", "TOTAL KEYS", totalKeys),
+                new Figure("totalSize", "Size", "TOTAL SIZE", sizeBytes, OutputFormat.SizeFormat.text(sizeBytes)));
+    }
+
+    private static final class Reader implements BoltVisitor {
+        private static final byte[] KEYS = Bucket.KEY.bucketName().getBytes(StandardCharsets.US_ASCII);
+        private final ProgressLine progress;
+        private final CRC32C crc = new CRC32C();
+        private long rows;
+        private long revision;
+        private boolean inKeys;
+
+        Reader(ProgressLine progress) {
+            this.progress = progress;
+        }
+
+        @Override
+        public void bucket(int depth, byte[] name) {
+            inKeys = Arrays.equals(name, KEYS);
+            crc.update(name);
+        }
+
+        @Override
+        public void row(int depth, byte[] key, byte[] value) throws IOException {
+            if (inKeys && key.length < Long.BYTES) {
+                throw new IOException("bucket key has a row that is not a revision");
+            }
+            revision = inKeys ? ByteBuffer.wrap(key).getLong() : revision;
+            rows++;
+            crc.update(key);
+            crc.update(value);
+            progress.advance(key.length + value.length);
+        }
+    }
+}

@@ -1,0 +1,2 @@
+/** Saves, checks and restores snapshots, and copies a stopped member. */
+package io.tenon.offline.snapshot;

@@ -1,0 +1,129 @@
+package io.tenon.offline.store;
+
+import io.tenon.api.config.Flags;
+import io.tenon.cluster.EtcdDatabase;
+import io.tenon.offline.command.CommandException;
+import io.tenon.runtime.member.bootstrap.StartRefusedException;
+import io.tenon.runtime.member.folder.OfflineStore;
+import io.tenon.runtime.member.snapshot.EtcdDatabaseFiles;
+import io.tenon.runtime.member.storage.Manifest;
+import io.tenon.spi.storage.EngineCorruptException;
+import io.tenon.spi.storage.EngineSession;
+import io.tenon.spi.storage.StorageEngine;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Log and store of a stopped member, of Tenon or etcd. Both are locked until this is closed, and the log is not changed. A directory of etcd stays one: the
+ * engine's own files beside etcd's database are in the system's folder for temporary files meanwhile.
+ */
+public final class MemberStore implements AutoCloseable {
+    private final OfflineLog log;
+    private final EngineSession session;
+    private final Path scratch;
+
+    private MemberStore(OfflineLog log, EngineSession session, Path scratch) {
+        this.log = log;
+        this.session = session;
+        this.scratch = scratch;
+    }
+
+    /** Opens a store beside its log. */
+    private interface Opening {
+        EngineSession with(OfflineLog log, Path scratch) throws IOException;
+    }
+
+    /**
+     * Opens a {@link StoreCopy}, and checks it against the log as a start does. No file of the directory changes.
+     *
+     * @throws IOException a node runs on it, it is damaged, or it is no data directory
+     */
+    public static MemberStore open(MemberFolder folder) throws IOException {
+        Optional<Manifest> manifest = manifest(folder);
+        StorageEngine engine = StoreCopy.engine(manifest.map(Manifest::engine).orElse("bolt"));
+        return open(folder, (log, scratch) -> {
+            MemberFolder copy = new MemberFolder(scratch, folder.walElsewhere());
+            StoreCopy.member(folder, copy);
+            try {
+                return manifest.isPresent() ? takeOver(copy, log, engine).session() : ofEtcd(copy, log, engine, scratch.resolve("companions"));
+            } catch (IOException | EngineCorruptException damaged) {
+                throw new IOException(String.valueOf(damaged.getMessage()).replace(scratch.toString(), folder.root().toString()), damaged);
+            }
+        });
+    }
+
+    /** As {@link #open}, but the store itself. */
+    public static MemberStore openForChange(MemberFolder folder) throws IOException {
+        Optional<Manifest> manifest = manifest(folder);
+        StorageEngine engine = Engines.of(manifest.map(Manifest::engine).orElse("bolt"));
+        return open(folder, (log, scratch) -> manifest.isPresent() ? takeOver(folder, log, engine).session() : ofEtcd(folder, log, engine, scratch));
+    }
+
+    /** The MANIFEST, which names the engine; empty for a directory of etcd. */
+    public static Optional<Manifest> manifest(MemberFolder folder) throws IOException {
+        Optional<Manifest> manifest = Manifest.read(folder.engines());
+        if (manifest.isEmpty() && !Files.isRegularFile(folder.database())) {
+            throw new CommandException(folder.root() + " is not a data directory: it has neither " + folder.root().relativize(folder.database()) + " nor "
+                    + folder.root().relativize(folder.engines().resolve("MANIFEST"))
+                    + (Files.isDirectory(folder.member()) ? "; if it is a damaged one, run \"tenon util rescue\"" : ""));
+        }
+        return manifest;
+    }
+
+    private static MemberStore open(MemberFolder folder, Opening opening) throws IOException {
+        OfflineLog log = OfflineLog.open(folder.log());
+        Optional<Path> scratch = Optional.empty();
+        try {
+            scratch = Optional.of(Files.createTempDirectory("tenon-util"));
+            return new MemberStore(log, opening.with(log, scratch.get()), scratch.get());
+        } catch (IOException | RuntimeException | Error failed) {
+            log.close();
+            if (scratch.isPresent()) {
+                PrivateFiles.remove(scratch.get());
+            }
+            throw failed;
+        }
+    }
+
+    /**
+     * Opens the store as a start of Tenon does, which makes a directory of etcd one of Tenon's.
+     *
+     * @param engine that keeps the data, or will
+     */
+    public static OfflineStore takeOver(MemberFolder folder, OfflineLog log, StorageEngine engine) throws IOException {
+        Map<String, String> flags = new HashMap<>(Map.of("data-dir", folder.root().toString(), "tenon-storage-engine", engine.id()));
+        folder.walElsewhere().ifPresent(wal -> flags.put("wal-dir", wal.toString()));
+        try {
+            return OfflineStore.open(Flags.parse(flags), log.inspected(), engine, new EtcdDatabase());
+        } catch (StartRefusedException refused) {
+            throw new IOException(refused.getMessage(), refused);
+        }
+    }
+
+    private static EngineSession ofEtcd(MemberFolder folder, OfflineLog log, StorageEngine bolt, Path companions) throws IOException {
+        EtcdDatabaseFiles.in(folder.snap()).putReceivedInPlace(log.inspected().recovery().snapshot().index());
+        return bolt.openInUse(companions, folder.database(), Engines.OPTIONS);
+    }
+
+    public EngineSession session() {
+        return session;
+    }
+
+    /** Entries that are in the log and not in the store: a start would apply them, or ask the other members about them. */
+    public long entriesBehind() {
+        return log.inspected().recovery().lastIndex() - session.applied().index();
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (log) {
+            session.close();
+        } finally {
+            PrivateFiles.remove(scratch);
+        }
+    }
+}

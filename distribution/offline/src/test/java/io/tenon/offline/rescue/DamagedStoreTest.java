@@ -1,0 +1,78 @@
+package io.tenon.offline.rescue;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.google.protobuf.ByteString;
+import io.tenon.api.consensus.LogMark;
+import io.tenon.mvcc.read.RowKeys;
+import io.tenon.mvcc.read.StoredKeyValue;
+import io.tenon.spi.storage.Bucket;
+import io.tenon.spi.storage.EngineCorruptException;
+import io.tenon.spi.storage.EngineView;
+import io.tenon.spi.storage.RowVisitor;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongPredicate;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+class DamagedStoreTest {
+    private static final long LAST = 5_000;
+
+    /** One row for each revision; some cannot be read. */
+    private record DamagedView(LongPredicate isDamaged) implements EngineView {
+
+        @Override
+        public void scan(Bucket bucket, byte[] from, byte[] toExclusive, RowVisitor visitor) {
+            // A key that is longer than a revision is behind its row.
+            long first = from.length == 0 ? 1 : StoreFindings.revisionOf(from) + (from.length > Long.BYTES ? 1 : 0);
+            boolean more = true;
+            for (long revision = first; more && revision <= LAST; revision++) {
+                if (isDamaged.test(revision)) {
+                    throw new EngineCorruptException("damaged");
+                }
+                more = visitor.row(RowKeys.put(revision, 0), StoredKeyValue.encode(new byte[] {'a'},
+                        new StoredKeyValue.Numbers(1, revision, revision, 0), ByteString.EMPTY));
+            }
+        }
+
+        @Override
+        public void scanVerified(Bucket bucket, RowVisitor visitor) {
+            scan(bucket, new byte[0], new byte[0], visitor);
+        }
+
+        @Override
+        public LogMark applied() {
+            return LogMark.ZERO;
+        }
+
+        @Override
+        public Optional<byte[]> get(Bucket bucket, byte[] key) {
+            return Optional.empty();
+        }
+
+        @Override
+        public long count(Bucket bucket) {
+            return LAST;
+        }
+
+        @Override
+        public void close() {
+            // It has no files.
+        }
+    }
+
+    private static void checkAllReadableRowsAreFound(LongPredicate isDamaged) throws IOException {
+        List<Long> found = new ArrayList<>();
+        DamagedStore.Engine.read(new DamagedView(isDamaged), Bucket.KEY, new StoreFindings((bucket, key, value) -> found.add(StoreFindings.revisionOf(key))));
+        assertEquals(LongStream.rangeClosed(1, LAST).filter(isDamaged.negate()).boxed().toList(), found);
+    }
+
+    @Test
+    void rowsBetweenDamagedPlacesAreRead() throws IOException {
+        checkAllReadableRowsAreFound(revision -> revision >= 100 && revision < 110 || revision >= 114 && revision < 135);
+        checkAllReadableRowsAreFound(revision -> revision >= 100 && revision != 3_000);
+    }
+}
