@@ -264,7 +264,7 @@ class DamageTest {
     private static void refuse(WalHarness walHarness, Path segment, int offset, int bit) throws IOException {
         byte[] before = Files.readAllBytes(segment);
         LogException refused = assertThrows(LogException.class, () -> walHarness.open().close(), "bit " + bit + " of " + segment);
-        for (String told : List.of(segment.getFileName().toString(), "byte offset " + offset + ":", "remove this member")) {
+        for (String told : List.of(segment.getFileName().toString(), "byte offset " + offset + ":", "remove this member", "--wal-dir")) {
             assertTrue(refused.getMessage().contains(told), "bit " + bit + " of record at " + offset + ": " + refused.getMessage());
         }
         assertEquals(-1, Arrays.mismatch(before, Files.readAllBytes(segment)), "a refused log is not touched");

@@ -83,6 +83,9 @@ final class Rescue {
     private void write(Choice base, DamagedStores stores, Path database, Path scratch) throws IOException {
         sources.add("store    " + base.describe());
         sources.add("log      " + base.rest().summary() + stores.log().copies().stream().map(name -> "; with " + name).collect(Collectors.joining()));
+        if (!Files.isDirectory(damaged.wal())) {
+            sources.add("note     there is no log in " + damaged.wal() + ". If the member has its log elsewhere, rescue again with that --wal-dir");
+        }
         missing.addAll(base.findings().losses());
         Optional<Choice> older = base.findings().hasGaps() ? stores.olderState(base) : Optional.empty();
         used.clear();

@@ -366,6 +366,18 @@ class RescueTest {
     }
 
     @Test
+    void logInAnotherFolderIsAskedFor() throws IOException {
+        Path log = Files.move(damaged.resolve("member/wal"), folder.resolve("log"));
+        UtilResult without = rescue();
+        assertEquals(2, without.exit(), without.toString());
+        assertTrue(without.out().contains("rescue again with that --wal-dir"), without.out());
+
+        UtilResult advised = UtilResult.of("rescue", damaged, "--to", folder.resolve("advised"), "--wal-dir", log);
+        assertEquals(0, advised.exit(), advised.toString());
+        assertFalse(advised.out().contains("--wal-dir"), advised.out());
+    }
+
+    @Test
     void unreadableSnapshotFileIsNamed() throws IOException {
         Content whole = read(damaged);
         Files.createDirectory(damaged.resolve("member/snap/ffffffffffffffff-ffffffffffffffff.snap"));
