@@ -122,8 +122,8 @@ final class StallMonitor {
             if (!tried.isEmpty() && ticksSinceAttempt < electionTicks + ANSWER_TICKS || !othersCouldLead()) {
                 return;
             }
-            if (!tried.isEmpty() && writer.isBehind()) {
-                // The loop takes no messages now, so it would never learn that a successor has caught up.
+            if (!tried.isEmpty() && writer.isBehind() && log.isOverdue()) {
+                // The loop takes no messages now, so it would never learn that a successor has caught up. A log that is only busy lets them in again.
                 LOG.warn("stepped down: {} member={} term={}", stall.text(), Long.toHexString(core.id()), term);
                 core.step(new Input.StepDown());
                 return;

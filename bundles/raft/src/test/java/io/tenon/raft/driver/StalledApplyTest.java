@@ -73,6 +73,23 @@ class StalledApplyTest {
         assertEquals(List.of(2L, 3L), tick(100));
     }
 
+    /** Under heavy load the queue of a working log is often full. All voters have refused, so no member would lead after a step-down. */
+    @Test
+    void refusedLeaderWithABusyLogKeepsLeading() {
+        RaftDriver driver = lead();
+        stall(Stall.Cause.STORE_WRITE);
+        assertEquals(List.of(2L, 3L), tick(100));
+        harness.log.capacity = 1;
+        for (int tick = 0; tick < 30; tick++) {
+            for (int stores = 0; stores < 2; stores++) {
+                driver.propose(new RecordedProposal("load"));
+                harness.steps();
+            }
+            tick(1);
+            assertTrue(driver.status().isLeader());
+        }
+    }
+
     @Test
     void endOfStallEndsTheTransfer() {
         RaftDriver driver = lead();
