@@ -160,7 +160,7 @@ final class EntryApplier {
         parts.storage.entryIncomplete();
         consensus.get().orElseThrow().applyConfChange(outcome.change(), confState -> onLoop.accept(() -> {
             storeConfState(mark, nowNanos, confState);
-            answer(outcome);
+            answer(entry, outcome);
         }));
         return true;
     }
@@ -172,9 +172,9 @@ final class EntryApplier {
     }
 
     /** Answers the caller of a change once readers see its effect. */
-    private void answer(MembershipPort.Outcome outcome) {
+    private void answer(Entry entry, MembershipPort.Outcome outcome) {
         onAnswer.run();
-        parts.pipeline.changes().take(outcome.change().id()).ifPresent(reply -> {
+        parts.pipeline.changes().take(outcome.change().id(), entry.data()).ifPresent(reply -> {
             if (outcome.refusal().isPresent()) {
                 replyBatch.add(reply, outcome.refusal().get());
             } else {

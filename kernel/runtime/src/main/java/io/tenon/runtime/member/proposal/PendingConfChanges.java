@@ -92,9 +92,13 @@ public final class PendingConfChanges {
         return change.build().toByteString();
     }
 
-    /** Removes and returns the reply that waits for the change with this id on this member. Called on the apply loop. */
-    public Optional<Reply<List<ClusterMember>>> take(long id) {
-        return Optional.ofNullable(waiting.remove(id)).map(change -> change.reply);
+    /**
+     * Removes and returns the reply that waits for this change on this member. Called on the apply loop.
+     *
+     * @param data of the entry; compared too, because another member or an earlier process may have used the same id
+     */
+    public Optional<Reply<List<ClusterMember>>> take(long id, ByteString data) {
+        return Optional.ofNullable(waiting.get(id)).filter(change -> change.data.equals(data) && waiting.remove(id, change)).map(change -> change.reply);
     }
 
     private void refuse(Waiting change, Refusal refusal) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import io.tenon.api.Refusals;
 import io.tenon.api.cluster.ClusterMember;
 import io.tenon.api.consensus.ConfChange.Kind;
@@ -78,14 +79,25 @@ class PendingConfChangesTest {
     }
 
     @Test
-    void replyIsTakenOnceById() throws Exception {
+    void replyIsTakenOnceByItsEntry() throws Exception {
         current.started(consensus());
         RecordedReply<List<ClusterMember>> reply = propose(Kind.REMOVE, "");
         long id = idOfProposed();
-        assertEquals(Optional.empty(), changes.take(id + 1));
-        changes.take(id).orElseThrow().accept(List.of());
+        ByteString logged = ByteString.copyFrom(proposed.element().data().toByteArray());
+        assertEquals(Optional.empty(), changes.take(id + 1, logged));
+        changes.take(id, logged).orElseThrow().accept(List.of());
         assertEquals(List.of(), reply.answer());
-        assertEquals(Optional.empty(), changes.take(id));
+        assertEquals(Optional.empty(), changes.take(id, logged));
+    }
+
+    /** Ids have only 16 bits of the member's id, and come from a clock that may have been set back. */
+    @Test
+    void otherChangeWithEqualIdDoesNotTakeTheReply() throws Exception {
+        current.started(consensus());
+        propose(Kind.REMOVE, "");
+        ByteString other = ConfChange.parseFrom(proposed.element().data()).toBuilder().setNodeId(MEMBER + 1).build().toByteString();
+        assertEquals(Optional.empty(), changes.take(idOfProposed(), other));
+        assertTrue(changes.take(idOfProposed(), proposed.element().data()).isPresent());
     }
 
     @Test
