@@ -1,6 +1,7 @@
 package io.tenon.auth;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
 import io.tenon.api.CallContext;
 import io.tenon.api.NodeControl;
 import io.tenon.api.Refusals;
@@ -123,6 +124,28 @@ public final class AuthMachine extends PasswordCalls implements StateMachine, Pe
         if (!services.proposals.onApplyLoop(() -> reply.accept(state.digest()))) {
             reply.refuse(Refusals.TOO_MANY_REQUESTS);
         }
+    }
+
+    /** Checked between two entries. Grants that are under way are not counted; the limit of waiting proposals bounds them. */
+    @Override
+    public void checkGrant(InternalRaftRequest entry, Reply<InternalRaftRequest> reply) {
+        boolean taken = services.proposals.onApplyLoop(() -> {
+            if (rowBytesAfter(entry) > MAX_ROW_BYTES) {
+                reply.refuse(Refusals.REQUEST_IS_TOO_LARGE);
+            } else {
+                reply.accept(entry);
+            }
+        });
+        if (!taken) {
+            reply.refuse(Refusals.TOO_MANY_REQUESTS);
+        }
+    }
+
+    /** An upper bound: a grant may replace an earlier one. A missing user or role is refused when the entry is applied. */
+    private long rowBytesAfter(InternalRaftRequest grant) {
+        Optional<? extends MessageLite> row = grant.hasAuthUserGrantRole() ? state.user(grant.getAuthUserGrantRole().getUserBytes())
+                : state.role(grant.getAuthRoleGrantPermission().getNameBytes());
+        return row.map(found -> (long) found.getSerializedSize() + grant.getSerializedSize()).orElse(0L);
     }
 
     @Override

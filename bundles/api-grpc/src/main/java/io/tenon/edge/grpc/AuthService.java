@@ -80,7 +80,7 @@ public final class AuthService implements BindableService {
                 .unary(logged("UserGet", AuthUserGetRequest.parser(), InternalRaftRequest.Builder::setAuthUserGet))
                 .unary(logged("UserList", AuthUserListRequest.parser(), InternalRaftRequest.Builder::setAuthUserList))
                 .unary(logged("UserDelete", AuthUserDeleteRequest.parser(), InternalRaftRequest.Builder::setAuthUserDelete))
-                .unary(logged("UserGrantRole", AuthUserGrantRoleRequest.parser(), InternalRaftRequest.Builder::setAuthUserGrantRole))
+                .unary(granting("UserGrantRole", AuthUserGrantRoleRequest.parser(), InternalRaftRequest.Builder::setAuthUserGrantRole))
                 .unary(logged("UserRevokeRole", AuthUserRevokeRoleRequest.parser(), InternalRaftRequest.Builder::setAuthUserRevokeRole));
     }
 
@@ -90,7 +90,7 @@ public final class AuthService implements BindableService {
                 .unary(logged("RoleGet", AuthRoleGetRequest.parser(), InternalRaftRequest.Builder::setAuthRoleGet))
                 .unary(logged("RoleList", AuthRoleListRequest.parser(), InternalRaftRequest.Builder::setAuthRoleList))
                 .unary(logged("RoleDelete", AuthRoleDeleteRequest.parser(), InternalRaftRequest.Builder::setAuthRoleDelete))
-                .unary(logged("RoleGrantPermission", AuthRoleGrantPermissionRequest.parser(),
+                .unary(granting("RoleGrantPermission", AuthRoleGrantPermissionRequest.parser(),
                         InternalRaftRequest.Builder::setAuthRoleGrantPermission))
                 .unary(logged("RoleRevokePermission", AuthRoleRevokePermissionRequest.parser(),
                         InternalRaftRequest.Builder::setAuthRoleRevokePermission));
@@ -102,6 +102,13 @@ public final class AuthService implements BindableService {
         } else {
             proposals.propose(context.entry().setAuthRoleAdd(request).build(), reply);
         }
+    }
+
+    /** A call that makes a user or role larger, and is logged if that stays within its limit. */
+    private <Q extends MessageLite> UnaryMethod<Q, MessageLite> granting(String name, Parser<Q> parser,
+                                                                         BiFunction<InternalRaftRequest.Builder, Q, InternalRaftRequest.Builder> body) {
+        return UnaryMethod.of(name, parser, Demands.IDENTITY, (request, context, reply) ->
+                auth.checkGrant(body.apply(context.entry(), request).build(), reply.step(entry -> proposals.propose(entry, reply))));
     }
 
     /** A call whose request is logged unchanged, even if it only reads, as in etcd. */

@@ -125,6 +125,19 @@ class CallAdmissionTest {
     }
 
     @Test
+    void grantIsLoggedOnlyIfItsRowHasSpace() {
+        for (String method : List.of("etcdserverpb.Auth/RoleGrantPermission", "etcdserverpb.Auth/UserGrantRole")) {
+            grpcFixture.log.rowsAreFull = false;
+            grpcFixture.call(method, Empty.getDefaultInstance(), Empty.getDefaultInstance());
+            grpcFixture.log.rowsAreFull = true;
+            Status status = assertThrows(StatusRuntimeException.class,
+                    () -> grpcFixture.call(method, Empty.getDefaultInstance(), Empty.getDefaultInstance())).getStatus();
+            assertEquals("etcdserver: request is too large", status.getDescription());
+        }
+        assertEquals(2, grpcFixture.log.proposed.size());
+    }
+
+    @Test
     void proposalCarriesAdmittedUser() {
         grpcFixture.log.answer = AuthRoleAddResponse.getDefaultInstance();
         AuthRoleAddRequest request = AuthRoleAddRequest.newBuilder().setName("r").build();

@@ -3,6 +3,7 @@ package io.tenon.edge.grpc;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.tenon.api.CallContext;
+import io.tenon.api.Refusals;
 import io.tenon.api.Reply;
 import io.tenon.api.auth.Auth;
 import io.tenon.api.kv.KeyHistory;
@@ -24,6 +25,7 @@ final class FakeProposals implements Proposals, KeyHistory, Auth {
     static final long REVISION = 5;
     final List<InternalRaftRequest> proposed = new CopyOnWriteArrayList<>();
     volatile Message answer = ResponseHeader.getDefaultInstance();
+    volatile boolean rowsAreFull;
 
     @Override
     @SuppressWarnings("unchecked") // the test sets the result that belongs to its call
@@ -85,6 +87,15 @@ final class FakeProposals implements Proposals, KeyHistory, Auth {
     @Override
     public void authenticate(AuthenticateRequest request, CallContext context, Reply<AuthenticateResponse> reply) {
         reply.accept(AuthenticateResponse.newBuilder().setToken(request.getName() + ".1").build());
+    }
+
+    @Override
+    public void checkGrant(InternalRaftRequest entry, Reply<InternalRaftRequest> reply) {
+        if (rowsAreFull) {
+            reply.refuse(Refusals.REQUEST_IS_TOO_LARGE);
+        } else {
+            reply.accept(entry);
+        }
     }
 
     @Override

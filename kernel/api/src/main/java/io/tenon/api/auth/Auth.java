@@ -10,10 +10,11 @@ import io.tenon.wire.etcdserverpb.AuthUserChangePasswordRequest;
 import io.tenon.wire.etcdserverpb.AuthUserChangePasswordResponse;
 import io.tenon.wire.etcdserverpb.AuthenticateRequest;
 import io.tenon.wire.etcdserverpb.AuthenticateResponse;
+import io.tenon.wire.etcdserverpb.InternalRaftRequest;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * The calls of etcd's Auth service that carry passwords, which are hashed before they are logged. All other calls are logged as they come.
+ * The calls of etcd's Auth service that carry passwords, which are hashed before they are logged. All other calls are logged unchanged.
  * Thread-safe; nothing blocks. Responses carry a complete header.
  */
 @ProviderType
@@ -24,12 +25,23 @@ public interface Auth {
      */
     int MOST_NAME_BYTES = 32_768;
 
+    /** The largest user or role that a grant may leave. Each change writes the whole row again, and etcd crashes when that exceeds 2 GiB. */
+    int MAX_ROW_BYTES = 16 << 20;
+
     /** Answers with a token when the password is right. */
     void authenticate(AuthenticateRequest request, CallContext context, Reply<AuthenticateResponse> reply);
 
     void userAdd(AuthUserAddRequest request, CallContext context, Reply<AuthUserAddResponse> reply);
 
     void userChangePassword(AuthUserChangePasswordRequest request, CallContext context, Reply<AuthUserChangePasswordResponse> reply);
+
+    /**
+     * Checks a grant of a role or a permission before it is logged, against this member's state. Answers with the same entry, or refuses it as too large if
+     * the user or role could exceed {@link #MAX_ROW_BYTES}. A logged grant is applied whatever its size, as in etcd. Older bundles refuse none.
+     */
+    default void checkGrant(InternalRaftRequest entry, Reply<InternalRaftRequest> reply) {
+        reply.accept(entry);
+    }
 
     /** A digest of all users and roles, by which members are compared. Refused by older bundles. */
     default void digest(Reply<AuthDigest> reply) {

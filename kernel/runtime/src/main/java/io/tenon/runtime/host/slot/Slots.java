@@ -49,6 +49,7 @@ import io.tenon.wire.etcdserverpb.DowngradeRequest;
 import io.tenon.wire.etcdserverpb.DowngradeResponse;
 import io.tenon.wire.etcdserverpb.HashKVRequest;
 import io.tenon.wire.etcdserverpb.HashKVResponse;
+import io.tenon.wire.etcdserverpb.InternalRaftRequest;
 import io.tenon.wire.etcdserverpb.LeaseGrantRequest;
 import io.tenon.wire.etcdserverpb.LeaseGrantResponse;
 import io.tenon.wire.etcdserverpb.LeaseKeepAliveRequest;
@@ -221,6 +222,11 @@ public final class Slots {
         public void userChangePassword(AuthUserChangePasswordRequest request, CallContext context,
                                        Reply<AuthUserChangePasswordResponse> reply) {
             slotQueue.call(auth -> auth.userChangePassword(request, context, reply), reply);
+        }
+
+        @Override
+        public void checkGrant(InternalRaftRequest entry, Reply<InternalRaftRequest> reply) {
+            slotQueue.call(auth -> auth.checkGrant(entry, reply), reply);
         }
 
         @Override
