@@ -333,6 +333,28 @@ class RaftCoreTest {
         assertEquals(List.of(), take().readStates());
     }
 
+    /** Edges ask for every call whether the member is a learner, also in the second before a removed member stops. */
+    @Test
+    void removedMemberReportsThatItIsNoLearner() {
+        leadAndApplyFirstEntry(1, 2);
+        commitAndApply(change(Transition.AUTO, new Step(Kind.REMOVE, 1)));
+        assertFalse(core.status().learner());
+    }
+
+    /** Its predecessor may have committed and acknowledged the entry in its log before it left. */
+    @Test
+    void newSoleVoterAnswersReadOnlyAfterItsFirstCommit() {
+        start(List.of(entry(1, BASE + 1)), 1);
+        core.step(new Input.Campaign());
+        store(take());
+        assertEquals(Role.LEADER, core.status().role());
+        var context = ByteString.copyFromUtf8("read");
+        core.step(new Input.ReadIndex(context));
+        assertEquals(List.of(), take().readStates());
+        store(last);
+        assertEquals(List.of(new Outbox.ReadState(BASE + 2, context)), take().readStates());
+    }
+
     @Test
     void soleVoterOfJointConfigurationAnswersReadAtOnce() {
         leadAndApplyFirstEntry(1);

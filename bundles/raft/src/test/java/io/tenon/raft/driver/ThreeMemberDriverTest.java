@@ -44,6 +44,21 @@ class ThreeMemberDriverTest {
                 Snapshot.EMPTY, false, 0, ByteString.EMPTY);
     }
 
+    /** The apply loop may release entries before consensus has learned that they are applied. */
+    @Test
+    void followerCampaignsWithLogReleasedBeyondAppliedIndex() {
+        var driver = driverHarness.start(three, LogMark.ZERO);
+        driver.receive(append(1, LogMark.ZERO, 3, entry(1, 1), entry(1, 2), entry(1, 3)));
+        driverHarness.settle();
+        assertEquals(3, driverHarness.committed.size());
+        driverHarness.log.release(3);
+        driver.compact(3);
+        driverHarness.settle();
+        driver.receive(Message.of(MessageType.TIMEOUT_NOW, DriverHarness.SELF, 2, 1));
+        driverHarness.settle();
+        assertEquals(Role.CANDIDATE, driver.status().role());
+    }
+
     @Test
     void waitsForItsTimerBeforeItCampaigns() {
         var driver = driverHarness.start(three, LogMark.ZERO);
