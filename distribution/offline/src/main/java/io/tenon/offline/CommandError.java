@@ -1,6 +1,6 @@
 package io.tenon.offline;
 
-import io.tenon.offline.command.CommandException;
+import io.tenon.spi.command.CommandException;
 import io.tenon.wal.disk.FileInUseException;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;

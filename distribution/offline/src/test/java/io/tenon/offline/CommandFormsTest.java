@@ -3,8 +3,8 @@ package io.tenon.offline;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.tenon.offline.command.CommandException;
 import io.tenon.offline.snapshot.TestSnapshots;
+import io.tenon.spi.command.CommandException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,5 +1,6 @@
 package io.tenon.offline.command;
 
+import io.tenon.spi.command.CommandException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,2 +1,2 @@
-/** What all commands share: refusals, output formats, and the progress line. */
+/** What all commands share: output formats, and the progress line. */
 package io.tenon.offline.command;

@@ -1,11 +1,11 @@
 package io.tenon.offline.convert;
 
 import io.tenon.api.config.Compat;
-import io.tenon.offline.command.CommandException;
 import io.tenon.offline.store.MemberFolder;
 import io.tenon.offline.store.MemberStore;
 import io.tenon.offline.store.RowChanges;
 import io.tenon.offline.store.StoredVersion;
+import io.tenon.spi.command.CommandException;
 import io.tenon.spi.storage.EngineView;
 import java.io.IOException;
 import java.util.Optional;

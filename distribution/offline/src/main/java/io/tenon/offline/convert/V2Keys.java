@@ -1,9 +1,9 @@
 package io.tenon.offline.convert;
 
 import io.tenon.api.cluster.JsonReader;
-import io.tenon.offline.command.CommandException;
 import io.tenon.offline.remote.ConnectionOptions;
 import io.tenon.offline.remote.Endpoint;
+import io.tenon.spi.command.CommandException;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;

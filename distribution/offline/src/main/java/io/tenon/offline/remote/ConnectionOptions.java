@@ -4,7 +4,7 @@ import io.grpc.netty.GrpcSslContexts;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
-import io.tenon.offline.command.CommandException;
+import io.tenon.spi.command.CommandException;
 import io.tenon.tls.Tls;
 import io.tenon.tls.TlsSettings;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.tenon.offline.remote;
 
-import io.tenon.offline.command.CommandException;
+import io.tenon.spi.command.CommandException;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

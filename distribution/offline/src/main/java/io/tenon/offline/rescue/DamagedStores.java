@@ -2,7 +2,6 @@ package io.tenon.offline.rescue;
 
 import io.tenon.bolt.DamagedBoltFile;
 import io.tenon.bolt.Meta;
-import io.tenon.offline.command.CommandException;
 import io.tenon.offline.command.ProgressLine;
 import io.tenon.offline.snapshot.SnapshotFile;
 import io.tenon.offline.store.Engines;
@@ -10,6 +9,7 @@ import io.tenon.offline.store.MemberFolder;
 import io.tenon.offline.store.StoreCopy;
 import io.tenon.runtime.member.storage.LogFingerprint;
 import io.tenon.runtime.member.storage.Manifest;
+import io.tenon.spi.command.CommandException;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineCorruptException;
 import io.tenon.spi.storage.EngineException;

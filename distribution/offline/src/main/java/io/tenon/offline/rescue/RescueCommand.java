@@ -1,11 +1,11 @@
 package io.tenon.offline.rescue;
 
-import io.tenon.offline.command.CommandException;
 import io.tenon.offline.command.ProgressLine;
 import io.tenon.offline.snapshot.Restoration;
 import io.tenon.offline.store.MemberFolder;
 import io.tenon.offline.store.PrivateFiles;
 import io.tenon.runtime.member.folder.OfflineStore;
+import io.tenon.spi.command.CommandException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;

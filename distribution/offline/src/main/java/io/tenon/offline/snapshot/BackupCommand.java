@@ -1,10 +1,10 @@
 package io.tenon.offline.snapshot;
 
-import io.tenon.offline.command.CommandException;
 import io.tenon.offline.command.ProgressLine;
 import io.tenon.offline.recovery.RecoveryCommands;
 import io.tenon.offline.store.MemberFolder;
 import io.tenon.offline.store.MemberStore;
+import io.tenon.spi.command.CommandException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package io.tenon.offline.snapshot;
 
-import io.tenon.offline.command.CommandException;
 import io.tenon.offline.store.MemberFolder;
 import io.tenon.offline.store.PrivateFiles;
 import io.tenon.runtime.member.folder.OfflineStore;
+import io.tenon.spi.command.CommandException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;

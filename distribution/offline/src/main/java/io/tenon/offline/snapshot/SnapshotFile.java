@@ -1,8 +1,8 @@
 package io.tenon.offline.snapshot;
 
-import io.tenon.offline.command.CommandException;
 import io.tenon.offline.command.ProgressLine;
 import io.tenon.offline.store.PrivateFiles;
+import io.tenon.spi.command.CommandException;
 import io.tenon.storage.bolt.file.DatabaseLock;
 import java.io.EOFException;
 import java.io.IOException;

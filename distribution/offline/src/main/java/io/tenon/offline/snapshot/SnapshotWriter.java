@@ -1,9 +1,8 @@
 package io.tenon.offline.snapshot;
 
-import io.tenon.offline.command.CommandException;
 import io.tenon.offline.command.ProgressLine;
-import io.tenon.offline.snapshot.SnapshotFile.HashCheck;
 import io.tenon.offline.store.PrivateFiles;
+import io.tenon.spi.command.CommandException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;

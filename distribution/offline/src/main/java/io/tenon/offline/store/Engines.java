@@ -1,6 +1,6 @@
 package io.tenon.offline.store;
 
-import io.tenon.offline.command.CommandException;
+import io.tenon.spi.command.CommandException;
 import io.tenon.spi.storage.EngineOptions;
 import io.tenon.spi.storage.StorageEngine;
 import io.tenon.storage.bolt.BoltEngine;

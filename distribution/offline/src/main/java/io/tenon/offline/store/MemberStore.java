@@ -2,11 +2,11 @@ package io.tenon.offline.store;
 
 import io.tenon.api.config.Flags;
 import io.tenon.cluster.EtcdDatabase;
-import io.tenon.offline.command.CommandException;
 import io.tenon.runtime.member.bootstrap.StartRefusedException;
 import io.tenon.runtime.member.folder.OfflineStore;
 import io.tenon.runtime.member.snapshot.EtcdDatabaseFiles;
 import io.tenon.runtime.member.storage.Manifest;
+import io.tenon.spi.command.CommandException;
 import io.tenon.spi.storage.EngineCorruptException;
 import io.tenon.spi.storage.EngineSession;
 import io.tenon.spi.storage.StorageEngine;

@@ -1,8 +1,8 @@
 package io.tenon.offline.store;
 
-import io.tenon.offline.command.CommandException;
 import io.tenon.runtime.member.storage.LogFingerprint;
 import io.tenon.runtime.member.storage.Manifest;
+import io.tenon.spi.command.CommandException;
 import io.tenon.spi.storage.StorageEngine;
 import io.tenon.storage.bolt.BoltEngine;
 import io.tenon.storage.mvstore.MvStoreEngine;

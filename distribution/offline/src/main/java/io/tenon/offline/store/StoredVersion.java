@@ -1,7 +1,7 @@
 package io.tenon.offline.store;
 
 import io.tenon.api.config.Compat;
-import io.tenon.offline.command.CommandException;
+import io.tenon.spi.command.CommandException;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineView;
 import java.nio.charset.StandardCharsets;

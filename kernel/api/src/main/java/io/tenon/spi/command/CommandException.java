@@ -1,8 +1,8 @@
-package io.tenon.offline.command;
+package io.tenon.spi.command;
 
 import java.io.IOException;
 
-/** A command refuses its task. The message is one line for the operator, the same as etcdutl's where it has one. */
+/** A command refuses its task. {@code tenon util} prints the whole message for the operator, and ends with the exit code, which is that of etcdutl. */
 public final class CommandException extends IOException {
     private static final long serialVersionUID = 1L;
     private static final int ERROR = 1;
@@ -16,12 +16,13 @@ public final class CommandException extends IOException {
         this.exitCode = exitCode;
     }
 
+    /** A refusal with the exit code 1. */
     public CommandException(String message) {
         this(ERROR, message);
     }
 
     /** For an unsupported value, such as an output format. */
-    static CommandException unsupported(String message) {
+    public static CommandException unsupported(String message) {
         return new CommandException(UNSUPPORTED, message);
     }
 
@@ -30,6 +31,7 @@ public final class CommandException extends IOException {
         return new CommandException(BAD_ARGUMENTS, message);
     }
 
+    /** The exit code of the process. */
     public int exitCode() {
         return exitCode;
     }
