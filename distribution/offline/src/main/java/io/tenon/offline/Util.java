@@ -113,7 +113,7 @@ public final class Util extends CommandGroup {
     /** Reads Go's notation. */
     static Duration duration(String text) throws CommandException {
         try {
-            return Flags.duration(text.toLowerCase(Locale.ROOT));
+            return Flags.etcdDuration(text.toLowerCase(Locale.ROOT));
         } catch (BadFlagException malformed) {
             throw new CommandException("--timeout must be a duration such as 5s (set to " + text + ")");
         }

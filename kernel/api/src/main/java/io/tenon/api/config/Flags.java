@@ -9,6 +9,7 @@ import io.tenon.api.config.NodeConfig.Storage;
 import io.tenon.api.config.NodeConfig.Timing;
 import io.tenon.api.config.NodeConfig.Urls;
 import io.tenon.api.config.NodeConfig.WatchOptions;
+import io.tenon.api.text.Durations;
 import java.net.URI;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -19,8 +20,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * From flags to a {@link NodeConfig}. Pure: reads nothing but its argument and the size of the heap, and touches nothing. Reading the
@@ -106,31 +105,30 @@ public final class Flags {
     }
 
     /**
-     * Reads a duration in the notation of flags, such as {@code 1h30m}.
+     * Reads a duration as {@link Durations#parse} does, such as {@code 1h30m} or {@code 2w}.
      *
      * @throws BadFlagException the text is no duration
      */
     public static Duration duration(String text) {
+        return Durations.parse(text).orElseThrow(() -> BadFlagException.refused("\"" + text + "\" is no duration"));
+    }
+
+    /** The same as {@link #duration}. Released bundles call it. */
+    public static Duration durationWithDays(String text) {
+        return duration(text);
+    }
+
+    /**
+     * Reads the value of a flag that etcd or one of its tools has too. These take only Go's notation, which has no days.
+     *
+     * @throws BadFlagException etcd would refuse the text
+     */
+    public static Duration etcdDuration(String text) {
         try {
             return GoDuration.parse(text);
         } catch (FlagKind.Malformed malformed) {
             throw BadFlagException.refused("\"" + text + "\" is no duration");
         }
-    }
-
-    /**
-     * As {@link #duration}, but in any case, and it may begin with weeks and days: {@code 2w}, {@code 1d12h}.
-     *
-     * @throws BadFlagException the text is no duration
-     */
-    public static Duration durationWithDays(String text) {
-        Matcher parts = Pattern.compile("(?:(\\d{1,4})w(?:eeks?)?)?(?:(\\d{1,5})d(?:ays?)?)?(.*)", Pattern.DOTALL)
-                .matcher(text.replace(" ", "").toLowerCase(Locale.ROOT));
-        if (!parts.matches() || parts.group(1) == null && parts.group(2) == null) {
-            return duration(text.strip().toLowerCase(Locale.ROOT));
-        }
-        long days = (parts.group(1) == null ? 0 : 7 * Long.parseLong(parts.group(1))) + (parts.group(2) == null ? 0 : Long.parseLong(parts.group(2)));
-        return Duration.ofDays(days).plus(parts.group(3).isEmpty() ? Duration.ZERO : duration(parts.group(3)));
     }
 
     /** The value of {@code --tenon-compat}, which decides the defaults of other flags. */

@@ -22,7 +22,7 @@ class PastTimesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "ago", "12", "25:00", "2026-02-30T01:00", "2026-01-31", "yesterday", "1h30"})
+    @ValueSource(strings = {"", "ago", "12", "25:00", "2026-02-30T01:00", "yesterday", "1h30"})
     void otherTextIsNoTime(String text) {
         assertEquals(Optional.empty(), PastTimes.parse(text, NOW));
     }

@@ -58,7 +58,7 @@ record GatewayArguments(Map<String, String> flags, List<String> words) {
         }
         if (name.equals("retry-delay")) {
             try {
-                Flags.duration(value);
+                Flags.etcdDuration(value);
             } catch (BadFlagException malformed) {
                 throw new IllegalArgumentException("--retry-delay takes a duration such as 30s, not \"" + value + "\"", malformed);
             }

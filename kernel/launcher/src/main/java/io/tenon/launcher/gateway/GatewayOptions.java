@@ -59,7 +59,7 @@ record GatewayOptions(UrlAddress listen, List<UrlAddress> endpoints, Duration re
         String listen = flags.getOrDefault("listen-addr", "127.0.0.1:23790");
         boolean isDiscovered = !flags.getOrDefault("discovery-srv", "").isEmpty();
         return new GatewayOptions(address("listen-addr", listen.startsWith(":") ? "0.0.0.0" + listen : listen), isDiscovered ? List.of() : endpoints(endpoints),
-                Flags.duration(flags.getOrDefault("retry-delay", "1m")), Map.copyOf(flags));
+                Flags.etcdDuration(flags.getOrDefault("retry-delay", "1m")), Map.copyOf(flags));
     }
 
     private static String notServed(String flag) {
