@@ -1,5 +1,6 @@
 package io.tenon.backup;
 
+import io.tenon.api.disk.DurableFiles;
 import io.tenon.api.maintenance.DatabaseSnapshot;
 import io.tenon.bolt.BoltFile;
 import io.tenon.spi.storage.session.DiskSpace;
@@ -14,7 +15,6 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.MessageDigest;
@@ -103,10 +103,8 @@ final class SnapshotFolder {
             // The storage engine need not keep its old state while the file is read.
             snapshot.close();
             verify(part, sizeBytes);
-            Path file = Files.move(part, folder.resolve(prefix + TIME.format(time) + ENDING), StandardCopyOption.ATOMIC_MOVE);
-            try (FileChannel entries = FileChannel.open(folder)) {
-                entries.force(true);
-            }
+            Path file = folder.resolve(prefix + TIME.format(time) + ENDING);
+            DurableFiles.rename(part, file);
             return new Saved(file, time);
         } finally {
             Files.deleteIfExists(part);

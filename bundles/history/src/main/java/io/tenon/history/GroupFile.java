@@ -1,6 +1,7 @@
 package io.tenon.history;
 
 import com.google.protobuf.ByteString;
+import io.tenon.api.disk.DurableFiles;
 import io.tenon.api.history.DeletedGroup.Request;
 import io.tenon.history.DeletedGroups.Cause;
 import io.tenon.history.DeletedGroups.Group;
@@ -80,7 +81,7 @@ final class GroupFile implements Closeable {
                 written.add(record(group, ActionRevisions::toArray));
             }
             written.sync();
-            RecordFile.rename(unfinished, path);
+            DurableFiles.rename(unfinished, path);
         } catch (IOException failure) {
             written.close();
             throw failure;

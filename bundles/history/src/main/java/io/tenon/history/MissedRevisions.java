@@ -1,10 +1,10 @@
 package io.tenon.history;
 
+import io.tenon.api.disk.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
@@ -76,6 +76,6 @@ final class MissedRevisions {
             }
             file.flush();
         }
-        Files.move(unfinished, path, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
+        DurableFiles.renameUnsynced(unfinished, path);
     }
 }

@@ -1,6 +1,7 @@
 package io.tenon.history;
 
 import com.google.protobuf.ByteString;
+import io.tenon.api.disk.DurableFiles;
 import io.tenon.api.history.KeyRecovery;
 import io.tenon.api.kv.KeyHistory.DeletedKey;
 import io.tenon.api.kv.KeyHistory.Place;
@@ -140,7 +141,7 @@ final class RecycleBin {
         }
         if (removed > 0) {
             publish(all.subList(removed, all.size()));
-            RecordFile.syncFolder(folder);
+            DurableFiles.sync(folder);
         }
     }
 
@@ -162,14 +163,14 @@ final class RecycleBin {
                     mark.add(ByteBuffer.allocate(Long.BYTES).putLong(savedRevision).array());
                     mark.sync();
                 }
-                RecordFile.rename(folder.resolve(UNFINISHED), folder.resolve(PURGED));
+                DurableFiles.rename(folder.resolve(UNFINISHED), folder.resolve(PURGED));
                 purgedRevision = savedRevision;
             }
             purgeParts(unwanted);
         } finally {
             Files.deleteIfExists(folder.resolve(UNFINISHED));
         }
-        RecordFile.syncFolder(folder);
+        DurableFiles.sync(folder);
     }
 
     private void purgeParts(Predicate<DeletedKey> unwanted) throws IOException {
@@ -217,7 +218,7 @@ final class RecycleBin {
             file.flush();
             Files.setLastModifiedTime(unfinished, FileTime.from(part.time));
             file.sync();
-            RecordFile.rename(unfinished, part.path);
+            DurableFiles.rename(unfinished, part.path);
             return Optional.of(new Part(part.path, part.first, part.lastRevision, part.time, file.sizeBytes(), keys));
         }
     }
@@ -279,7 +280,7 @@ final class RecycleBin {
                     Files.delete(folder.resolve(UNFINISHED)); // a crash interrupted the compaction, which had removed some of these values
                     return;
                 }
-                RecordFile.rename(folder.resolve(UNFINISHED), path);
+                DurableFiles.rename(folder.resolve(UNFINISHED), path);
                 oldest = oldest.or(() -> Optional.of(path));
                 List<Part> all = new ArrayList<>(parts);
                 all.removeIf(part -> part.path.equals(path));

@@ -1,12 +1,12 @@
 package io.tenon.history;
 
+import io.tenon.api.disk.DurableFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -96,7 +96,7 @@ final class RevisionTimes implements Closeable {
     private void write(long seconds, long mark) throws IOException {
         if (file.sizeBytes() >= mostFileBytes) {
             file.close();
-            Files.move(path, before, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
+            DurableFiles.renameUnsynced(path, before);
             file = RecordFile.create(path);
         }
         file.add(ByteBuffer.allocate(MARK_BYTES).putLong(seconds).putLong(mark).array());

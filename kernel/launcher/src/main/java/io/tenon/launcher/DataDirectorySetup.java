@@ -1,5 +1,6 @@
 package io.tenon.launcher;
 
+import io.tenon.api.disk.DurableFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -12,7 +13,6 @@ import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Comparator;
 import java.util.stream.Stream;
 
 /** Creates the data directory, and the folder in it that the framework uses. */
@@ -58,7 +58,7 @@ record DataDirectorySetup(Path path) {
                 FileLock lock = channel.tryLock();
                 if (lock != null) {
                     var cache = new FrameworkCache(folder.resolve("felix-" + number), channel);
-                    cache.clear();
+                    DurableFiles.deleteTree(cache.folder());
                     return cache;
                 }
                 channel.close();
@@ -84,21 +84,10 @@ record DataDirectorySetup(Path path) {
     /** The framework's folder; the lock is held until {@link #close}. */
     record FrameworkCache(Path folder, FileChannel lock) implements AutoCloseable {
 
-        private void clear() throws IOException {
-            if (!Files.exists(folder)) {
-                return;
-            }
-            try (Stream<Path> files = Files.walk(folder)) {
-                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(file);
-                }
-            }
-        }
-
         /** Removes the folder and releases the lock. */
         @Override
         public void close() throws IOException {
-            clear();
+            DurableFiles.deleteTree(folder);
             lock.close();
         }
     }

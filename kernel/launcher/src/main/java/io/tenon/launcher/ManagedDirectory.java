@@ -3,13 +3,10 @@ package io.tenon.launcher;
 import io.tenon.api.config.Flags;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.config.PeersChoice;
+import io.tenon.api.disk.DurableFiles;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -24,7 +21,7 @@ record ManagedDirectory(Path path) {
         if (!Files.deleteIfExists(path.resolve(PeersChoice.FORCE_FILE))) {
             return config;
         }
-        sync();
+        DurableFiles.sync(path);
         Map<String, String> flags = new HashMap<>(config.flags());
         flags.put("force-new-cluster", "true");
         return Flags.parse(flags);
@@ -35,27 +32,12 @@ record ManagedDirectory(Path path) {
         Path folder = path.resolve(REMOVED + clusterId);
         try (Stream<Path> entries = Files.list(path)) {
             for (Path earlier : entries.filter(entry -> entry.getFileName().toString().startsWith(REMOVED)).toList()) {
-                delete(earlier);
+                DurableFiles.deleteTree(earlier);
             }
-            Files.move(path.resolve("member"), folder, StandardCopyOption.ATOMIC_MOVE);
-            sync();
+            DurableFiles.rename(path.resolve("member"), folder);
         } catch (IOException failure) {
             throw new IOException("cannot move the data of the removed member to " + folder + ": " + failure, failure);
         }
         return folder;
-    }
-
-    private static void delete(Path folder) throws IOException {
-        try (Stream<Path> files = Files.walk(folder)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
-        }
-    }
-
-    private void sync() throws IOException {
-        try (FileChannel names = FileChannel.open(path, StandardOpenOption.READ)) {
-            names.force(true);
-        }
     }
 }

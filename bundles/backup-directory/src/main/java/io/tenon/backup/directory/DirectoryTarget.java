@@ -1,5 +1,6 @@
 package io.tenon.backup.directory;
 
+import io.tenon.api.disk.DurableFiles;
 import io.tenon.spi.backup.BackupTarget;
 import io.tenon.spi.backup.BackupTarget.StoredObject;
 import io.tenon.spi.storage.session.DiskSpace;
@@ -13,7 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
@@ -68,8 +68,7 @@ final class DirectoryTarget implements BackupTarget {
                 channel.force(true);
             }
             createFolder(file.getParent());
-            Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
-            sync(file.getParent());
+            DurableFiles.rename(part, file);
         } finally {
             Files.deleteIfExists(part);
         }
@@ -86,15 +85,9 @@ final class DirectoryTarget implements BackupTarget {
                     throw new IOException(folder + " is a file, and must be a directory", exists);
                 }
             }
-            sync(folder.getParent());
+            DurableFiles.sync(folder.getParent());
         }
         return folder;
-    }
-
-    private static void sync(Path folder) throws IOException {
-        try (FileChannel entries = FileChannel.open(folder)) {
-            entries.force(true);
-        }
     }
 
     private static void removeLeftovers(Path unfinished) throws IOException {

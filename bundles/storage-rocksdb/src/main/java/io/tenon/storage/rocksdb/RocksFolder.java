@@ -1,16 +1,15 @@
 package io.tenon.storage.rocksdb;
 
 import io.tenon.api.consensus.LogMark;
+import io.tenon.api.disk.DurableFiles;
 import io.tenon.spi.storage.EngineCorruptException;
 import io.tenon.spi.storage.EngineException;
 import io.tenon.spi.storage.EngineOptions;
 import io.tenon.spi.storage.session.DiskSpace;
 import io.tenon.spi.storage.session.StoreErrors;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -62,7 +61,7 @@ final class RocksFolder implements AutoCloseable {
             removeUnfinished();
             RocksStore.open(path, options, settings, RocksStore.Begin.EMPTY).close();
             if (options.sync()) {
-                forceNames();
+                DurableFiles.sync(path);
             }
             durable.write(LogMark.ZERO);
         }
@@ -92,12 +91,6 @@ final class RocksFolder implements AutoCloseable {
     private static boolean mayHaveRows(Path file) throws IOException {
         String name = file.getFileName().toString();
         return name.endsWith(".sst") || name.endsWith(".log") && Files.size(file) > 0 || Files.isDirectory(file);
-    }
-
-    private void forceNames() throws IOException {
-        try (FileChannel names = FileChannel.open(path, StandardOpenOption.READ)) {
-            names.force(true);
-        }
     }
 
     /** @throws EngineCorruptException if durable commits are missing */

@@ -1,12 +1,12 @@
 package io.tenon.launcher.log;
 
 import io.tenon.api.config.LogRotation;
+import io.tenon.api.disk.DurableFiles;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
@@ -133,7 +133,7 @@ final class RotatingFile extends OutputStream {
         }
         Files.setPosixFilePermissions(unfinished, Files.getPosixFilePermissions(full));
         Files.setLastModifiedTime(unfinished, Files.getLastModifiedTime(full));
-        Files.move(unfinished, full.resolveSibling(full.getFileName() + COMPRESSED), StandardCopyOption.ATOMIC_MOVE);
+        DurableFiles.renameUnsynced(unfinished, full.resolveSibling(full.getFileName() + COMPRESSED));
         Files.delete(full);
     }
 

@@ -6,6 +6,7 @@ import io.tenon.api.cluster.Cluster;
 import io.tenon.api.config.Flags;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.consensus.ConsensusStatus;
+import io.tenon.api.disk.DurableFiles;
 import io.tenon.api.loop.LoopHost;
 import io.tenon.api.proposal.Proposals;
 import io.tenon.api.watch.WatcherList;
@@ -242,7 +243,7 @@ final class HostedCluster implements AutoCloseable {
         members.forEach(HostedMember::cutOff);
         for (HostedMember member : members) {
             member.kill();
-            ScratchFolder.delete(member.config().dataDirectory().resolve("member"));
+            DurableFiles.deleteTree(member.config().dataDirectory().resolve("member"));
         }
         repair();
         content = new ClusterContent(settings.users());

@@ -5,6 +5,7 @@ import io.tenon.api.Slot;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.consensus.ConsensusStatus;
 import io.tenon.api.deploy.BundleName;
+import io.tenon.api.disk.DurableFiles;
 import io.tenon.api.loop.ExpiryClock;
 import io.tenon.api.loop.LoopHost;
 import io.tenon.api.status.NodeStatus;
@@ -192,7 +193,7 @@ final class HostedMember {
             // Tools replace System.out and have other state in their classes, so these are not on the class path.
             var connector = new ClassPathConnector(new HashSet<>(jars.stream().filter(jar -> level(jar) <= NodeFramework.NODE_LEVEL).toList()));
             Path cache = around.scratch.resolve("felix-" + number);
-            ScratchFolder.delete(cache);
+            DurableFiles.deleteTree(cache);
             Framework made = NodeFramework.create(config, Map.of("tenon.listener.threads", "1", "gosh.args", "--nointeractive --noshutdown"), cache, connector);
             framework = Optional.of(made);
             running = true;

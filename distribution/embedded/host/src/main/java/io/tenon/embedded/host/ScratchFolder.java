@@ -1,5 +1,6 @@
 package io.tenon.embedded.host;
 
+import io.tenon.api.disk.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -10,8 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Comparator;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,23 +52,12 @@ final class ScratchFolder implements AutoCloseable {
             if (Files.isDirectory(other, LinkOption.NOFOLLOW_LINKS) && Files.getOwner(other).equals(Files.getOwner(path))) {
                 try (FileChannel file = FileChannel.open(other.resolve(LOCK), StandardOpenOption.WRITE)) {
                     if (file.size() > 0 && file.tryLock() != null) {
-                        delete(other);
+                        DurableFiles.deleteTree(other);
                     }
                 }
             }
         } catch (IOException | OverlappingFileLockException | UncheckedIOException removedByAnother) {
             LOG.debug("{} is left alone", other, removedByAnother);
-        }
-    }
-
-    /** Removes a folder with all that is in it, if it exists. Links are not followed. */
-    static void delete(Path folder) throws IOException {
-        if (Files.exists(folder)) {
-            try (Stream<Path> files = Files.walk(folder)) {
-                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.deleteIfExists(file);
-                }
-            }
         }
     }
 
@@ -80,6 +68,6 @@ final class ScratchFolder implements AutoCloseable {
                 lock.truncate(0);
             }
         }
-        delete(path);
+        DurableFiles.deleteTree(path);
     }
 }

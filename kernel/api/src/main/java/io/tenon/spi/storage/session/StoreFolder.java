@@ -1,5 +1,6 @@
 package io.tenon.spi.storage.session;
 
+import io.tenon.api.disk.DurableFiles;
 import io.tenon.spi.storage.EngineCorruptException;
 import io.tenon.spi.storage.EngineException;
 import io.tenon.spi.storage.EngineSession;
@@ -8,7 +9,6 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.stream.Stream;
@@ -98,16 +98,14 @@ public final class StoreFolder implements AutoCloseable {
      * from another folder, the caller also syncs that one.
      */
     public void rename(Path made, Path place) throws IOException {
-        Files.move(made, place, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        DurableFiles.renameUnsynced(made, place);
         sync(place.toAbsolutePath().getParent());
     }
 
     /** Makes a file, or the names in a folder, durable, unless the operator has disabled syncs. */
     public void sync(Path file) throws IOException {
         if (synced) {
-            try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
-                channel.force(true);
-            }
+            DurableFiles.sync(file);
         }
     }
 

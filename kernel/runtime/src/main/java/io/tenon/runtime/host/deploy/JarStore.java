@@ -1,5 +1,6 @@
 package io.tenon.runtime.host.deploy;
 
+import io.tenon.api.disk.DurableFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -71,7 +72,8 @@ final class JarStore {
             in.transferTo(out);
         }
         String name = HexFormat.of().formatHex(digest.digest());
-        Path copy = Files.move(arriving, folder.resolve(name + SUFFIX), StandardCopyOption.REPLACE_EXISTING);
+        Path copy = folder.resolve(name + SUFFIX);
+        DurableFiles.renameUnsynced(arriving, copy);
         return BundleJar.read(copy, name);
     }
 

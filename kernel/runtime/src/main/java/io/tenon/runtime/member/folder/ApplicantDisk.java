@@ -1,14 +1,12 @@
 package io.tenon.runtime.member.folder;
 
 import io.tenon.api.cluster.MemberIds;
+import io.tenon.api.disk.DurableFiles;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
-import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -59,10 +57,8 @@ public final class ApplicantDisk {
     }
 
     private void sync() throws IOException {
-        try (FileChannel file = FileChannel.open(idFile, StandardOpenOption.WRITE)) {
-            file.force(true);
-        }
-        DataDirectory.syncNames(directory.engines());
+        DurableFiles.sync(idFile);
+        DurableFiles.sync(directory.engines());
     }
 
     private static String checksum(String hex) {
@@ -74,7 +70,7 @@ public final class ApplicantDisk {
     /** Removes the id durably. */
     public void forgetMemberId() throws IOException {
         Files.deleteIfExists(idFile);
-        DataDirectory.syncNames(directory.engines());
+        DurableFiles.sync(directory.engines());
     }
 
     /** The cluster of the removed member whose data is kept here; 0 if there is none. */
@@ -96,7 +92,7 @@ public final class ApplicantDisk {
         }
         List<Path> files;
         try (Stream<Path> all = Files.walk(folder.get())) {
-            files = all.skip(1).sorted(Comparator.reverseOrder()).toList();
+            files = all.skip(1).toList();
         }
         long sizeBytes = files.stream().mapToLong(file -> file.toFile().length()).sum();
         if (directory.root().toFile().getUsableSpace() >= MIN_FREE_FACTOR * sizeBytes) {
@@ -104,8 +100,8 @@ public final class ApplicantDisk {
             return;
         }
         LOG.warn("deleting the data of the removed member, because the new data needs its space folder={} bytes={}", folder.get(), sizeBytes);
-        for (Path file : files) {
-            Files.delete(file);
+        for (Path entry : files.stream().filter(file -> file.getParent().equals(folder.get())).toList()) {
+            DurableFiles.deleteTree(entry);
         }
     }
 }

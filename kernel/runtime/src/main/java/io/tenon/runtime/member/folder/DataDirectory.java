@@ -1,13 +1,12 @@
 package io.tenon.runtime.member.folder;
 
 import io.tenon.api.config.NodeConfig;
+import io.tenon.api.disk.DurableFiles;
 import io.tenon.spi.log.LogLocation;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -57,7 +56,7 @@ public record DataDirectory(Path root, Path wal, Path snap, Path engines) {
         }
         closeToOthers();
         for (Path folder : new Path[] {engines, snap, engines.getParent(), root}) {
-            syncNames(folder);
+            DurableFiles.sync(folder);
         }
         syncAbove();
     }
@@ -79,15 +78,9 @@ public record DataDirectory(Path root, Path wal, Path snap, Path engines) {
     private void syncAbove() {
         Path above = root.toAbsolutePath().getParent();
         try {
-            syncNames(above);
+            DurableFiles.sync(above);
         } catch (IOException refused) {
             LOG.info("names in {} are not synced: {}", above, refused.getMessage());
-        }
-    }
-
-    public static void syncNames(Path folder) throws IOException {
-        try (FileChannel names = FileChannel.open(folder, StandardOpenOption.READ)) {
-            names.force(true);
         }
     }
 

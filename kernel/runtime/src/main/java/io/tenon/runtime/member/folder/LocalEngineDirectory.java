@@ -1,5 +1,6 @@
 package io.tenon.runtime.member.folder;
 
+import io.tenon.api.disk.DurableFiles;
 import io.tenon.runtime.member.storage.CheckRecord;
 import io.tenon.runtime.member.storage.EngineDirectory;
 import io.tenon.runtime.member.storage.GradualDeletion;
@@ -11,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -65,8 +65,8 @@ public final class LocalEngineDirectory implements EngineDirectory {
         moved.add(data.engines().resolve(LogFingerprint.FILE));
         for (Path path : moved.stream().filter(Files::exists).toList()) {
             Files.move(path, kept.resolve(path.getFileName()));
-            DataDirectory.syncNames(kept);
-            DataDirectory.syncNames(path.toAbsolutePath().getParent());
+            DurableFiles.sync(kept);
+            DurableFiles.sync(path.toAbsolutePath().getParent());
         }
         return kept;
     }
@@ -98,7 +98,7 @@ public final class LocalEngineDirectory implements EngineDirectory {
     }
 
     private void syncNames() throws IOException {
-        DataDirectory.syncNames(data.engines());
+        DurableFiles.sync(data.engines());
     }
 
     @Override
@@ -110,11 +110,7 @@ public final class LocalEngineDirectory implements EngineDirectory {
 
     @Override
     public void remove(Path folder) throws IOException {
-        try (Stream<Path> inside = Files.walk(folder)) {
-            for (Path path : inside.sorted(Comparator.reverseOrder()).toList()) {
-                GradualDeletion.delete(path);
-            }
-        }
+        DurableFiles.deleteTree(folder, GradualDeletion::delete);
         syncNames();
     }
 

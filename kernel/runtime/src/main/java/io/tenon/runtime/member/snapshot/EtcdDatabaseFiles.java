@@ -1,6 +1,7 @@
 package io.tenon.runtime.member.snapshot;
 
 import io.tenon.api.consensus.LogMark;
+import io.tenon.api.disk.DurableFiles;
 import io.tenon.runtime.member.storage.GradualDeletion;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.export.DatabaseForm;
@@ -13,7 +14,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -171,7 +171,7 @@ public final class EtcdDatabaseFiles {
     public void putReceivedInPlace(long snapshotIndex) throws IOException {
         Optional<Path> received = folder.map(at -> at.resolve(CAME_WITH_SNAPSHOT.formatted(snapshotIndex))).filter(Files::isRegularFile);
         if (received.isPresent()) {
-            Files.move(received.get(), received.get().resolveSibling(LIVE), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            DurableFiles.renameUnsynced(received.get(), received.get().resolveSibling(LIVE));
             LOG.info("installed the database of a received snapshot snapshot-index={}", snapshotIndex);
         }
     }
@@ -188,7 +188,7 @@ public final class EtcdDatabaseFiles {
         // The imported file is renamed last, so the start after a crash still finds it first.
         for (Path file : allInherited(snapshotIndex).toList().reversed()) {
             Path aside = file.resolveSibling(file.getFileName() + ".imported");
-            Files.move(file, aside, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            DurableFiles.renameUnsynced(file, aside);
             LOG.info("etcd's database was imported and renamed; it may be removed file={}", aside);
         }
     }

@@ -3,17 +3,13 @@ package io.tenon.runtime.member.start;
 import io.tenon.api.cluster.Cluster;
 import io.tenon.api.config.DataVersions;
 import io.tenon.api.config.NodeConfig;
+import io.tenon.api.disk.DurableFiles;
 import io.tenon.runtime.member.LifecycleExecutor;
-import io.tenon.runtime.member.folder.DataDirectory;
 import io.tenon.wire.etcdserverpb.DowngradeInfo;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -76,15 +72,6 @@ public final class VersionsFile {
         if (Files.exists(file) && Arrays.equals(Files.readAllBytes(file), text)) {
             return;
         }
-        Path next = file.resolveSibling(file.getFileName() + ".tmp");
-        try (FileChannel channel = FileChannel.open(next, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
-            ByteBuffer rest = ByteBuffer.wrap(text);
-            while (rest.hasRemaining()) {
-                channel.write(rest);
-            }
-            channel.force(true);
-        }
-        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        DataDirectory.syncNames(file.getParent());
+        DurableFiles.replace(file, text);
     }
 }

@@ -1,13 +1,12 @@
 package io.tenon.runtime.member.storage;
 
+import io.tenon.api.disk.DurableFiles;
 import io.tenon.spi.storage.EngineCorruptException;
 import io.tenon.spi.storage.EngineSession;
 import io.tenon.spi.storage.EngineView;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -47,12 +46,12 @@ public final class DamageRecorder {
         if (file.isEmpty()) {
             return;
         }
-        try (FileChannel names = FileChannel.open(file.get().getParent(), StandardOpenOption.READ)) {
+        try {
             try {
                 new CheckRecord(place, 0, wallMillis.getAsLong()).write(file.get());
             } finally {
                 // On a full disk the file stays empty, which is a record, too.
-                names.force(true);
+                DurableFiles.sync(file.get().getParent());
             }
         } catch (IOException failure) {
             LOG.error("cannot write the record of the damage error=\"{}\" hint=\"if {} does not exist, create it as an empty file before the next start, so "

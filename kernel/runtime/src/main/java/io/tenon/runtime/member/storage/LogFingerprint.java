@@ -3,21 +3,17 @@ package io.tenon.runtime.member.storage;
 import com.google.protobuf.ByteString;
 import io.tenon.api.consensus.Entry;
 import io.tenon.api.consensus.LogMark;
+import io.tenon.api.disk.DurableFiles;
 import io.tenon.spi.log.LogIdentity;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
@@ -83,19 +79,8 @@ public record LogFingerprint(LogIdentity identity, LogMark entry, int checksum) 
     public void write(Path directory) throws IOException {
         String body = String.format(Locale.ROOT, "tenon fingerprint 1\nmember=%016x\ncluster=%016x\nterm=%d\nindex=%d\ndata=%08x\n", identity.memberId(),
                 identity.clusterId(), entry.term(), entry.index(), checksum);
-        Path next = directory.resolve(FILE + ".tmp");
-        ByteBuffer bytes = StandardCharsets.ISO_8859_1.encode(body + "crc32c=" + HexFormat.of().toHexDigits(crc(ByteString.copyFromUtf8(body))) + "\n");
-        try (FileChannel file = FileChannel.open(next, Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING),
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
-            while (bytes.hasRemaining()) {
-                file.write(bytes);
-            }
-            file.force(true);
-        }
-        Files.move(next, directory.resolve(FILE), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        try (FileChannel names = FileChannel.open(directory, StandardOpenOption.READ)) {
-            names.force(true);
-        }
+        byte[] bytes = (body + "crc32c=" + HexFormat.of().toHexDigits(crc(ByteString.copyFromUtf8(body))) + "\n").getBytes(StandardCharsets.ISO_8859_1);
+        DurableFiles.replace(directory.resolve(FILE), bytes, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
     }
 
     private static int crc(ByteString data) {

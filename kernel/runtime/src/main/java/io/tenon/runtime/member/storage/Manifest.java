@@ -1,13 +1,10 @@
 package io.tenon.runtime.member.storage;
 
+import io.tenon.api.disk.DurableFiles;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -62,20 +59,9 @@ public record Manifest(String engine, int formatVersion, long generation) {
     public void write(Path directory) throws IOException {
         String body = FIRST_LINE + "\nengine=" + engine + "\nformat=" + formatVersion + "\ngeneration=" + generation + "\n";
         byte[] bytes = (body + "crc32c=" + crc(body) + "\n").getBytes(StandardCharsets.ISO_8859_1);
-        Path next = directory.resolve(FILE + ".tmp");
-        try (FileChannel channel = FileChannel.open(next, StandardOpenOption.CREATE, StandardOpenOption.WRITE,
-                StandardOpenOption.TRUNCATE_EXISTING)) {
-            ByteBuffer rest = ByteBuffer.wrap(bytes);
-            while (rest.hasRemaining()) {
-                channel.write(rest);
-            }
-            channel.force(true);
-        }
+        Path next = DurableFiles.writeReplacement(directory.resolve(FILE), bytes);
         try {
-            Files.move(next, directory.resolve(FILE), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-            try (FileChannel folder = FileChannel.open(directory, StandardOpenOption.READ)) {
-                folder.force(true);
-            }
+            DurableFiles.rename(next, directory.resolve(FILE));
         } catch (IOException failure) {
             throw new ManifestUndecidedException(directory.resolve(FILE), failure);
         }
