@@ -6,6 +6,7 @@ import io.tenon.api.auth.Auth;
 import io.tenon.api.cluster.Cluster;
 import io.tenon.api.comparison.ComparisonResult;
 import io.tenon.api.comparison.MemberComparison;
+import io.tenon.api.config.CorruptionChecks;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.kv.KeyHistory;
 import io.tenon.api.kv.KeyValues;
@@ -41,7 +42,7 @@ public final class ComparisonMonitor implements MemberComparison, MetricSource {
                              @Reference(target = Slot.TARGET) PeerCalls calls, @Reference(target = Slot.TARGET) PeerBook book,
                              @Reference(target = Slot.TARGET) LoopHost host, @Reference LocalMember self, @Reference NodeConfig config) {
         reporter = new ComparisonReporter(config.isOn("tenon-compare-alarm") ? Optional.of(new CorruptAlarm(proposals, config.compat())) : Optional.empty());
-        Duration interval = config.duration("tenon-compare-interval");
+        Duration interval = CorruptionChecks.atLeastMinPeriod(config.duration("tenon-compare-interval"));
         HashRequests hashRequests = new HashRequests(new HashRequests.Services(keys, calls, book), self);
         loop = new ComparisonLoop(new ComparisonLoop.Services(hashRequests, cluster, auth, history, keys::compactionHashes,
                 PeerReading.tenon(bundles.getBundle().getVersion().toString())),

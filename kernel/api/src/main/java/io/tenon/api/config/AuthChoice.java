@@ -15,7 +15,7 @@ public record AuthChoice(String token, Duration tokenTtl, long bcryptCost) {
     /** Reads {@link NodeConfig#flags()}. */
     public static AuthChoice of(Map<String, String> flags) {
         FlagValues values = FlagValues.checked(flags);
-        return new AuthChoice(values.text("auth-token"), GoDuration.atMostLongest(Duration.ofSeconds(values.number("auth-token-ttl"))),
+        return new AuthChoice(values.text("auth-token"), GoDuration.atMostLongest(Duration.ofSeconds(values.numberOrDefault("auth-token-ttl"))),
                 values.number("bcrypt-cost"));
     }
 }

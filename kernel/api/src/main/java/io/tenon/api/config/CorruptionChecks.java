@@ -13,6 +13,7 @@ import java.util.Map;
 public record CorruptionChecks(boolean initial, Duration period, Duration compactionPeriod) {
     private static final String PERIOD = "corrupt-check-time";
     private static final String COMPACTION_PERIOD = "compact-hash-check-time";
+    private static final Duration MIN_PERIOD = Duration.ofMillis(100);
 
     /** Reads {@link NodeConfig#flags()}; the choices are feature gates, too. */
     public static CorruptionChecks of(Map<String, String> flags) {
@@ -25,8 +26,17 @@ public record CorruptionChecks(boolean initial, Duration period, Duration compac
     /** @throws BadFlagException in etcd's words; also when the check is off */
     static void check(FlagValues values) {
         if (!values.duration(COMPACTION_PERIOD).isPositive()) {
-            throw BadFlagException.refused("--" + FlagTable.EXPERIMENTAL + COMPACTION_PERIOD + " must be >0 (set to 0s)");
+            throw BadFlagException.refused("--" + FlagTable.EXPERIMENTAL + COMPACTION_PERIOD + " must be >0 (set to "
+                    + (values.signedDuration(COMPACTION_PERIOD).isZero() ? "0s" : values.text(COMPACTION_PERIOD)) + ")");
         }
+    }
+
+    /** Raises a period of comparisons to 100 ms, so that a member does not compare in a busy loop. Returns zero, which means never, if it is not positive. */
+    public static Duration atLeastMinPeriod(Duration period) {
+        if (!period.isPositive()) {
+            return Duration.ZERO;
+        }
+        return period.compareTo(MIN_PERIOD) < 0 ? MIN_PERIOD : period;
     }
 
     private static boolean isOn(Map<String, String> flags, String name) {
@@ -36,7 +46,7 @@ public record CorruptionChecks(boolean initial, Duration period, Duration compac
     private static Duration duration(Map<String, String> flags, String name) {
         String text = flags.getOrDefault(name, flags.getOrDefault(FlagTable.EXPERIMENTAL + name, "0s"));
         try {
-            return GoDuration.parse(text);
+            return atLeastMinPeriod(GoDuration.parse(text));
         } catch (FlagKind.Malformed checkedAlready) {
             throw new IllegalStateException(name + " is no duration: " + text, checkedAlready);
         }

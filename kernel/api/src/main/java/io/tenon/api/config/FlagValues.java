@@ -118,12 +118,30 @@ final class FlagValues {
         return Math.clamp(number(name), Integer.MIN_VALUE, Integer.MAX_VALUE);
     }
 
+    /** A negative duration counts as zero. etcd accepts negative durations, so they must not end the start. */
     Duration duration(String name) {
-        Duration duration = read(name, GoDuration::parse);
-        if (duration.isNegative()) {
-            throw BadFlagException.refused("--" + name + " must not be negative (set to " + text(name) + ")");
-        }
-        return duration;
+        Duration duration = signedDuration(name);
+        return duration.isNegative() ? Duration.ZERO : duration;
+    }
+
+    Duration signedDuration(String name) {
+        return read(name, GoDuration::parse);
+    }
+
+    /** For a flag whose value 0 means its default, as in etcd. */
+    long numberOrDefault(String name) {
+        long number = number(name);
+        return number == 0 ? defaults().number(name) : number;
+    }
+
+    /** For a flag whose zero and negative values mean its default, as in etcd. */
+    Duration durationOrDefault(String name) {
+        Duration duration = duration(name);
+        return duration.isZero() ? defaults().duration(name) : duration;
+    }
+
+    private FlagValues defaults() {
+        return new FlagValues(table, Map.of());
     }
 
     List<URI> urls(String name) {

@@ -69,13 +69,13 @@ public final class Flags {
         ClientPortChoice.of(all);
         ConsoleChoice.of(all);
         TracingChoice.of(all);
-        requireSnapshotInterval(values.duration("tenon-snapshot-every"));
+        requireSnapshotInterval(values.signedDuration("tenon-snapshot-every"));
         BackupFlagCheck.check(values);
         PeersChoice.of(all);
         String walDirectory = values.text("wal-dir");
         return new NodeConfig(name, path("data-dir", dataDirectory), walDirectory.isEmpty() ? Optional.empty() : Optional.of(path("wal-dir", walDirectory)),
                 urls, bootstrap(values, cluster), timing, limits(values), storage(values), compaction, leases,
-                new WatchOptions(values.duration("watch-progress-notify-interval")), compat, Collections.unmodifiableMap(all));
+                new WatchOptions(values.durationOrDefault("watch-progress-notify-interval")), compat, Collections.unmodifiableMap(all));
     }
 
     /** A number without a unit in a configuration file means nanoseconds, and such snapshots would displace all older ones at once. */
@@ -184,7 +184,7 @@ public final class Flags {
         boolean forClients = values.bool("auto-tls") && values.text("cert-file").isEmpty() && values.text("key-file").isEmpty();
         boolean forPeers = values.bool("peer-auto-tls") && values.text("peer-cert-file").isEmpty() && values.text("peer-key-file").isEmpty();
         if ((forClients || forPeers) && values.number("self-signed-cert-validity") == 0) {
-            throw BadFlagException.refused("selfSignedCertValidity is invalid,it should be greater than 0");
+            throw BadFlagException.refused("selfSignedCertValidity is invalid,it should be greater than 0 (--self-signed-cert-validity)");
         }
     }
 
@@ -209,7 +209,7 @@ public final class Flags {
         int batchLimit = values.count("backend-batch-limit");
         return new Storage(values.text("tenon-storage-engine"),
                 quotaBytes == 0 ? DEFAULT_QUOTA_BYTES : quotaBytes < 0 ? Long.MAX_VALUE : quotaBytes,
-                values.number("snapshot-count"), values.number("snapshot-catchup-entries"),
+                values.numberOrDefault("snapshot-count"), values.numberOrDefault("snapshot-catchup-entries"),
                 batchInterval.isZero() ? DEFAULT_BATCH_INTERVAL : batchInterval, batchLimit <= 0 ? DEFAULT_BATCH_LIMIT : batchLimit,
                 Math.max(0, values.number("tenon-cache-bytes")),
                 !values.bool("unsafe-no-fsync"), values.count("max-snapshots"), values.count("max-wals"));

@@ -91,7 +91,7 @@ class FlagErrorsTest {
 
     @Test
     void certificatesThatAreNeverValid() {
-        String message = "selfSignedCertValidity is invalid,it should be greater than 0";
+        String message = "selfSignedCertValidity is invalid,it should be greater than 0 (--self-signed-cert-validity)";
         assertRefusal(1, message, "auto-tls", "true", "self-signed-cert-validity", "0");
         assertRefusal(1, message, "peer-auto-tls", "true", "self-signed-cert-validity", "0");
         Flags.parse(given("self-signed-cert-validity", "0"));
