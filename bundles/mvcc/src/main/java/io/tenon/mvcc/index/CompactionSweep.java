@@ -19,7 +19,7 @@ final class CompactionSweep {
     private long epoch;
     private Task order;
     private int dropsLeft;
-    private int looksLeft;
+    private long looksLeft;
     private byte[] next;
 
     /** The task of a slice. */
@@ -31,7 +31,7 @@ final class CompactionSweep {
         epoch = writerEpoch;
         order = what;
         dropsLeft = what.most();
-        looksLeft = what.most() * KEYS_PER_REVISION;
+        looksLeft = (long) what.most() * KEYS_PER_REVISION;
         next = null;
         return sweep(root);
     }

@@ -77,6 +77,16 @@ class KeyIndexTest {
     }
 
     @Test
+    void compactionWithTheLargestLimitEndsInOneSlice() {
+        KeyIndex index = new KeyIndex();
+        index.put(bytes("key"), 2, 0, new KeyVersion());
+        index.put(bytes("key"), 3, 0, new KeyVersion());
+        List<Long> dropped = new ArrayList<>();
+        assertTrue(index.compact(NO_BOUND, 3, Integer.MAX_VALUE, (main, sub, tombstone) -> dropped.add(main)).isEmpty());
+        assertEquals(List.of(2L), dropped);
+    }
+
+    @Test
     void emptyIndexHasNothing() {
         IndexView view = new KeyIndex().freeze();
         assertFalse(view.find(bytes("a"), 10, new KeyVersion()));
