@@ -35,6 +35,7 @@ public final class ProposalPipeline {
     static final int MOST_AGAIN_A_TICK = 8_192;
     /** Bytes of a payload in addition to a key and a value. */
     private static final int MOST_PLAIN_BYTES = 64;
+    private static final int MAX_START_ENTRY_BYTES = 4 << 10;
     private static final ParsedSize PARSED = ParsedSize.of(InternalRaftRequest.getDescriptor());
 
     private final RequestCodec codec;
@@ -163,7 +164,7 @@ public final class ProposalPipeline {
         if (stopped) {
             return Optional.of(Refusals.SERVER_STOPPED);
         }
-        if (data.size() > bounds.maxRequestBytes()) {
+        if (data.size() > bounds.maxRequestBytes() && !isNeededForStart(kind, data)) {
             return Optional.of(Refusals.REQUEST_IS_TOO_LARGE);
         }
         boolean noRoom = waitingBytes.get() + heapBytes > bounds.mostWaitingBytes() && !waiting.isEmpty();
@@ -171,6 +172,12 @@ public final class ProposalPipeline {
             return Optional.of(Refusals.TOO_MANY_REQUESTS);
         }
         return check.check(kind, request);
+    }
+
+    /** A member publishes its attributes and the cluster's version with these kinds, so a tiny {@code --max-request-bytes} must not refuse them. */
+    private static boolean isNeededForStart(RequestKind kind, ByteString data) {
+        return data.size() <= MAX_START_ENTRY_BYTES
+                && (kind == RequestKind.V2 || kind == RequestKind.CLUSTER_MEMBER_ATTR_SET || kind == RequestKind.CLUSTER_VERSION_SET);
     }
 
     private void add(PendingRequest pending) {
