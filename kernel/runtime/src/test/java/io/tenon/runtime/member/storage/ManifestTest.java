@@ -4,9 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.tenon.testkit.disk.DiskState;
+import io.tenon.testkit.disk.PowerLossDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,6 +46,23 @@ class ManifestTest {
                 assertTrue(message.contains(file.toString()), message);
             }
         }
+    }
+
+    @Test
+    void failedWriteIsUndecidedIfTheNewManifestMaySurvive() throws IOException {
+        Manifest before = new Manifest("mvstore", 1, 1);
+        List<Boolean> undecided = new ArrayList<>();
+        // The steps: create, write, sync, rename, sync the directory.
+        for (int step = 1; step <= 5; step++) {
+            PowerLossDisk disk = new PowerLossDisk(directory);
+            before.write(disk.root());
+            disk.failStep(step);
+            undecided.add(assertThrows(IOException.class, () -> new Manifest("bolt", 1, 2).write(disk.root())) instanceof ManifestUndecidedException);
+            for (DiskState state : disk.statesNow()) {
+                assertTrue(Manifest.read(state.writeBelow(directory)).orElseThrow().equals(before) || undecided.getLast(), state.toString());
+            }
+        }
+        assertEquals(List.of(false, false, false, true, true), undecided);
     }
 
     @Test
