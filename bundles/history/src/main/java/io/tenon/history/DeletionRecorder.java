@@ -162,6 +162,7 @@ final class DeletionRecorder implements Closeable {
         }
         // In this order: after a crash a piece is rather found twice than never.
         publish();
+        file.sync();
         missed.readBefore(next.map(Place::revision).orElse(now.toRevision + 1));
         return Duration.ofNanos(System.nanoTime() - startNanos);
     }

@@ -107,6 +107,11 @@ final class GroupFile implements Closeable {
         }
     }
 
+    /** Additions are durable on return. */
+    void sync() throws IOException {
+        file.sync();
+    }
+
     /** @param added chooses the revisions of an action that no earlier record of the file has */
     private static byte[] record(Group group, Function<ActionRevisions, long[]> added) throws IOException {
         ByteArrayOutputStream record = new ByteArrayOutputStream();

@@ -9,7 +9,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
 
-/** Revisions whose deletions are still to be read from the rows. They are kept in a file, so that a stop does not lose them. Owned by the recorder's thread. */
+/** Revisions whose deletions are still to be read from the rows. They are kept in a file, so that a crash does not lose them. Owned by the recorder's thread. */
 final class MissedRevisions {
     /** Further spans extend the last one; the deletions between them are then recorded twice. */
     private static final int MOST_SPANS = 1_000;
@@ -64,6 +64,7 @@ final class MissedRevisions {
         write();
     }
 
+    /** The spans are durable on return. The file may come back after its removal, and its deletions are then recorded twice. */
     private void write() throws IOException {
         if (spans.isEmpty()) {
             Files.deleteIfExists(path);
@@ -74,8 +75,8 @@ final class MissedRevisions {
             for (Span span : spans) {
                 file.add(ByteBuffer.allocate(3 * Long.BYTES).putLong(span.from).putLong(span.to).putLong(span.seconds).array());
             }
-            file.flush();
+            file.sync();
         }
-        DurableFiles.renameUnsynced(unfinished, path);
+        DurableFiles.rename(unfinished, path);
     }
 }

@@ -12,6 +12,8 @@ import io.tenon.history.DeletedGroups.Group;
 import io.tenon.spi.history.HistoryKeeper;
 import io.tenon.spi.history.HistoryKeeper.Deletion;
 import io.tenon.spi.history.HistoryKeeper.News;
+import io.tenon.testkit.disk.DiskState;
+import io.tenon.testkit.disk.PowerLossDisk;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -94,6 +96,30 @@ class DeletionRecorderTest {
             }
             assertEquals(List.of("3 UNKNOWN", "1 UNKNOWN"), recorder.groups().stream().map(group -> group.keys() + " " + group.request()).toList());
             assertEquals("/app/c", recorder.groups().getFirst().last().toStringUtf8());
+        }
+    }
+
+    @Test
+    void powerFailureLeavesADeletionMissedOrRecorded() throws IOException {
+        Path states = folder;
+        PowerLossDisk disk = new PowerLossDisk(states);
+        folder = disk.root();
+        history.add(3, 0, "/app/a", 0);
+        try (DeletionRecorder recorder = recorder(bin())) {
+            recorder.record(new News(6, 6, List.of()), 50);
+            disk.syncAll();
+            while (recorder.hasGap()) {
+                recorder.readGap();
+            }
+        }
+        for (DiskState state : disk.statesSoFar()) {
+            folder = state.writeBelow(states);
+            try (DeletionRecorder recorder = recorder(bin())) {
+                while (recorder.hasGap()) {
+                    recorder.readGap();
+                }
+                assertEquals(List.of(3L), recorder.groups().stream().map(group -> group.lastRevision()).distinct().toList(), state.files().keySet().toString());
+            }
         }
     }
 
