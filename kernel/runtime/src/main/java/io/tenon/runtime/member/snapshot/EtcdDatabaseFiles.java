@@ -171,7 +171,7 @@ public final class EtcdDatabaseFiles {
     public void putReceivedInPlace(long snapshotIndex) throws IOException {
         Optional<Path> received = folder.map(at -> at.resolve(CAME_WITH_SNAPSHOT.formatted(snapshotIndex))).filter(Files::isRegularFile);
         if (received.isPresent()) {
-            DurableFiles.renameUnsynced(received.get(), received.get().resolveSibling(LIVE));
+            DurableFiles.rename(received.get(), received.get().resolveSibling(LIVE));
             LOG.info("installed the database of a received snapshot snapshot-index={}", snapshotIndex);
         }
     }
@@ -188,7 +188,7 @@ public final class EtcdDatabaseFiles {
         // The imported file is renamed last, so the start after a crash still finds it first.
         for (Path file : allInherited(snapshotIndex).toList().reversed()) {
             Path aside = file.resolveSibling(file.getFileName() + ".imported");
-            DurableFiles.renameUnsynced(file, aside);
+            DurableFiles.rename(file, aside);
             LOG.info("etcd's database was imported and renamed; it may be removed file={}", aside);
         }
     }
