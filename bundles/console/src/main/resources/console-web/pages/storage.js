@@ -37,7 +37,7 @@ export default class StoragePage extends Page {
     return html`<form class="stack" @submit=${submitted(check)}>
       <div class="bar">
         <label>To <select name="engine">${others.map(other => html`<option>${other}</option>`)}</select></label>
-        <label>MiB per second <input name="rate" type="number" min="1" max="9999" value=${DEFAULT_MIB_PER_SECOND} required></label>
+        <label>Per second <input name="rate" size="10" value="${DEFAULT_MIB_PER_SECOND} MiB" required></label>
       </div>
       <label class="check"><input name="handOver" type="checkbox" value="true"> Transfer leadership first</label>
       <div class="bar"><button class="primary" ?disabled=${this.busy}>Dry run</button></div>

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.api.maintenance.DatabaseSnapshot;
+import io.tenon.api.text.Times;
+import io.tenon.backup.archive.Recovery;
 import io.tenon.bolt.BoltSource;
 import io.tenon.bolt.BoltWriter;
 import java.io.ByteArrayOutputStream;
@@ -14,8 +16,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,6 +65,15 @@ class SnapshotFolderTest {
     private List<String> names() throws IOException {
         try (Stream<Path> files = Files.list(path)) {
             return files.map(file -> file.getFileName().toString()).sorted().toList();
+        }
+    }
+
+    @Test
+    void timeInTheNameAndInMessagesIsValidInput() throws IOException {
+        folder("m").save(database(), NOON);
+        String inName = names().getFirst().replaceAll("^m-|\\.db$", "");
+        for (String text : List.of(inName, Recovery.text(NOON))) {
+            assertEquals(Optional.of(NOON), Times.parse(text, Instant.EPOCH.atZone(ZoneOffset.ofHours(5))), text);
         }
     }
 

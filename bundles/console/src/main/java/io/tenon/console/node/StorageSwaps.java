@@ -6,6 +6,7 @@ import io.tenon.api.swap.SwapPhase;
 import io.tenon.api.swap.SwapPlan;
 import io.tenon.api.swap.SwapProgress;
 import io.tenon.api.swap.SwapRefusedException;
+import io.tenon.api.text.Sizes;
 import io.tenon.console.http.ApiException;
 import io.tenon.console.http.Exchange;
 import java.time.Duration;
@@ -51,10 +52,12 @@ public record StorageSwaps(EngineSwaps swaps) {
     }
 
     private static SwapPlan plan(Exchange exchange) {
-        long mib = exchange.number("rate", SwapPlan.DEFAULT_BYTES_PER_SECOND / MIB);
-        if (mib == 0) {
-            throw ApiException.badRequest("a swap copies at least one byte a second, not 0");
+        String text = exchange.text("rate");
+        long rate = text.isEmpty() ? SwapPlan.DEFAULT_BYTES_PER_SECOND
+                : Sizes.parseRate(text).orElseThrow(() -> ApiException.badRequest("rate must be a number of MiB, or a size such as 1GiB"));
+        if (rate < MIB) {
+            throw ApiException.badRequest("a swap copies at least 1 MiB a second");
         }
-        return new SwapPlan(exchange.text("engine"), Math.min(mib, MOST_MIB) * MIB, exchange.text("handOver").equals("true"));
+        return new SwapPlan(exchange.text("engine"), Math.min(rate, MOST_MIB * MIB), exchange.text("handOver").equals("true"));
     }
 }

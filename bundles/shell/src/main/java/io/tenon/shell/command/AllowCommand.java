@@ -1,15 +1,13 @@
 package io.tenon.shell.command;
 
 import io.tenon.api.kv.DeleteLimit;
+import io.tenon.api.text.Durations;
 import io.tenon.shell.text.AmountFormat;
 import io.tenon.shell.text.Cell;
 import io.tenon.shell.text.Report;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -28,12 +26,8 @@ public final class AllowCommand extends Command {
             + "or put the bundle delete-limit into the folder deploy.";
     private static final Help HELP = new Help("the limit on deletes; suspends it for a while", List.of(
             "allow                 how many keys a request may delete at this member, and which prefixes are protected",
-            "allow deletes TIME    suspends both for this time, such as 30s, 5m or 1h; at most 24h",
+            "allow deletes TIME    suspends both for this time, such as 30s, 5m or 1h30m; at most 24h",
             "allow deletes off     ends a suspension at once"), "allow");
-    /** Numbers of more digits are beyond {@link DeleteLimit#LONGEST} in any unit. */
-    private static final Pattern TIME = Pattern.compile("([0-9]{1,6})(s|m|min|h)");
-    private static final Map<String, Duration> UNITS = Map.of("s", Duration.ofSeconds(1), "m", Duration.ofMinutes(1), "min", Duration.ofMinutes(1),
-            "h", Duration.ofHours(1));
 
     private volatile Optional<DeleteLimit> limit = Optional.empty();
 
@@ -69,8 +63,7 @@ public final class AllowCommand extends Command {
             if (!what.get().equals(DELETES)) {
                 throw arguments.complaint("does not know " + what.get());
             }
-            // "5 min" is two words.
-            time = Optional.of(time(arguments, arguments.next().orElse("") + arguments.next().orElse("")));
+            time = Optional.of(time(arguments, arguments.phrase()));
         }
         arguments.end();
         Optional<DeleteLimit> now = limit;
@@ -88,11 +81,8 @@ public final class AllowCommand extends Command {
         if (word.equals(NO_LONGER)) {
             return Duration.ZERO;
         }
-        Matcher time = TIME.matcher(word);
-        if (!time.matches()) {
-            throw arguments.complaint("deletes for how long? Such as 5m");
-        }
-        Duration duration = UNITS.get(time.group(2)).multipliedBy(Long.parseLong(time.group(1)));
+        Duration duration = Durations.parse(word).filter(time -> !time.isNegative())
+                .orElseThrow(() -> arguments.complaint("deletes for how long? Such as 5m"));
         if (duration.compareTo(DeleteLimit.LONGEST) > 0) {
             throw arguments.complaint("deletes can be allowed for at most " + DeleteLimit.LONGEST.toHours() + "h");
         }

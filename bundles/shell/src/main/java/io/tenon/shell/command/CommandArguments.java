@@ -1,16 +1,22 @@
 package io.tenon.shell.command;
 
+import io.tenon.api.text.Durations;
+import io.tenon.api.text.Sizes;
 import io.tenon.shell.text.Report;
 import java.io.PrintStream;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.StringJoiner;
+import java.util.function.Predicate;
 
 /** The words after a command's name. Each method removes the words that it finds; {@link #end} refuses the rest. Used by one thread. */
 public final class CommandArguments {
     private static final long MIB = 1L << 20;
     private static final long MOST_MIB = 1L << 30;
+    private static final int MAX_PHRASE_WORDS = 12;
 
     private final String command;
     private final List<String> left;
@@ -70,17 +76,59 @@ public final class CommandArguments {
     }
 
     /**
-     * The option {@code --rate}, which is in MiB per second, as bytes.
+     * The option {@code --rate}, in bytes per second.
      *
      * @param disk  what a disk does, for the complaint about too many
      * @param usual without the option
      */
     long bytesPerSecond(String disk, long usual) {
-        OptionalLong rate = number("--rate");
-        if (rate.orElse(1) > MOST_MIB) {
-            throw complaint("no disk " + disk + " " + rate.getAsLong() + " MiB in a second");
+        Optional<String> word = option("--rate");
+        if (word.isEmpty()) {
+            return usual;
         }
-        return rate.isPresent() ? rate.getAsLong() * MIB : usual;
+        long rate = Sizes.parseRate(word.get()).orElseThrow(() -> complaint("--rate takes a number of MiB, or a size such as 1GiB, not " + word.get()));
+        if (rate < MIB) {
+            throw complaint("--rate takes at least 1 MiB, not " + word.get());
+        }
+        if (rate > MOST_MIB * MIB) {
+            throw complaint("no disk " + disk + " " + rate / MIB + " MiB in a second");
+        }
+        return rate;
+    }
+
+    /** Like {@link #option}, for a duration of at least a second. A number without a unit counts seconds. */
+    Optional<Duration> duration(String name) {
+        return option(name).map(word -> Durations.parse(word).or(() -> Durations.parse(word + "s").filter(_ -> word.matches("\\+?[0-9.]+")))
+                .filter(duration -> duration.toSeconds() >= 1)
+                .orElseThrow(() -> complaint(name + " takes a duration of at least 1s, such as 90s or 2m, not " + word)));
+    }
+
+    /**
+     * Like {@link #option}, for a value that may be several words, such as {@code 10 minutes ago}. Takes the longest run of words that is valid,
+     * or else one word.
+     *
+     * @param wordsToLeave how many words the command still needs after this option
+     */
+    Optional<String> phraseOption(String name, Predicate<String> isValid, int wordsToLeave) {
+        int at = left.indexOf(name);
+        int maxWords = Math.min(MAX_PHRASE_WORDS, Math.min(left.size() - at - 1, left.size() - 1 - wordsToLeave));
+        for (int words = maxWords; at >= 0 && words > 1; words--) {
+            String phrase = String.join(" ", left.subList(at + 1, at + 1 + words));
+            if (isValid.test(phrase)) {
+                left.subList(at, at + 1 + words).clear();
+                return Optional.of(phrase);
+            }
+        }
+        return option(name);
+    }
+
+    /** Removes the words up to the next option, and returns them joined by spaces. */
+    String phrase() {
+        var words = new StringJoiner(" ");
+        for (Optional<String> word = next(); word.isPresent(); word = next()) {
+            words.add(word.get());
+        }
+        return words.toString();
     }
 
     /** Removes and returns the next word, unless it is an option. */

@@ -4,8 +4,8 @@ import com.google.protobuf.ByteString;
 import io.tenon.api.Slot;
 import io.tenon.api.history.KeyPattern;
 import io.tenon.api.history.KeyRecovery;
-import io.tenon.api.history.PastTimes;
 import io.tenon.api.history.RestoreRequest;
+import io.tenon.api.text.Times;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -32,7 +32,7 @@ public final class RestoreCommand extends Command {
     private static final Help HELP = new Help("restores the keys with a prefix from a past time or a backup", RestoreRun.usage(
             "restore PREFIX --at TIME              what would change; deleted keys come back, later values are replaced, new keys stay",
             "restore PREFIX --at TIME --yes        does it",
-            "    TIME         " + PastTimes.EXAMPLES + "; in the node's time zone",
+            "    TIME         " + Times.EXAMPLES + "; in the node's time zone",
             "                 a time before the last compaction is read from the continuous backup, if this member has one",
             "    --revision N in the place of --at",
             "restore PREFIX --from FILE [--into PREFIX2] [--yes]   copies keys of a snapshot; keys that exist are not changed",
@@ -56,11 +56,13 @@ public final class RestoreCommand extends Command {
     @Override
     protected String run(CommandArguments arguments) throws InterruptedException {
         RestoreRun restore = new RestoreRun(arguments);
-        Optional<String> time = arguments.option(AT);
         OptionalLong revision = arguments.number(REVISION);
         Optional<String> file = arguments.option(FROM);
         Optional<ByteString> into = arguments.option(INTO).map(KeyPattern::key);
-        String prefix = arguments.option(NAMESPACE).map(RestoreCommand::namespacePattern).or(arguments::next)
+        Optional<String> namespacePrefix = arguments.option(NAMESPACE).map(RestoreCommand::namespacePattern);
+        ZonedDateTime now = ZonedDateTime.now(ZoneId.systemDefault()).truncatedTo(ChronoUnit.SECONDS);
+        Optional<String> time = arguments.phraseOption(AT, phrase -> Times.parse(phrase, now).isPresent(), namespacePrefix.isPresent() ? 0 : 1);
+        String prefix = namespacePrefix.or(arguments::next)
                 .orElseThrow(() -> arguments.complaint("needs a prefix, such as /app/, or " + NAMESPACE + " NAME"));
         arguments.end();
         Optional<String> namespace = Optional.of(NAMESPACE_PATTERN.matcher(prefix)).filter(Matcher::matches).map(found -> found.group(1));
@@ -80,7 +82,6 @@ public final class RestoreCommand extends Command {
             return restore.run(recovery, new RestoreRequest.PastRevision(keys, revision.getAsLong()), namespace,
                     command + " " + REVISION + " " + revision.getAsLong());
         }
-        ZonedDateTime now = ZonedDateTime.now(ZoneId.systemDefault()).truncatedTo(ChronoUnit.SECONDS);
         Instant at = time(arguments, time.get(), now);
         // The same time again when the next command is typed, also in the hour that comes twice when summer time ends.
         return restore.run(recovery, new RestoreRequest.PastTime(keys, at), namespace, command + " " + AT + " " + at);
@@ -88,6 +89,6 @@ public final class RestoreCommand extends Command {
 
     /** A time of day is the last one that is past. */
     static Instant time(CommandArguments arguments, String word, ZonedDateTime now) {
-        return PastTimes.parse(word, now).orElseThrow(() -> arguments.complaint("does not know the time " + word + "; a time is " + PastTimes.EXAMPLES));
+        return Times.parse(word, now).orElseThrow(() -> arguments.complaint("does not know the time " + word + "; a time is " + Times.EXAMPLES));
     }
 }

@@ -66,7 +66,7 @@ final class RestoreRun implements RestoreListener {
         selection = KeySelection.of(repeatedOptions(ONLY), repeatedOptions(EXCEPT), repeatedOptions(KEY));
         leaseless = repeatedFlag(WITHOUT_LEASE) ? Leaseless.RESTORE_WITHOUT_LEASE : Leaseless.LEAVE_OUT;
         handling = repeatedFlag(RAW) ? Handling.RAW : Handling.INTERPRETED;
-        long seconds = Math.min(arguments.number(WAIT).orElse(USUAL_WATCH_SECONDS), MAX_WATCH_SECONDS);
+        long seconds = Math.min(arguments.duration(WAIT).map(Duration::toSeconds).orElse(USUAL_WATCH_SECONDS), MAX_WATCH_SECONDS);
         watch = Duration.ofSeconds(arguments.flag(NO_WAIT) ? 0 : seconds);
         OptionalLong limit = arguments.number(LIMIT);
         OptionalLong number = arguments.number(PAGE);
@@ -96,7 +96,7 @@ final class RestoreRun implements RestoreListener {
                 "  --only WORD        restores only a prefix or a kind of Kubernetes, such as Secret; --except WORD leaves one out",
                 "  --key KEY          restores only this key. These three options may be repeated",
                 "  --without-lease    also keys whose lease has ended, without it",
-                "  --wait SECONDS     watches restored Kubernetes objects so long, not " + USUAL_WATCH_SECONDS + " s; --no-wait does not watch",
+                "  --wait DURATION    watches restored Kubernetes objects so long, not " + USUAL_WATCH_SECONDS + " s; --no-wait does not watch",
                 "  --raw              writes the last values of Kubernetes objects unchanged and unchecked",
                 "If it is interrupted, the same command continues.")).toList();
     }

@@ -43,11 +43,11 @@ public final class StorageCommand extends Command {
             "storage swap ENGINE [OPTION...]  swaps the engine while the node serves",
             "    --dry-run     only checks whether the swap could begin, and what it needs",
             "    --wait        shows progress and returns when it is over; Ctrl-C ends the waiting, not the swap",
-            "    --rate MIB    most MiB of rows copied in a second (default 32)",
+            "    --rate SIZE   most rows copied in a second, in MiB or with a unit (default 32)",
             "    --hand-over   first transfers leadership to another member",
             "storage cancel                   cancels a swap; the old engine stays",
-            "storage verify [--rate MIB]      reads every row while the node serves; checks checksums, digests and the index",
-            "    --rate MIB    most MiB of rows read in a second (default 64); Ctrl-C ends it"),
+            "storage verify [--rate SIZE]     reads every row while the node serves; checks checksums, digests and the index",
+            "    --rate SIZE   most rows read in a second, in MiB or with a unit (default 64); Ctrl-C ends it"),
             "storage swap rocksdb --dry-run");
     private static final ByteString EVERYTHING = ByteString.copyFrom(new byte[1]);
 

@@ -49,6 +49,10 @@ class AllowCommandTest {
         command.bindLimit(limit);
         run("deletes", "5", "min");
         assertEquals(Duration.ofMinutes(5), limit.allowed);
+        run("deletes", "1h30m");
+        assertEquals(Duration.ofMinutes(90), limit.allowed);
+        run("deletes", "1", "hour", "5", "minutes");
+        assertEquals(Duration.ofMinutes(65), limit.allowed);
         run("deletes", "24h");
         assertEquals(Duration.ofHours(24), limit.allowed);
         run("deletes", "off");

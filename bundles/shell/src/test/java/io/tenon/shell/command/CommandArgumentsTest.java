@@ -1,5 +1,6 @@
 package io.tenon.shell.command;
 
+import java.time.Duration;
 import java.util.List;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -9,6 +10,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class CommandArgumentsTest {
     private static CommandArguments arguments(String... words) {
@@ -31,6 +35,37 @@ class CommandArgumentsTest {
         assertEquals(Optional.of("rocksdb"), commandArguments.next());
         assertEquals(Optional.empty(), commandArguments.next());
         commandArguments.end();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"8, 8388608", "1GiB, 1073741824", "12.5 MiB/s, 13107200"})
+    void rateIsInMibOrHasAUnit(String word, long expected) {
+        assertEquals(expected, arguments("--rate", word).bytesPerSecond("takes", 1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0", "-1", "1KiB", "fast", "8EiB"})
+    void unusableRateIsRefused(String word) {
+        assertThrows(CommandArguments.UsageException.class, () -> arguments("--rate", word).bytesPerSecond("takes", 1));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"90, PT90S", "2m, PT2M", "1m30s, PT90S"})
+    void durationIsInSecondsOrHasAUnit(String word, Duration expected) {
+        assertEquals(Optional.of(expected), arguments("--wait", word).duration("--wait"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0", "-1", "10ms", "1h30", "soon"})
+    void unusableDurationIsRefused(String word) {
+        assertThrows(CommandArguments.UsageException.class, () -> arguments("--wait", word).duration("--wait"));
+    }
+
+    @Test
+    void phraseTakesAllWordsIfNoneIsNeededLater() {
+        CommandArguments arguments = arguments("--at", "10", "minutes", "ago");
+        assertEquals(Optional.of("10 minutes ago"), arguments.phraseOption("--at", _ -> true, 0));
+        arguments.end();
     }
 
     @Test

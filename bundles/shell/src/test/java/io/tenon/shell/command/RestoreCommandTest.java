@@ -8,6 +8,8 @@ import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RestoreCommandTest {
     private static final ZonedDateTime NOW = ZonedDateTime.of(2026, 3, 1, 3, 10, 0, 0, ZoneId.of("Europe/Berlin"));
@@ -31,6 +33,23 @@ class RestoreCommandTest {
         for (String word : List.of("soon", "", "25:00", "2026-02-30T00:00")) {
             assertThrows(IllegalArgumentException.class, () -> time(word), word);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/app/ --at 2026-01-31 02:55:30 UTC", "--at 2026-01-31 02:55:30Z /app/", "--at 2026-01-31T03:55:30 +0100 /app/"})
+    void timeOfSeveralWordsNeedsNoQuotes(String line) throws InterruptedException {
+        String answer = run(line);
+        assertTrue(answer.endsWith(" restore /app/ --at 2026-01-31T02:55:30Z --yes"), answer);
+    }
+
+    @Test
+    void prefixThatCouldContinueTheTimeStaysThePrefix() throws InterruptedException {
+        String answer = run("--at 10m 5s");
+        assertTrue(answer.contains(" restore 5s --at "), answer);
+    }
+
+    private static String run(String line) throws InterruptedException {
+        return new RestoreCommand(new FixedRecovery(List.of())).run(new CommandArguments("restore", List.of(line.split(" ")), System.out));
     }
 
     /** In the hour after summer time ends, a local time would be one of two. */

@@ -1,7 +1,7 @@
 package io.tenon.offline.recovery;
 
 import com.google.protobuf.ByteString;
-import io.tenon.api.history.PastTimes;
+import io.tenon.api.text.Times;
 import io.tenon.backup.archive.BackupFile;
 import io.tenon.backup.archive.Catalog;
 import io.tenon.backup.archive.Progress;
@@ -64,7 +64,7 @@ public final class RecoveryCommands {
         @Option(names = {"-o", "--output"}, required = true, paramLabel = "FILE", description = "The snapshot to write; it must not exist.")
         private Path output;
 
-        @Option(names = "--at", paramLabel = "TIME", description = "The time to recover: " + PastTimes.EXAMPLES
+        @Option(names = "--at", paramLabel = "TIME", description = "The time to recover: " + Times.EXAMPLES
                 + ". Without an offset it is local time (default: the newest state).")
         private Optional<String> time = Optional.empty();
 
@@ -82,8 +82,8 @@ public final class RecoveryCommands {
                 return revision.<RecoveryPoint>map(RecoveryPoint.Revision::new).orElseGet(RecoveryPoint.Newest::new);
             }
             ZonedDateTime now = ZonedDateTime.now(ZoneId.systemDefault());
-            Instant at = PastTimes.parse(time.get(), now)
-                    .orElseThrow(() -> CommandException.badArguments("--at does not know the time " + time.get() + "; a time is " + PastTimes.EXAMPLES));
+            Instant at = Times.parse(time.get(), now)
+                    .orElseThrow(() -> CommandException.badArguments("--at does not know the time " + time.get() + "; a time is " + Times.EXAMPLES));
             // A wrong time zone would otherwise recover the accident, too.
             if (at.isAfter(now.toInstant())) {
                 throw CommandException.badArguments("--at " + Recovery.text(at) + " is in the future; it is now " + Recovery.text(now.toInstant()));

@@ -2,6 +2,7 @@ package io.tenon.offline.snapshot;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.tenon.api.text.Sizes;
 import io.tenon.offline.command.OutputFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -21,6 +22,14 @@ class OutputFormatTest {
                 +----------+----------+------------+------------+
                 | 5c86d468 |       43 |         54 |      25 kB |
                 +----------+----------+------------+------------+""", OutputFormat.TABLE.text(FIGURES));
+    }
+
+    @Test
+    void printedSizeIsReadWithinItsRounding() {
+        for (long bytes = Long.MAX_VALUE; bytes > 0; bytes /= 3) {
+            String text = OutputFormat.SizeFormat.text(bytes);
+            assertEquals((double) bytes, (double) Sizes.parse(text).orElseThrow(), bytes * 0.05, text);
+        }
     }
 
     @Test

@@ -27,6 +27,11 @@ public final class Sizes {
         return parse(text, 1);
     }
 
+    /** Reads bytes per second: a size that may end in {@code /s}. A number without a unit counts MiB. */
+    public static OptionalLong parseRate(String text) {
+        return parse(text.strip().replaceFirst("(?i)/s$", ""), 1L << 20);
+    }
+
     /**
      * As {@link #parse(String)}, for an option whose plain number counts a larger unit, such as MiB.
      *

@@ -38,6 +38,13 @@ class TimesTest {
         assertEquals(Optional.of(expected), Times.parse(text, NOW));
     }
 
+    /** The forms of {@code slow}, {@code compare}, {@code backups} and the console. */
+    @ParameterizedTest
+    @CsvSource({"11:58:07.250, 2026-03-29T09:58:07.250Z", "2026-03-27 08:15, 2026-03-27T07:15:00Z", "2026-03-27 08:15:09, 2026-03-27T07:15:09Z"})
+    void printedLocalTimeIsRead(String text, Instant expected) {
+        assertEquals(Optional.of(expected), Times.parse(text, NOW));
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"0", "1769828130", "-10m", "+10m", "1d-2d", "2026-02-30", "02-30 01:00", "03-28", "20261331T025530Z", "10:00+25", "now ago"})
     void otherTextIsNoTime(String text) {

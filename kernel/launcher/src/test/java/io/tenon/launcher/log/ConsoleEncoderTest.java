@@ -6,9 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.LoggingEvent;
+import io.tenon.api.text.Times;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class ConsoleEncoderTest {
@@ -28,6 +31,13 @@ class ConsoleEncoderTest {
     void lineHasTimeLevelMessageAndFields() {
         assertEquals("2026-01-02 03:04:05.678Z WARN  slow disk took-ms=120 path=\"/a b\" none=\"\"\n",
                 text(false, event(Level.WARN, "slow disk took-ms=120 path=\"/a b\" none=\"\"", null)));
+    }
+
+    @Test
+    void printedTimeIsValidInput() {
+        String line = text(false, event(Level.INFO, "up", null));
+        assertEquals(Optional.of(Instant.parse("2026-01-02T03:04:05.678Z")),
+                Times.parse(line.substring(0, line.indexOf("INFO")), Instant.EPOCH.atZone(ZoneOffset.ofHours(5))));
     }
 
     @Test

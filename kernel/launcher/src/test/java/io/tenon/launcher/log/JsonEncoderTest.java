@@ -9,9 +9,12 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.tenon.api.text.Times;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.slf4j.event.KeyValuePair;
 import org.slf4j.helpers.BasicMarkerFactory;
@@ -27,6 +30,13 @@ class JsonEncoderTest {
         event.setCallerData(new StackTraceElement[] {new StackTraceElement("io.tenon.wal.Segment", "open", "Segment.java", 120)});
         assertEquals("{\"level\":\"info\",\"ts\":\"2026-01-02T03:04:05.123456Z\",\"logger\":\"io.tenon.x\",\"caller\":\"wal/Segment.java:120\","
                 + "\"msg\":\"ready to serve client requests\"}\n", text(event));
+    }
+
+    @Test
+    void printedTimeIsValidInput() {
+        var event = event(Level.INFO, "x");
+        event.setInstant(Instant.parse("2026-01-02T03:04:05.123456Z"));
+        assertEquals(Optional.of(event.getInstant()), Times.parse(json(event).get("ts").getAsString(), Instant.EPOCH.atZone(ZoneOffset.ofHours(5))));
     }
 
     @Test
