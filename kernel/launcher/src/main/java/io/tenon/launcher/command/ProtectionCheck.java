@@ -52,7 +52,7 @@ final class ProtectionCheck {
         var notices = new ArrayList<LogLine>();
         var names = new ProtectionFlags();
         for (IgnoredSetting setting : ignored) {
-            Optional<String> meant = names.meantBy(setting.name()).filter(flag -> ProtectionFlags.asks(flag, setting.value()));
+            Optional<String> meant = names.askedBy(setting.name(), setting.value());
             if (meant.filter(OF_USERS::contains).isPresent()) {
                 if (flags.putIfAbsent(ProtectionFlags.REQUIRE_AUTH, "true") == null) {
                     notices.add(new LogLine(Severity.WARN, "a setting asks for authentication and sets no password; it turns on --"

@@ -36,8 +36,8 @@ final class ProtectionFlags {
             Map.entry("crl-file", "client-crl-file"), Map.entry("allowed-hostname", "client-cert-allowed-hostname"),
             Map.entry("allowed-cn", "peer-cert-allowed-cn"), Map.entry("peer-allowed-cn", "peer-cert-allowed-cn"),
             Map.entry("peer-allowed-hostname", "peer-cert-allowed-hostname"), Map.entry("backup-key-file", "tenon-backup-key-file"));
-    /** Variables of clients that resemble a flag, and may be in the same file. */
-    private static final Set<String> OF_CLIENTS = Set.of("client-ca-file", "client-cert-path", "peer-cert-path");
+    /** Variables of clients that resemble a flag with a path, and may be in the same file. */
+    private static final Set<String> OF_CLIENTS = Set.of("client-ca-file");
     /** A name of fewer letters may have one wrong letter, and a longer one two. */
     private static final int MIN_LETTERS_FOR_TWO_ERRORS = 12;
 
@@ -55,7 +55,7 @@ final class ProtectionFlags {
     }
 
     /** The protecting flag, or {@link #ALLOW_NONE}, that a name is or resembles. */
-    Optional<String> meantBy(String name) {
+    private Optional<String> meantBy(String name) {
         String letters = letters(name);
         int tooMany = letters.length() < MIN_LETTERS_FOR_TWO_ERRORS ? 2 : 3;
         return flags.keySet().stream().filter(known -> EditDistance.between(letters, known, tooMany) < tooMany)
@@ -67,14 +67,35 @@ final class ProtectionFlags {
                 && FlagTable.find(name).filter(flag -> flag.group() == Flag.Group.SECURITY && flag.standing() == Flag.Standing.SERVED).isPresent();
     }
 
+    /**
+     * The protecting flag, or {@link #ALLOW_NONE}, that a setting asks for. A name that only resembles a boolean flag needs a value that reads as a boolean:
+     * with a path or an address, it is a setting of another program.
+     */
+    Optional<String> askedBy(String name, String value) {
+        boolean exact = flags.containsKey(letters(name));
+        return meantBy(name).filter(flag -> asks(flag, value)).filter(flag -> exact || !isBoolean(flag) || truth(value).matches("true|t|1|false|f|0"));
+    }
+
+    private static boolean isBoolean(String name) {
+        return name.equals(ALLOW_NONE) || FlagTable.find(name).orElseThrow().kind() == FlagKind.BOOL;
+    }
+
+    /** Docker leaves the quotes of an --env-file in the value. */
+    private static String unquoted(String value) {
+        return value.strip().replaceFirst("^([\"'])(.*)\\1$", "$2");
+    }
+
+    private static String truth(String value) {
+        return FlagKind.BOOL.normalized(unquoted(value)).toLowerCase(Locale.ROOT);
+    }
+
     /** True if this value of the flag asks for more than its default gives. */
     static boolean asks(String name, String value) {
-        // Docker leaves the quotes of an --env-file in the value.
-        String text = value.strip().replaceFirst("^([\"'])(.*)\\1$", "$2");
+        String text = unquoted(value);
         if (text.isEmpty()) {
             return false;
         }
-        String truth = FlagKind.BOOL.normalized(text).toLowerCase(Locale.ROOT);
+        String truth = truth(value);
         if (name.equals(ALLOW_NONE)) {
             return !truth.matches("true|t|1");
         }

@@ -84,6 +84,49 @@ class ProtectionCheckTest {
         assertTrue(error.startsWith("the " + origin) && error.contains("--" + flag + " ") && error.contains(FileKey.of(flag).toString()), error);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"ETCD_CLIENT_PATH=/a", "ETCD_PEER_CLIENT_CERT_PATH=/a", "ETCD_PEER_CLIENT_PATH=/a", "ETCD_CERT_AUTHS=/a", "ETCD_AUTH_TLS=/a",
+        "ETCD_CLIENT_OAUTH=https://login.test", "ETCD_ENABLE_OAUTH=github", "ETCD_ALLOW_NONE_AUTHENTICATIONS=some", "file peer-client-cert-path: /a"})
+    void nameLikeABooleanFlagWithOtherValueStarts(String settings) throws IOException {
+        harmlessSettingsStart(settings);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ETCD_CLIENT_CERT_AUHT=1", "ETCD_CLIENT_CERT_AUHT='Yes'", "ETCD_CLIENT_AUTH=required", "ETCD_CLIENT_CERT_AUTH=ture file name: a"})
+    void trueValueOrExactNameEndsTheStart(String settings) throws IOException {
+        assertTrue(refusal(settings).contains("--client-cert-auth "));
+    }
+
+    @Test
+    void variablesOfKubernetesServicesStart() throws IOException {
+        var settings = new StringBuilder();
+        for (String service : List.of("ETCD", "ETCD_CLIENT", "ETCD_PEER", "ETCD_HEADLESS", "ETCD_METRICS", "ETCD_AUTH", "ETCD_CERT", "ETCD_TLS", "ETCD_CA",
+                "ETCD_CLIENT_CERT", "ETCD_PEER_CERT", "ETCD_AUTO", "ETCD_KEY", "ETCD_0", "TENON", "TENON_CLIENT", "TENON_PEER", "TENON_CONSOLE")) {
+            for (String variable : List.of("_PORT=tcp://10.0.0.1:2379", "_SERVICE_HOST=10.0.0.1", "_SERVICE_PORT=2379", "_SERVICE_PORT_CLIENT=2379",
+                    "_PORT_2379_TCP=tcp://10.0.0.1:2379", "_PORT_2379_TCP_PROTO=tcp", "_PORT_2379_TCP_PORT=2379", "_PORT_2379_TCP_ADDR=10.0.0.1")) {
+                settings.append(service).append(variable).append(' ');
+            }
+        }
+        harmlessSettingsStart(settings.toString());
+        harmlessSettingsStart(settings + "file name: a");
+    }
+
+    /** In this order: kubeadm's manifest, Debian's service, etcd's end-to-end tests, and etcdctl. */
+    @ParameterizedTest
+    @ValueSource(strings = {"--advertise-client-urls=https://127.0.0.1:2379 --cert-file=/pki/server.crt --client-cert-auth=true --data-dir=/var/lib/etcd "
+            + "--experimental-initial-corrupt-check=true --experimental-watch-progress-notify-interval=5s --initial-advertise-peer-urls=https://127.0.0.1:2380 "
+            + "--initial-cluster=a=https://127.0.0.1:2380 --key-file=/pki/server.key --listen-client-urls=https://127.0.0.1:2379 "
+            + "--listen-metrics-urls=http://127.0.0.1:2381 --listen-peer-urls=https://127.0.0.1:2380 --name=a --peer-cert-file=/pki/peer.crt "
+            + "--peer-client-cert-auth=true --peer-key-file=/pki/peer.key --peer-trusted-ca-file=/pki/ca.crt --snapshot-count=10000 "
+            + "--trusted-ca-file=/pki/ca.crt",
+        "DAEMON_ARGS= ETCD_NAME=a ETCD_DATA_DIR=/var/lib/etcd/default ETCD_CLIENT_CERT_AUTH=false ETCD_AUTO_TLS=false ETCD_CERT_FILE= ETCD_AUTH_TOKEN=simple",
+        "ETCD_VERIFY=all ETCD_UNSUPPORTED_ARCH=amd64 ETCD_CLIENT_DEBUG=true ETCD_VERSION=3.5.16 ETCD_BIN=/bin EXPECT_DEBUG=true GOFAIL_HTTP=127.0.0.1:1",
+        "ETCDCTL_API=3 ETCDCTL_ENDPOINTS=https://127.0.0.1:2379 ETCDCTL_CACERT=/ca ETCDCTL_CERT=/c ETCDCTL_KEY=/k ETCDCTL_USER=root:a ETCDCTL_PASSWORD=a "
+            + "ETCDCTL_CA_FILE=/ca ETCDCTL_KEY_FILE=/k ETCDCTL_INSECURE_SKIP_TLS_VERIFY=true ETCD_ENDPOINTS=https://127.0.0.1:2379 ETCD_CACERT=/ca"})
+    void usualEnvironmentsStart(String settings) throws IOException {
+        harmlessSettingsStart(settings);
+    }
+
     @Test
     void eachProtectingFlagBesideAFileIsNoticed() throws IOException {
         List<String> flags = Flags.names().stream().filter(flag -> flag.matches("(?!discovery|tls-max|client-(cert|key)-file).*(tls|-file|-auth|allowed|cipher).*"))
