@@ -31,6 +31,7 @@ import org.osgi.framework.Constants;
 import org.osgi.framework.FrameworkEvent;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceEvent;
+import org.osgi.framework.ServiceReference;
 import org.osgi.framework.SynchronousBundleListener;
 import org.osgi.framework.launch.Framework;
 import org.osgi.framework.startlevel.BundleStartLevel;
@@ -102,6 +103,21 @@ final class FrameworkLauncher {
         BundleContext context = framework.getBundleContext();
         context.registerService(Supplier.class, obstacle, new Hashtable<>(Map.of("tenon.version.restart", true)));
         context.registerService(Consumer.class, restart, new Hashtable<>(Map.of("tenon.version.restart", true)));
+    }
+
+    /** Why the replicated state forbids that the node restarts itself. The kernel offers the answer once the node has booted. */
+    Optional<String> restartRefusal() {
+        BundleContext context = framework.getBundleContext();
+        try {
+            for (ServiceReference<?> reference : context.getServiceReferences(Supplier.class, "(tenon.restart.refusal=true)")) {
+                if (context.getService(reference) instanceof Supplier<?> refusal && refusal.get() instanceof Optional<?> reason && reason.isPresent()) {
+                    return reason.map(String::valueOf);
+                }
+            }
+            return Optional.empty();
+        } catch (InvalidSyntaxException impossible) {
+            throw new IllegalStateException(impossible);
+        }
     }
 
     private static Map<String, String> toolProperties(Image image, Path cache) {

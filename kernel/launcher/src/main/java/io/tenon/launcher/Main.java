@@ -2,7 +2,6 @@ package io.tenon.launcher;
 
 import io.tenon.api.config.BadFlagException;
 import io.tenon.api.config.BootstrapCheck;
-import io.tenon.api.config.DataVersions;
 import io.tenon.api.config.LogChoice;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.config.PeersChoice;
@@ -27,7 +26,6 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -102,21 +100,6 @@ public final class Main {
         };
     }
 
-    private static Map<String, String> environmentFor(String clusterVersion) {
-        var environment = new HashMap<>(System.getenv());
-        environment.put(CompatChoice.CLUSTER_VERSION, clusterVersion);
-        return environment;
-    }
-
-    /** Why a start with this version would be refused. It does not read the data, which the running node has open. */
-    private static Optional<String> refusalOfStart(List<String> arguments, String clusterVersion) {
-        return switch (StartupAction.of(arguments, environmentFor(clusterVersion), BuildInfo.current(), directory -> DataVersions.NONE)) {
-            case StartupAction.Start start -> start.versionFixedBy().map(setting -> setting + " has been set meanwhile");
-            case StartupAction.Refuse refuse -> Optional.of(refuse.reason().fields().getOrDefault("error", refuse.reason().text()));
-            case StartupAction.Print print -> Optional.of(print.err().lines().findFirst().orElse(""));
-        };
-    }
-
     /** True if the process starts again when the node has stopped. */
     static boolean isRestarting() {
         return !Signals.isEnding() && (System.getProperty(CLUSTER_VERSION) != null || System.getProperty(REMOVED_FROM) != null);
@@ -135,7 +118,7 @@ public final class Main {
 
     /** The cluster has another version than this node followed: restarts the process with that version, or logs why that is impossible. */
     private static int follow(List<String> arguments, String clusterVersion) {
-        return answer(invocation(arguments, environmentFor(clusterVersion)), start -> {
+        return answer(invocation(arguments, RestartCheck.environmentFor(System.getenv(), clusterVersion)), start -> {
             log(new LogLine(Severity.INFO, "restarting with the version of the cluster").with("cluster-version", clusterVersion)
                     .with("compat", start.config().compat().serverVersion()));
             try {
@@ -165,9 +148,10 @@ public final class Main {
             List<Image.StartLevel> levels = Image.current().startLevels(config.text("profile"), BundleSelection.neededBy(config));
             directory.create();
             LoggingSetup.replaceStandardStreams();
+            var restartCheck = new RestartCheck(arguments, System.getenv(), start.config(), Image.current());
             int exitCode;
             try (DataDirectorySetup.FrameworkCache cache = directory.claimCache()) {
-                exitCode = runFramework(config, cache.folder(), levels, new CompatRestart(start.versionFixedBy(), version -> refusalOfStart(arguments, version)));
+                exitCode = runFramework(config, cache.folder(), levels, new CompatRestart(start.versionFixedBy(), restartCheck::refusal));
             }
             if (System.getProperty(REMOVED_FROM) != null) {
                 applyAgain(config);
@@ -221,7 +205,7 @@ public final class Main {
         SystemdNotifier notifier = notifier();
         FrameworkLauncher framework = FrameworkLauncher.create(config, Image.current(), cache, notifier);
         framework.offerRestart(restart::obstacle, version -> Thread.ofPlatform().daemon().name("tenon-follow")
-                .start(() -> restart.request(version, () -> stopToFollow(framework, version))));
+                .start(() -> restart.request(version, framework::restartRefusal, () -> stopToFollow(framework, version))));
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stopOnSignal(framework), "tenon-stop"));
         try {
             if (!start(framework, levels, notifier)) {

@@ -2,6 +2,7 @@ package io.tenon.launcher.compat;
 
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,16 +29,18 @@ public final class CompatRestart {
     }
 
     /**
-     * Stops the node, unless it could not start again: its configuration file may have changed since its start. Blocks.
+     * Stops the node, unless it could not start again: its files or its state may have changed since its start. Blocks.
      *
-     * @param version of a cluster, such as {@code 3.6.0}
-     * @param stop    stops the node in order, for a restart
+     * @param version       of a cluster, such as {@code 3.6.0}
+     * @param refusalOfNode why the replicated state forbids a restart
+     * @param stop          stops the node in order, for a restart
      */
-    public synchronized void request(String version, Runnable stop) {
+    public synchronized void request(String version, Supplier<Optional<String>> refusalOfNode, Runnable stop) {
         if (obstacle.isPresent() || requested) {
             return;
         }
-        obstacle = refusalOfStart.apply(version).map(refusal -> "a start with that version would fail (" + refusal + "); correct that and restart it");
+        obstacle = refusalOfStart.apply(version).or(refusalOfNode)
+                .map(refusal -> "it cannot safely restart itself (" + refusal + "); check that and restart it");
         if (obstacle.isEmpty()) {
             LOG.info("the node stops, because the other members have moved to another version version={}", version);
             requested = true;

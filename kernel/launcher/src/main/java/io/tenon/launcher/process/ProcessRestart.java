@@ -9,12 +9,15 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import org.slf4j.LoggerFactory;
 
 /**
  * Restarts this process (exec), with the same process id, arguments, environment and streams. Nothing else is kept: no lock of a log that a
@@ -51,6 +54,35 @@ public final class ProcessRestart {
             Libc.call(() -> (int) execv.invokeExact(callState, arena.allocateFrom(program), list));
             throw new IOException("cannot restart " + program + ": " + Libc.text(Libc.errno(callState)));
         }
+    }
+
+    /** The files that the JVM of a restart needs besides its class path: its own, those of options, and agents. */
+    public static List<Path> filesOfJvm() {
+        Path home = Path.of(System.getProperty("java.home"));
+        var files = new ArrayList<>(List.of(home.resolve("bin/java"), home.resolve("lib/modules"), home.resolve("lib/server/libjvm.so")));
+        try {
+            files.addAll(filesOfOptions(Files.readAllBytes(COMMAND_LINE)));
+        } catch (IOException unreadable) {
+            LoggerFactory.getLogger(ProcessRestart.class).warn("cannot read the command line of this process reason=\"{}\"", unreadable.toString());
+        }
+        return files;
+    }
+
+    /** The files that {@code @FILE}, {@code -javaagent} and {@code -agentpath} name. */
+    static List<Path> filesOfOptions(byte[] commandLine) {
+        var files = new ArrayList<Path>();
+        for (String argument : new String(commandLine, StandardCharsets.UTF_8).split("\0", -1)) {
+            try {
+                if (argument.startsWith("@")) {
+                    files.add(Path.of(argument.substring(1)));
+                } else if (argument.startsWith("-javaagent:") || argument.startsWith("-agentpath:")) {
+                    files.add(Path.of(argument.substring(argument.indexOf(':') + 1).split("=", 2)[0]));
+                }
+            } catch (InvalidPathException otherEncoding) {
+                LoggerFactory.getLogger(ProcessRestart.class).warn("cannot watch a file of the JVM reason=\"{}\"", otherEncoding.getMessage());
+            }
+        }
+        return files;
     }
 
     private static void set(Arena arena, String name, String value) {

@@ -12,16 +12,16 @@ class CompatRestartTest {
     @Test
     void repeatedRequestStopsTheNodeOnce() {
         CompatRestart restart = new CompatRestart(Optional.empty(), version -> Optional.empty());
-        restart.request("3.6.0", stops::incrementAndGet);
-        restart.request("3.6.0", stops::incrementAndGet);
+        restart.request("3.6.0", Optional::empty, stops::incrementAndGet);
+        restart.request("3.6.0", Optional::empty, stops::incrementAndGet);
         assertEquals(1, stops.get());
     }
 
     @Test
     void nodeThatCouldNotStartAgainServesOn() {
         CompatRestart restart = new CompatRestart(Optional.empty(), version -> Optional.of("no such file"));
-        restart.request("3.6.0", stops::incrementAndGet);
+        restart.request("3.6.0", Optional::empty, stops::incrementAndGet);
         assertEquals(0, stops.get());
-        assertEquals(Optional.of("a start with that version would fail (no such file); correct that and restart it"), restart.obstacle());
+        assertEquals(Optional.of("it cannot safely restart itself (no such file); check that and restart it"), restart.obstacle());
     }
 }

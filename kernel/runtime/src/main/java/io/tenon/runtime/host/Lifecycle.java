@@ -67,6 +67,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Hashtable;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -320,6 +321,9 @@ final class Lifecycle implements ProviderTracker.Listener {
     private void ready(NodeParts now) {
         checkPeerUrls(now);
         shutdown.serving();
+        // For the launcher, which does not share the kernel's classes.
+        Supplier<Optional<String>> restartRefusal = rootAccount::restartRefusal;
+        bundles.registerService(Supplier.class, restartRefusal, new Hashtable<>(Map.of("tenon.restart.refusal", true)));
         bundles.registerService(NodeIdentity.class, now.identity(), new Hashtable<>());
         LOG.info("the node has booted name={} member={} cluster={} listen-client-urls={}", config.name(),
                 Long.toHexString(now.identity().memberId()), Long.toHexString(now.identity().clusterId()),

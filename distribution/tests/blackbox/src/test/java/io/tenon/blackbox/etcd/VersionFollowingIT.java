@@ -8,7 +8,10 @@ import io.tenon.blackbox.GatewayClient;
 import io.tenon.blackbox.InitialCluster;
 import io.tenon.blackbox.TenonServer;
 import io.tenon.servers.OperatorShell;
+import io.tenon.wire.etcdserverpb.AuthenticateRequest;
+import io.tenon.wire.etcdserverpb.AuthenticateResponse;
 import io.tenon.wire.etcdserverpb.DowngradeRequest;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -50,6 +53,42 @@ class VersionFollowingIT {
                 downgrade(ahead, cluster);
                 assertEquals(List.of("3.5", "3.6", "3.5"), versionsOfStarts(follower));
             }
+        }
+    }
+
+    @Test
+    void memberThatRequiresAuthStaysAfterAuthDisable() throws Exception {
+        InitialCluster cluster = InitialCluster.of("ahead", "behind");
+        String password = "--tenon-root-password-file=" + Files.writeString(folder.resolve("password"), "sesame");
+        try (TenonServer ahead = TenonServer.launch(folder.resolve("ahead"), cluster.flags("ahead", "--tenon-compat=3.5", "--bcrypt-cost=4", password));
+             TenonServer behind = TenonServer.launch(folder.resolve("behind"), cluster.flags("behind", "--bcrypt-cost=4", password))) {
+            ahead.awaitReady();
+            behind.awaitReady();
+            behind.stop();
+            try (TenonServer strict = behind.withFlags(cluster.flags("behind", "--tenon-require-auth"));
+                 TenonServer upgraded = ahead.withFlags(cluster.flags("ahead", "--tenon-compat=3.6"))) {
+                strict.start();
+                disableAuth(strict);
+                ahead.stop();
+                upgraded.start();
+                strict.awaitPrinted("--tenon-require-auth would end the start");
+                assertEquals(List.of("3.5"), versionsOfStarts(strict));
+                try (EtcdClient client = new EtcdClient(strict)) {
+                    client.putOk("key", EtcdClient.bytes("value"));
+                }
+            }
+        }
+    }
+
+    private static void disableAuth(TenonServer server) throws Exception {
+        String token;
+        try (EtcdClient client = new EtcdClient(server)) {
+            AuthenticateRequest login = AuthenticateRequest.newBuilder().setName("root").setPassword("sesame").build();
+            token = AuthenticateResponse.parseFrom(client.ok("Auth/Authenticate", login)).getToken();
+        }
+        try (GatewayClient root = new GatewayClient(server, "Authorization", token)) {
+            String outcome = root.outcome("/v3/auth/disable", "{}");
+            assertTrue(outcome.startsWith("200 "), outcome);
         }
     }
 

@@ -25,6 +25,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -86,6 +87,14 @@ public final class RootAccount {
             }
             thread.executeIn(gate.isOpen() ? RETRY_NANOS : 0, () -> require(thread, over, then));
         });
+    }
+
+    /** Why the member must not restart by itself: after {@code auth disable}, a start would end, or would enable authentication again. Thread-safe. */
+    public Optional<String> restartRefusal() {
+        if (!gate.isOpen() || (file.isEmpty() && !required)) {
+            return Optional.empty();
+        }
+        return Optional.of("authentication is off, so " + (file.isEmpty() ? "--tenon-require-auth would end the start" : "--" + FLAG + " would enable it"));
     }
 
     private String password() throws StartRefusedException {
