@@ -35,13 +35,17 @@ record CommandError(String text, int exitCode, boolean isOfArguments) {
         }
         if (thrown instanceof ParameterException wrong && isOfCount(wrong)) {
             CommandSpec command = wrong.getCommandLine().getCommandSpec();
-            return new CommandError(command.qualifiedName().substring(PROGRAM.length())
-                    + (command.positionalParameters().isEmpty() ? " takes no arguments" : " requires exactly one argument"), BAD_ARGUMENTS, true);
+            String expected = switch (command.positionalParameters().size()) {
+                case 0 -> " takes no arguments";
+                case 1 -> " requires exactly one argument";
+                default -> " requires the arguments " + String.join(" ", command.positionalParameters().stream().map(ArgSpec::paramLabel).toList());
+            };
+            return new CommandError(command.qualifiedName().substring(PROGRAM.length()) + expected, BAD_ARGUMENTS, true);
         }
         return new CommandError(text(thrown).lines().findFirst().orElse(thrown.getClass().getName()), ERROR, thrown instanceof ParameterException);
     }
 
-    /** A command without commands of its own takes one argument, or none. */
+    /** True if a command without commands of its own has got too many or too few arguments. */
     private static boolean isOfCount(ParameterException wrong) {
         return wrong.getCommandLine().getSubcommands().isEmpty() && switch (wrong) {
             case UnmatchedArgumentException _ -> true;

@@ -56,13 +56,13 @@ final class CompletionCommand extends CommandGroup {
     }
 
     private static String quoted(String text) {
-        return "'" + text.replace("'", "\\'") + "'";
+        return "'" + text.replace("%%", "%").replace("\\", "\\\\").replace("'", "\\'") + "'";
     }
 
     /** {@code util} is the first word behind the program's name. */
-    private static CommandLine program() {
+    private CommandLine program() {
         CommandLine program = new CommandLine(CommandSpec.create().name(PROGRAM));
-        return program.addSubcommand("util", Util.line());
+        return program.addSubcommand("util", command.root().commandLine());
     }
 
     private PrintWriter out() {

@@ -51,17 +51,41 @@ final class EtcdutlSyntax {
 
     /** A parser of these rules for an object with picocli's annotations. */
     static CommandLine parserOf(Object root) {
-        CommandLine parser = new CommandLine(root) {
+        return new CommandLine(root) {
             @Override
             public ParseResult parseArgs(String... arguments) {
                 return super.parseArgs(rewrite(this, List.of(arguments)).toArray(String[]::new));
             }
         };
+    }
+
+    /** Makes picocli read what {@link #parserOf} has rewritten, in all commands that the parser has now. */
+    static CommandLine configure(CommandLine parser) {
         return parser.setEndOfOptionsDelimiter(END_OF_OPTIONS).setExpandAtFiles(false).setAllowOptionsAsOptionParameters(true)
                 .setAllowSubcommandsAsOptionParameters(true);
     }
 
+    /** The command that a line names; none if the parser does not know one of its words. */
+    static Optional<CommandLine> commandOf(CommandLine root, List<String> arguments) {
+        try {
+            return Optional.of(select(root, arguments).command());
+        } catch (CommandLine.UnmatchedArgumentException unknown) {
+            return Optional.empty();
+        }
+    }
+
+    /** A command, the words of its name, and all other words. */
+    private record Selection(CommandLine command, List<String> name, List<String> others) {
+    }
+
     private static List<String> rewrite(CommandLine root, List<String> arguments) {
+        Selection selection = select(root, arguments);
+        List<String> rewritten = new ArrayList<>(selection.name());
+        rewritten.addAll(new EtcdutlSyntax(selection.command(), selection.others()).optionsAndParameters());
+        return rewritten;
+    }
+
+    private static Selection select(CommandLine root, List<String> arguments) {
         List<String> rewritten = new ArrayList<>();
         List<String> others = new ArrayList<>();
         Deque<String> rest = new ArrayDeque<>(arguments);
@@ -79,15 +103,18 @@ final class EtcdutlSyntax {
             } else if (!others.isEmpty() && rest.stream().anyMatch(command.getSubcommands()::containsKey)) {
                 // The word may be the value of a misspelled option, which the error should name.
                 others.add(word);
-            } else if (COMMANDS_IGNORING_PARAMETERS.contains(command.getCommandName()) && arguments.stream().anyMatch(one -> one.startsWith("--data-dir"))) {
+            } else if (ignoresParameters(command) && arguments.stream().anyMatch(one -> one.startsWith("--data-dir"))) {
                 others.add(word);
             } else {
                 throw new CommandLine.UnmatchedArgumentException(command, List.of(word));
             }
         }
         others.addAll(rest);
-        rewritten.addAll(new EtcdutlSyntax(command, others).optionsAndParameters());
-        return rewritten;
+        return new Selection(command, rewritten, others);
+    }
+
+    private static boolean ignoresParameters(CommandLine command) {
+        return COMMANDS_IGNORING_PARAMETERS.contains(command.getCommandName()) && command.getParent().getParent() == null;
     }
 
     private static boolean isOption(String word) {
@@ -115,7 +142,7 @@ final class EtcdutlSyntax {
                 readOption(word.substring(0, 2), word.substring(2));
             }
         }
-        if (!parameters.isEmpty() && COMMANDS_IGNORING_PARAMETERS.contains(command.getCommandName())) {
+        if (!parameters.isEmpty() && ignoresParameters(command)) {
             command.getErr().println("Warning: " + command.getCommandName() + " takes no arguments and ignores " + parameters);
             parameters.clear();
         }

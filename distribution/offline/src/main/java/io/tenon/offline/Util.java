@@ -9,6 +9,7 @@ import ch.qos.logback.core.ConsoleAppender;
 import io.tenon.api.config.BadFlagException;
 import io.tenon.api.config.Compat;
 import io.tenon.api.config.Flags;
+import io.tenon.offline.added.AddedCommands;
 import io.tenon.offline.command.CommandGroup;
 import io.tenon.offline.command.OutputFormat;
 import io.tenon.offline.convert.ConvertCommand;
@@ -24,9 +25,11 @@ import io.tenon.spi.command.CommandException;
 import io.tenon.wal.disk.FileInUseException;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
@@ -69,13 +72,46 @@ public final class Util extends CommandGroup {
 
     /** @param arguments as on the command line */
     public static void main(String[] arguments) {
-        logWarnings();
-        System.exit(line().execute(arguments));
+        var streams = new AddedCommands.Streams(System.in, new PrintWriter(System.out, true, System.out.charset()),
+                new PrintWriter(System.err, true, System.err.charset()));
+        System.exit(run(Path.of(System.getProperty("tenon.home", ".")), List.of(arguments), streams));
     }
 
+    /** Runs a command line in the installation at {@code home}. No jar of a bundle is searched for a command of this module or of a tool. */
+    static int run(Path home, List<String> arguments, AddedCommands.Streams streams) {
+        try {
+            AddedCommands added = new AddedCommands(home, streams);
+            // Before the first logger exists, because the gateway sets up the log of a node.
+            OptionalInt ofTool = added.runWithOwnArguments(arguments);
+            if (ofTool.isPresent()) {
+                return ofTool.getAsInt();
+            }
+            logWarnings();
+            CommandLine line = line();
+            added.addTools(line);
+            if (EtcdutlSyntax.commandOf(line, arguments).filter(Util::needsNoBundle).isEmpty()) {
+                added.addBundles(line);
+            }
+            // Again, because a setting reaches only the commands that a parser has at that time.
+            configure(line).setOut(streams.out()).setErr(streams.err());
+            return added.runWithOwnArguments(arguments).orElseGet(() -> line.execute(arguments.toArray(String[]::new)));
+        } catch (IOException | RuntimeException failed) {
+            return tell(streams.err(), CommandError.of(failed));
+        }
+    }
+
+    private static boolean needsNoBundle(CommandLine command) {
+        Object top = command.getParent() == null || command.getParent().getParent() == null ? command.getCommand() : command.getParent().getCommand();
+        return !AddedCommands.isGroup(command) && !(top instanceof HelpCommand || top instanceof CompletionCommand);
+    }
+
+    /** The parser of the commands of this module. */
     static CommandLine line() {
-        CommandLine line = EtcdutlSyntax.parserOf(new Util());
-        line.setUsageHelpWidth(WIDTH);
+        return configure(EtcdutlSyntax.parserOf(new Util()));
+    }
+
+    private static CommandLine configure(CommandLine line) {
+        EtcdutlSyntax.configure(line).setUsageHelpWidth(WIDTH);
         line.setParameterExceptionHandler((wrong, given) -> {
             CommandLine command = wrong.getCommandLine();
             CommandError commandError = CommandError.of(wrong);

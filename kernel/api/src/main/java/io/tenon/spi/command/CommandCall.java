@@ -38,8 +38,8 @@ public interface CommandCall {
     void progress(String work);
 
     /**
-     * New instances of the classes that the installed and the deployed jars name in {@code META-INF/services} for a contract, those of deployed jars first. A
-     * class that cannot be loaded is left out with a warning.
+     * New instances of the classes that the installed and the deployed jars name in {@code META-INF/services} for a contract. A class that cannot be loaded is
+     * left out with a warning.
      */
     <T> List<T> providers(Class<T> contract);
 }
