@@ -23,6 +23,8 @@
     <!-- Before the image, which takes it in. -->
     <module>distribution/bench</module>
     <module>distribution/offline</module>
+    <module>distribution/gateway</module>
+    <module>distribution/takeover</module>
     <module>distribution</module>
   </modules>
 
@@ -110,6 +112,7 @@
       <dependency><groupId>io.tenon</groupId><artifactId>tenon-wire</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tenon</groupId><artifactId>tenon-runtime</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tenon</groupId><artifactId>tenon-servers</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.tenon</groupId><artifactId>tenon-launcher</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tenon</groupId><artifactId>tenon-testkit</artifactId><version>${project.version}</version></dependency>
       <!-- Bundles that other modules build against -->
       <dependency><groupId>io.tenon</groupId><artifactId>tenon-raft</artifactId><version>${project.version}</version></dependency>

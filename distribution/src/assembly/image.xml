@@ -92,6 +92,18 @@
         <include>org.snakeyaml:snakeyaml-engine</include>
       </includes>
     </dependencySet>
+    <!-- Commands of "tenon util" that are no bundles. -->
+    <dependencySet>
+      <outputDirectory>lib/offline</outputDirectory>
+      <useProjectArtifact>false</useProjectArtifact>
+      <scope>provided</scope>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+      <includes>
+        <include>io.tenon:tenon-gateway</include>
+        <include>io.tenon:tenon-takeover</include>
+      </includes>
+    </dependencySet>
     <!-- Tenon's own bundles: each names its folder in its pom, as bundle.folder. -->
     <dependencySet>
       <outputDirectory>bundles/${artifact.properties.bundle.folder}</outputDirectory>

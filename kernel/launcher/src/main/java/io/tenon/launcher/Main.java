@@ -10,7 +10,6 @@ import io.tenon.launcher.command.StartupAction;
 import io.tenon.launcher.compat.CompatChoice;
 import io.tenon.launcher.compat.CompatRestart;
 import io.tenon.launcher.compat.StoredVersions;
-import io.tenon.launcher.gateway.GatewayCommand;
 import io.tenon.launcher.log.LogLine;
 import io.tenon.launcher.log.LogLine.Severity;
 import io.tenon.launcher.log.LoggingSetup;
@@ -65,8 +64,7 @@ public final class Main {
         Optional<String> noHandlers = Signals.install();
         LoggingSetup.install();
         noHandlers.ifPresent(reason -> log(new LogLine(Severity.INFO, "signals will end the process with an exit code, as in any JVM").with("reason", reason)));
-        int exitCode = GatewayCommand.isAskedFor(List.of(arguments)) ? GatewayCommand.run(List.of(arguments), notifier()::ready)
-                : answer(invocation(List.of(arguments), System.getenv()), start -> run(start, List.of(arguments)));
+        int exitCode = answer(invocation(List.of(arguments), System.getenv()), start -> run(start, List.of(arguments)));
         Optional<String> clusterVersion = Optional.ofNullable(System.getProperty(CLUSTER_VERSION));
         if (exitCode != 0 && clusterVersion.isPresent() && !Signals.isEnding()) {
             exitCode = follow(List.of(arguments), clusterVersion.get());

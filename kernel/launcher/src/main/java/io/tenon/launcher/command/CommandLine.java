@@ -17,9 +17,9 @@ import java.util.Optional;
  * @param extra   the first argument that is no flag
  * @param askHelp {@code -h} or {@code -help} was given; later arguments were not parsed
  */
-record CommandLine(Map<String, String> flags, Optional<String> extra, boolean askHelp) {
+public record CommandLine(Map<String, String> flags, Optional<String> extra, boolean askHelp) {
 
-    static CommandLine parse(List<String> arguments) throws UsageException {
+    public static CommandLine parse(List<String> arguments) throws UsageException {
         var flags = new LinkedHashMap<String, String>();
         Iterator<String> rest = arguments.iterator();
         while (rest.hasNext()) {
@@ -67,8 +67,8 @@ record CommandLine(Map<String, String> flags, Optional<String> extra, boolean as
     }
 
     /** The command line cannot be read. The message is in the words of Go's flag package. */
-    static final class UsageException extends Exception {
-        UsageException(String message) {
+    public static final class UsageException extends Exception {
+        public UsageException(String message) {
             super(message);
         }
     }

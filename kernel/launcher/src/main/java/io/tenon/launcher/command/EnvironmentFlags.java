@@ -22,11 +22,11 @@ import java.util.TreeMap;
  * @param notices log lines about them
  * @param refusal set if the node must not start
  */
-record EnvironmentFlags(Map<String, String> flags, List<LogLine> notices, Optional<LogLine> refusal) {
+public record EnvironmentFlags(Map<String, String> flags, List<LogLine> notices, Optional<LogLine> refusal) {
 
     private static final String PREFIX = "ETCD_";
 
-    static String variable(String flag) {
+    public static String variable(String flag) {
         return PREFIX + flag.toUpperCase(Locale.ROOT).replace('-', '_');
     }
 
@@ -35,7 +35,7 @@ record EnvironmentFlags(Map<String, String> flags, List<LogLine> notices, Option
         return Flags.names().stream().map(EnvironmentFlags::variable).noneMatch(variable::equals);
     }
 
-    static EnvironmentFlags read(Map<String, String> environment, Map<String, Flag> table, Map<String, String> commandLine) {
+    public static EnvironmentFlags read(Map<String, String> environment, Map<String, Flag> table, Map<String, String> commandLine) {
         var flags = new LinkedHashMap<String, String>();
         var notices = new ArrayList<LogLine>();
         var left = new TreeMap<>(environment);

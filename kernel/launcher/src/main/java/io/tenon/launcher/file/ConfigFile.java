@@ -56,7 +56,7 @@ public record ConfigFile(Map<String, String> flags, Map<String, Integer> lines, 
         return parse(file, FileText.read(file));
     }
 
-    static ConfigFile parse(String file, String text) throws ConfigFileException {
+    public static ConfigFile parse(String file, String text) throws ConfigFileException {
         var reader = new Reader(file);
         Optional<YamlNode> root = YamlReader.read(file, text);
         if (root.isPresent() && !(root.get() instanceof Scalar scalar && scalar.isNull())) {

@@ -18,9 +18,9 @@ import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.scanner.StreamReader;
 
 /** The file's bytes as text that a YAML parser takes, whatever editor saved it: with a byte-order mark, in UTF-16, indented with tabs. */
-final class FileText {
+public final class FileText {
     /** A hundred times the size of etcd's full sample configuration. */
-    static final int BYTES_MAX = 1 << 20;
+    public static final int BYTES_MAX = 1 << 20;
 
     private static final Pattern INDENTATION = Pattern.compile("(?m)^[ ]*\t[ \t]*");
     private static final Pattern STAR = Pattern.compile("(?m)(: +|- +)[*](?=[ \t\r]*(#.*)?$)");
@@ -44,7 +44,7 @@ final class FileText {
         }
     }
 
-    static String decode(String file, byte[] bytes) throws ConfigFileException {
+    public static String decode(String file, byte[] bytes) throws ConfigFileException {
         if (bytes.length > BYTES_MAX) {
             throw new ConfigFileException(file + ": has more than " + (BYTES_MAX >> 20) + " MiB, so it is not a configuration file");
         }

@@ -1,4 +1,4 @@
-package io.tenon.launcher.gateway;
+package io.tenon.gateway;
 
 import io.tenon.api.config.Flags;
 import io.tenon.api.config.UrlAddress;

@@ -1,13 +1,12 @@
-package io.tenon.launcher.command;
+package io.tenon.takeover;
 
 import io.tenon.api.config.Compat;
 import io.tenon.api.config.FlagTable;
+import io.tenon.launcher.command.CommandLine;
 import io.tenon.launcher.command.CommandLine.UsageException;
-import io.tenon.launcher.file.ConfigFileCopy;
+import io.tenon.launcher.command.EnvironmentFlags;
+import io.tenon.launcher.command.StartupAction;
 import io.tenon.launcher.file.ConfigFileException;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +18,7 @@ import java.util.stream.Stream;
  * Reads the settings of Debian's {@code etcd.service} for the script {@code take-over-etcd}, with the parsers that a node uses. It runs as root, so it never
  * opens a path that the settings name: the script reads the configuration file as the user etcd, and passes its bytes.
  */
-public final class EtcdServiceSettings {
+final class EtcdServiceSettings {
     private static final String TENON_DATA_DIR = "/var/lib/tenon";
     private static final String ARGUMENTS = "DAEMON_ARGS";
     private static final String DATA_DIR = "data-dir";
@@ -53,29 +52,6 @@ public final class EtcdServiceSettings {
     private void addUnitDefault(String flag, String value) {
         if (!arguments.containsKey(flag)) {
             variables.putIfAbsent(EnvironmentFlags.variable(flag), value);
-        }
-    }
-
-    /**
-     * With {@code ENVIRONMENT_FILE HOST_NAME}, prints the path of the configuration file, if there is one. With {@code OUTPUT} as a third argument, takes that
-     * file's content from standard input, writes Tenon's settings to the output, and prints the data directory and the certificates, one on each line.
-     */
-    public static void main(String[] words) {
-        try {
-            Path file = Path.of(words[0]);
-            var settings = new EtcdServiceSettings(Files.exists(file) ? Files.readString(file) : "", words[1]);
-            if (words.length == 2) {
-                settings.configFile().ifPresent(System.out::println);
-                return;
-            }
-            TakeOver takeOver = settings.takeOver(System.in.readNBytes(ConfigFileCopy.MAX_BYTES + 1));
-            Files.writeString(Path.of(words[2]), takeOver.settings());
-            System.out.println(takeOver.dataDirectory());
-            takeOver.certificates().forEach(System.out::println);
-        } catch (UsageException | ConfigFileException | IOException refused) {
-            String reason = refused instanceof IOException ? refused.toString() : refused.getMessage();
-            System.err.println("tenon: cannot take over the settings of etcd: " + reason.replaceAll("\\p{Cc}", "?"));
-            System.exit(1);
         }
     }
 

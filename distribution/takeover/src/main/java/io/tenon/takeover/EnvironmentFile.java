@@ -1,4 +1,4 @@
-package io.tenon.launcher.command;
+package io.tenon.takeover;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,16 +1,21 @@
-package io.tenon.launcher.gateway;
+package io.tenon.gateway;
 
 import io.tenon.api.config.UrlAddress;
 import io.tenon.launcher.SrvDiscovery.SrvResolver;
 import io.tenon.launcher.log.LogLine;
 import io.tenon.launcher.log.LogLine.Severity;
 import io.tenon.launcher.log.LoggingSetup;
+import io.tenon.launcher.process.Signals;
+import io.tenon.launcher.process.SystemdNotifier;
+import io.tenon.spi.command.CommandCall;
+import io.tenon.spi.command.OfflineCommand;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import org.slf4j.LoggerFactory;
 
 /** The commands {@code gateway start} and {@code grpc-proxy start}. */
-public final class GatewayCommand {
+public abstract sealed class GatewayCommand implements OfflineCommand {
     static final String GRPC_PROXY = "grpc-proxy";
     private static final String HELP = """
             Usage:
@@ -32,26 +37,55 @@ public final class GatewayCommand {
               --trusted-ca-file                 trusted CA certificates for discovered members
             """;
 
+    /** {@code gateway}. */
+    public static final class Gateway extends GatewayCommand {
+        @Override
+        public String name() {
+            return "gateway";
+        }
+
+        @Override
+        public String summary() {
+            return "Forwards TCP connections to the members of a cluster; the same as \"tenon gateway\".";
+        }
+    }
+
+    /** {@code grpc-proxy}. */
+    public static final class GrpcProxy extends GatewayCommand {
+        @Override
+        public String name() {
+            return GRPC_PROXY;
+        }
+
+        @Override
+        public String summary() {
+            return "The gateway, for command lines of etcd's gRPC proxy.";
+        }
+    }
+
     private GatewayCommand() {
     }
 
-    /** True if the command line is one of these commands. */
-    public static boolean isAskedFor(List<String> arguments) {
-        return !arguments.isEmpty() && (arguments.getFirst().equals("gateway") || arguments.getFirst().equals(GRPC_PROXY));
+    @Override
+    public boolean readsOwnArguments() {
+        return true;
     }
 
     /**
-     * Runs until the process is ended by a signal.
+     * Runs until the process is ended by a signal. Signals and the log are those of a node.
      *
-     * @param ready told when the port is open
      * @return the exit code, if it cannot run or only prints its help
      */
-    public static int run(List<String> arguments, Runnable ready) {
-        String command = arguments.getFirst();
+    @Override
+    public int run(CommandCall call) {
+        Optional<String> noHandlers = Signals.install();
+        LoggingSetup.install();
+        noHandlers.ifPresent(reason -> log(new LogLine(Severity.INFO, "signals will end the process with an exit code, as in any JVM").with("reason", reason)));
+        String command = name();
         try {
-            GatewayArguments given = GatewayArguments.parse(arguments.subList(1, arguments.size()));
+            GatewayArguments given = GatewayArguments.parse(call.words());
             if (given.asksForHelp()) {
-                System.out.print(HELP);
+                call.out().print(HELP);
                 return 0;
             }
             GatewayOptions options = GatewayOptions.of(command, given);
@@ -59,9 +93,9 @@ public final class GatewayCommand {
                 log(new LogLine(Severity.WARN, "ignored arguments that are no flags")
                         .with("arguments", String.join(" ", given.words().subList(1, given.words().size()))));
             }
-            serve(command, options, ready);
+            serve(command, options, SystemdNotifier.at(Optional.ofNullable(System.getenv("NOTIFY_SOCKET")))::ready);
         } catch (IllegalArgumentException misuse) {
-            System.err.println("Error: " + misuse.getMessage() + "\nSee \"tenon " + command + " --help\".");
+            call.err().println("Error: " + misuse.getMessage() + "\nSee \"tenon " + command + " --help\".");
         } catch (IOException failure) {
             log(new LogLine(Severity.FATAL, "cannot start the gateway").with("error", String.valueOf(failure.getMessage())));
         }

@@ -1,4 +1,4 @@
-package io.tenon.launcher.gateway;
+package io.tenon.gateway;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

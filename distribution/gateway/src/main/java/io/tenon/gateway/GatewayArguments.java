@@ -1,4 +1,4 @@
-package io.tenon.launcher.gateway;
+package io.tenon.gateway;
 
 import io.tenon.api.config.BadFlagException;
 import io.tenon.api.config.Flags;

@@ -1,4 +1,4 @@
-package io.tenon.launcher.gateway;
+package io.tenon.gateway;
 
 import io.tenon.api.config.UrlAddress;
 import io.tenon.launcher.SrvDiscovery.SrvResolver;

@@ -1,4 +1,4 @@
-package io.tenon.launcher.command;
+package io.tenon.takeover;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -6,8 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.launcher.command.CommandLine.UsageException;
-import io.tenon.launcher.command.EtcdServiceSettings.TakeOver;
-import io.tenon.launcher.file.ConfigFileCopy;
+import io.tenon.takeover.EtcdServiceSettings.TakeOver;
 import io.tenon.launcher.file.ConfigFileException;
 import java.util.List;
 import java.util.Map;
