@@ -40,7 +40,14 @@ record PlantedBug(String name, String title, long seed, List<Edit> edits) {
 
     /** The options of the simulation that runs the changed code. */
     List<String> options() {
-        return edits.stream().anyMatch(edit -> edit.source().startsWith("bundles/membership/")) ? List.of("--managed") : List.of();
+        if (changes("bundles/membership/")) {
+            return List.of("--managed");
+        }
+        return changes("bundles/cluster/src/main/java/io/tenon/cluster/ClusterProposer.java") ? List.of("--versions") : List.of();
+    }
+
+    private boolean changes(String path) {
+        return edits.stream().anyMatch(edit -> edit.source().startsWith(path));
     }
 
     /** All bugs in a folder, by number. */
