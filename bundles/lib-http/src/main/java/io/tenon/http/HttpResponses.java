@@ -38,7 +38,12 @@ public final class HttpResponses {
         plain(response, HttpStatus.METHOD_NOT_ALLOWED_405, "Method Not Allowed", callback);
     }
 
-    /** A string as a JSON literal, escaped as Go's encoder escapes it. */
+    /**
+     * A string as a JSON literal, escaped as Go's encoder escapes it.
+     *
+     * @deprecated Use {@code JsonStrings} of the kernel's API. Released bundles call this method, and a library cannot call the kernel.
+     */
+    @Deprecated
     public static String quoted(String value) {
         var out = new StringBuilder(value.length() + 2).append('"');
         value.chars().forEach(character -> {

@@ -1,5 +1,6 @@
 package io.tenon.edge.json;
 
+import io.tenon.api.text.JsonStrings;
 import io.tenon.http.GetHandler;
 import io.tenon.http.RequestExecutor;
 import io.tenon.http.HttpResponses;
@@ -70,7 +71,7 @@ public final class HealthHandler extends GetHandler {
             HttpResponses.answer(response, HttpResponses.PLAIN, "{\"health\":\"true\",\"reason\":\"\"}", callback);
         } else {
             HttpResponses.plain(response, HttpStatus.SERVICE_UNAVAILABLE_503,
-                    "{\"health\":\"false\",\"reason\":" + HttpResponses.quoted(reason.get()) + "}", callback);
+                    "{\"health\":\"false\",\"reason\":" + JsonStrings.GO.quote(reason.get()) + "}", callback);
         }
     }
 }

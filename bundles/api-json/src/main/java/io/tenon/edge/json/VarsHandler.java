@@ -10,6 +10,7 @@ import io.tenon.api.consensus.ConsensusStatus;
 import io.tenon.api.consensus.PeerProgress;
 import io.tenon.api.status.NodeStatus;
 import io.tenon.api.status.StatusBoard;
+import io.tenon.api.text.JsonStrings;
 import io.tenon.http.GetHandler;
 import io.tenon.http.HttpResponses;
 import io.tenon.http.RequestExecutor;
@@ -58,7 +59,7 @@ public final class VarsHandler extends GetHandler {
     }
 
     private void answer(Optional<LeaderProgress> progress, Response response, Callback callback) {
-        String command = Secrets.arguments(commandLine()).stream().map(HttpResponses::quoted).collect(Collectors.joining(",", "[", "]"));
+        String command = Secrets.arguments(commandLine()).stream().map(JsonStrings.GO::quote).collect(Collectors.joining(",", "[", "]"));
         String body = "{\n\"cmdline\": " + command + ",\n\"file_descriptor_limit\": " + descriptors() + ",\n\"memstats\": " + memory()
                 + ",\n\"raft.status\": " + raft(progress) + "\n}\n";
         HttpResponses.answer(response, "application/json; charset=utf-8", body, callback);
@@ -145,12 +146,12 @@ public final class VarsHandler extends GetHandler {
         }
 
         JsonFields add(String name, String value) {
-            return addRaw(name, HttpResponses.quoted(value));
+            return addRaw(name, JsonStrings.GO.quote(value));
         }
 
         /** @param json an encoded value */
         JsonFields addRaw(String name, String json) {
-            text.add(HttpResponses.quoted(name) + ":" + json);
+            text.add(JsonStrings.GO.quote(name) + ":" + json);
             return this;
         }
 

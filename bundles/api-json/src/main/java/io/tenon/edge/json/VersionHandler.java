@@ -7,6 +7,7 @@ import io.tenon.api.cluster.Cluster;
 import io.tenon.api.config.Compat;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.maintenance.Maintenance;
+import io.tenon.api.text.JsonStrings;
 import io.tenon.http.GetHandler;
 import io.tenon.http.HttpResponses;
 import io.tenon.http.RequestExecutor;
@@ -37,15 +38,15 @@ public final class VersionHandler extends GetHandler {
 
     @Override
     protected void get(Request request, Response response, Callback callback) {
-        String versions = "\"etcdserver\":" + HttpResponses.quoted(compat.serverVersion()) + ",\"etcdcluster\":"
-                + HttpResponses.quoted(cluster.clusterVersion().orElse("not_decided"));
+        String versions = "\"etcdserver\":" + JsonStrings.GO.quote(compat.serverVersion()) + ",\"etcdcluster\":"
+                + JsonStrings.GO.quote(cluster.clusterVersion().orElse("not_decided"));
         if (!compat.atLeast(Compat.V3_6)) {
             HttpResponses.answer(response, HttpResponses.JSON, "{" + versions + "}", callback);
             return;
         }
         Executor executor = RequestExecutor.of(request);
         Consumer<String> answer = storage -> HttpResponses.answer(response, HttpResponses.JSON,
-                "{" + versions + ",\"storage\":" + HttpResponses.quoted(storage.isEmpty() ? "unknown" : storage) + "}", callback);
+                "{" + versions + ",\"storage\":" + JsonStrings.GO.quote(storage.isEmpty() ? "unknown" : storage) + "}", callback);
         maintenance.status(new CallContext(executor, ""),
                 Reply.of(executor, status -> answer.accept(status.getStorageVersion()), refusal -> answer.accept("")));
     }

@@ -9,6 +9,7 @@ import io.tenon.api.cluster.JsonReader;
 import io.tenon.api.cluster.MemberIds;
 import io.tenon.api.cluster.MemberJson;
 import io.tenon.api.config.UrlAddress;
+import io.tenon.api.text.JsonStrings;
 import io.tenon.edge.v2.auth.RequestAuthorizer;
 import io.tenon.http.HttpResponses;
 import io.tenon.http.RequestExecutor;
@@ -212,6 +213,6 @@ public final class MembersHandler extends Handler.Abstract {
     }
 
     private static StringBuilder append(StringBuilder out, List<String> texts) {
-        return out.append(texts.stream().map(HttpResponses::quoted).collect(Collectors.joining(",", "[", "]")));
+        return out.append(texts.stream().map(JsonStrings.GO::quote).collect(Collectors.joining(",", "[", "]")));
     }
 }

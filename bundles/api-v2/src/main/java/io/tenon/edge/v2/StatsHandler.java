@@ -9,6 +9,7 @@ import io.tenon.api.metrics.Histogram;
 import io.tenon.api.metrics.MetricSink;
 import io.tenon.api.metrics.MetricSource;
 import io.tenon.api.status.NodeStatus;
+import io.tenon.api.text.JsonStrings;
 import io.tenon.api.v2.V2Tree;
 import io.tenon.http.HttpResponses;
 import io.tenon.http.RequestExecutor;
@@ -102,7 +103,7 @@ public final class StatsHandler extends Handler.Abstract {
         PeerMetrics metrics = metrics();
         Duration followed = Duration.ofNanos((long) (metrics.number("tenon_leader_seconds").doubleValue() * 1e9));
         Instant start = ProcessHandle.current().info().startInstant().orElse(Instant.EPOCH);
-        return "{\"name\":" + HttpResponses.quoted(node.name()) + ",\"id\":\"" + MemberIds.hex(raft.map(ConsensusStatus::id).orElse(0L))
+        return "{\"name\":" + JsonStrings.GO.quote(node.name()) + ",\"id\":\"" + MemberIds.hex(raft.map(ConsensusStatus::id).orElse(0L))
                 + "\",\"state\":\"" + state + "\",\"startTime\":\"" + start
                 + "\",\"leaderInfo\":{\"leader\":\"" + MemberIds.hex(raft.map(ConsensusStatus::leader).orElse(0L))
                 + "\",\"uptime\":\"" + text(followed) + "\",\"startTime\":\"" + Instant.now().minus(followed) + "\"},\"recvAppendRequestCnt\":"

@@ -1,5 +1,6 @@
 package io.tenon.api.cluster;
 
+import io.tenon.api.text.JsonStrings;
 import java.util.List;
 
 /**
@@ -68,31 +69,7 @@ public final class MemberJson {
 
     /** Appends a text as Go's JSON encoder does, which also escapes HTML characters. */
     public static StringBuilder appendText(StringBuilder out, String value) {
-        out.append('"');
-        for (int i = 0; i < value.length(); i++) {
-            appendCharacter(out, value.charAt(i));
-        }
-        return out.append('"');
-    }
-
-    private static void appendCharacter(StringBuilder out, char c) {
-        switch (c) {
-            case '"' -> out.append("\\\"");
-            case '\\' -> out.append("\\\\");
-            case '\b' -> out.append("\\b");
-            case '\f' -> out.append("\\f");
-            case '\n' -> out.append("\\n");
-            case '\r' -> out.append("\\r");
-            case '\t' -> out.append("\\t");
-            case '<', '>', '&', '\u2028', '\u2029' -> out.append(String.format("\\u%04x", (int) c));
-            default -> {
-                if (c < ' ') {
-                    out.append(String.format("\\u%04x", (int) c));
-                } else {
-                    out.append(c);
-                }
-            }
-        }
+        return JsonStrings.GO.append(out, value);
     }
 
     private static StringBuilder appendRaftAttributes(StringBuilder out, ClusterMember member) {

@@ -1,4 +1,4 @@
-/** Text that people type or read: durations, sizes and times, strings of JSON, and small text files. */
+/** Text that people type or read: durations, sizes, times, and strings of JSON. */
 @Export
 @Version("0.1.0")
 package io.tenon.api.text;

@@ -1,6 +1,7 @@
 package io.tenon.launcher.log;
 
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import io.tenon.api.text.JsonStrings;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -40,7 +41,7 @@ final class JsonEncoder extends LogEvent.Encoder {
         @Override
         public JsonLineBuilder text(String name, String value) {
             name(name);
-            quote(value);
+            JsonStrings.LOG.append(line, value);
             return this;
         }
 
@@ -59,36 +60,7 @@ final class JsonEncoder extends LogEvent.Encoder {
             if (line.length() > 1) {
                 line.append(',');
             }
-            quote(name);
-            line.append(':');
-        }
-
-        private void quote(String value) {
-            line.append('"');
-            for (int at = 0; at < value.length(); at++) {
-                char each = value.charAt(at);
-                switch (each) {
-                    case '"' -> line.append("\\\"");
-                    case '\\' -> line.append("\\\\");
-                    case '\n' -> line.append("\\n");
-                    case '\r' -> line.append("\\r");
-                    case '\t' -> line.append("\\t");
-                    default -> {
-                        if (each < 0x20 || each == 0x7f || Character.isSurrogate(each) && !isPaired(value, at)) {
-                            line.append(String.format("\\u%04x", (int) each));
-                        } else {
-                            line.append(each);
-                        }
-                    }
-                }
-            }
-            line.append('"');
-        }
-
-        private static boolean isPaired(String value, int at) {
-            return Character.isHighSurrogate(value.charAt(at))
-                    ? at + 1 < value.length() && Character.isLowSurrogate(value.charAt(at + 1))
-                    : at > 0 && Character.isHighSurrogate(value.charAt(at - 1));
+            JsonStrings.LOG.append(line, name).append(':');
         }
 
         /** The whole line, with its end. */

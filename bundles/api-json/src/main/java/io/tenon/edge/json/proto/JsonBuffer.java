@@ -1,5 +1,6 @@
 package io.tenon.edge.json.proto;
 
+import io.tenon.api.text.JsonStrings;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -8,7 +9,6 @@ import java.util.Base64;
 /** A buffer for JSON output. It hands its bytes over without a copy, and is used once. */
 public final class JsonBuffer extends ByteArrayOutputStream {
     private static final int FIRST_BYTES = 256;
-    private static final byte[] HEX = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
 
     public JsonBuffer() {
         this(FIRST_BYTES);
@@ -30,30 +30,14 @@ public final class JsonBuffer extends ByteArrayOutputStream {
     public void quoted(String text) {
         write('"');
         for (byte letter : text.getBytes(StandardCharsets.UTF_8)) {
-            letter(letter);
+            String escape = JsonStrings.MINIMAL.escapeOf(letter);
+            if (escape.isEmpty()) {
+                write(letter);
+            } else {
+                ascii(escape);
+            }
         }
         write('"');
-    }
-
-    private void letter(byte letter) {
-        switch (letter) {
-            case '"', '\\' -> {
-                write('\\');
-                write(letter);
-            }
-            case '\n' -> ascii("\\n");
-            case '\r' -> ascii("\\r");
-            case '\t' -> ascii("\\t");
-            default -> {
-                if (letter >= 0 && letter < ' ') {
-                    ascii("\\u00");
-                    write(HEX[letter >> 4]);
-                    write(HEX[letter & 0xf]);
-                } else {
-                    write(letter);
-                }
-            }
-        }
     }
 
     /** Bytes in base64, padded unless their number is divisible by three. */

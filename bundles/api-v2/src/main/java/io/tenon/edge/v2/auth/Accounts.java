@@ -1,8 +1,8 @@
 package io.tenon.edge.v2.auth;
 
 import io.tenon.api.cluster.JsonReader;
+import io.tenon.api.text.JsonStrings;
 import io.tenon.edge.v2.auth.V2Role.NameList;
-import io.tenon.http.HttpResponses;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -175,7 +175,7 @@ public final class Accounts {
     public static String json(V2User user, List<V2Role> roles) {
         String told = user.roles().list().stream().flatMap(name -> roles.stream().filter(role -> role.name().equals(name))).map(V2Role::json)
                 .collect(Collectors.joining(","));
-        return "{\"user\":" + HttpResponses.quoted(user.name()) + (told.isEmpty() ? "" : ",\"roles\":[" + told + "]") + "}";
+        return "{\"user\":" + JsonStrings.GO.quote(user.name()) + (told.isEmpty() ? "" : ",\"roles\":[" + told + "]") + "}";
     }
 
     /** The user's first role that no longer exists. */

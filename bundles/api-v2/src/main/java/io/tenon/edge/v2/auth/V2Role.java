@@ -1,7 +1,7 @@
 package io.tenon.edge.v2.auth;
 
 import io.tenon.api.cluster.JsonReader;
-import io.tenon.http.HttpResponses;
+import io.tenon.api.text.JsonStrings;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -35,7 +35,7 @@ public record V2Role(String name, NameList read, NameList write) {
     }
 
     public String json() {
-        return "{\"role\":" + HttpResponses.quoted(name) + ",\"permissions\":{\"kv\":{\"read\":" + read.json() + ",\"write\":" + write.json() + "}}}";
+        return "{\"role\":" + JsonStrings.GO.quote(name) + ",\"permissions\":{\"kv\":{\"read\":" + read.json() + ",\"write\":" + write.json() + "}}}";
     }
 
     /** The access that a request needs. */
@@ -102,7 +102,7 @@ public record V2Role(String name, NameList read, NameList write) {
         }
 
         String json() {
-            return all.map(names -> names.stream().map(HttpResponses::quoted).collect(Collectors.joining(",", "[", "]"))).orElse("null");
+            return all.map(names -> names.stream().map(JsonStrings.GO::quote).collect(Collectors.joining(",", "[", "]"))).orElse("null");
         }
     }
 }

@@ -1,8 +1,8 @@
 package io.tenon.edge.v2.auth;
 
 import io.tenon.api.cluster.JsonReader;
+import io.tenon.api.text.JsonStrings;
 import io.tenon.edge.v2.auth.V2Role.NameList;
-import io.tenon.http.HttpResponses;
 import java.util.List;
 import org.eclipse.jetty.http.HttpStatus;
 
@@ -22,12 +22,12 @@ public record V2User(String name, String hash, NameList roles) {
 
     /** The stored form. */
     String stored() {
-        return "{\"user\":" + HttpResponses.quoted(name) + ",\"password\":" + HttpResponses.quoted(hash) + ",\"roles\":" + roles.json() + "}";
+        return "{\"user\":" + JsonStrings.GO.quote(name) + ",\"password\":" + JsonStrings.GO.quote(hash) + ",\"roles\":" + roles.json() + "}";
     }
 
     /** The form in the answer to a change. */
     String told() {
-        return "{\"user\":" + HttpResponses.quoted(name) + ",\"roles\":" + roles.json() + "}";
+        return "{\"user\":" + JsonStrings.GO.quote(name) + ",\"roles\":" + roles.json() + "}";
     }
 
     boolean isRoot() {
