@@ -2,10 +2,10 @@ package io.tenon.offline;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.tenon.api.disk.DurableFiles;
 import io.tenon.offline.snapshot.TestSnapshots;
 import io.tenon.offline.store.MemberFolder;
 import io.tenon.offline.store.MemberStore;
-import io.tenon.offline.store.PrivateFiles;
 import io.tenon.servers.ChildProcess;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineView;
@@ -70,11 +70,11 @@ class EtcdutlDifferenceTest {
             List<String> words = line.stream().map(word -> word.replace(PLACE, place.toString())).toList();
             UtilResult ofEtcd = run(etcdutl, words);
             Outcome expected = outcome(ofEtcd, isStatus ? Optional.empty() : Optional.of(place));
-            PrivateFiles.remove(place);
+            DurableFiles.deleteTree(place);
             Files.createDirectory(place);
             UtilResult ofTenon = UtilResult.of(words.toArray());
             Outcome actual = outcome(ofTenon, isStatus ? Optional.empty() : Optional.of(place));
-            PrivateFiles.remove(place);
+            DurableFiles.deleteTree(place);
             if (!expected.equals(actual)) {
                 differences.add("-Dtenon.arguments.seed=" + seed + " -Dtenon.arguments.cases=1: " + line + "\n  etcdutl: " + expected + "\n  Tenon:   " + actual
                         + " " + ofTenon.err());

@@ -1,10 +1,10 @@
 package io.tenon.offline.rescue;
 
 import io.tenon.api.consensus.LogMark;
+import io.tenon.api.disk.DurableFiles;
 import io.tenon.bolt.DamagedBoltFile;
 import io.tenon.bolt.Meta;
 import io.tenon.offline.store.Engines;
-import io.tenon.offline.store.PrivateFiles;
 import io.tenon.offline.store.RowChanges;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineCorruptException;
@@ -48,7 +48,7 @@ sealed interface DamagedStore {
             session.flush();
             session.inUse(database);
         }
-        PrivateFiles.remove(database.resolveSibling("rescued"));
+        DurableFiles.deleteTree(database.resolveSibling("rescued"));
         return leftOut;
     }
 

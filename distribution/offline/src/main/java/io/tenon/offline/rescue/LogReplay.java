@@ -2,10 +2,10 @@ package io.tenon.offline.rescue;
 
 import io.tenon.api.config.Compat;
 import io.tenon.api.config.Flags;
+import io.tenon.api.disk.DurableFiles;
 import io.tenon.offline.command.ProgressLine;
 import io.tenon.offline.snapshot.Restoration;
 import io.tenon.offline.store.MemberFolder;
-import io.tenon.offline.store.PrivateFiles;
 import io.tenon.spi.storage.EngineView;
 import io.tenon.wal.WalStore;
 import java.io.IOException;
@@ -46,7 +46,7 @@ final class LogReplay {
             progress.begin("applying the log");
             applyAll(folder, database);
         } finally {
-            PrivateFiles.remove(scratch);
+            DurableFiles.deleteTree(scratch);
         }
     }
 

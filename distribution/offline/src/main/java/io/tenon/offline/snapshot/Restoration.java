@@ -11,6 +11,7 @@ import io.tenon.api.config.NodeConfig;
 import io.tenon.api.consensus.ConfState;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.api.consensus.Snapshot;
+import io.tenon.api.disk.DurableFiles;
 import io.tenon.cluster.EtcdDatabase;
 import io.tenon.cluster.SnapshotMessage;
 import io.tenon.offline.command.ProgressLine;
@@ -206,7 +207,7 @@ public final class Restoration {
         PrivateFiles.create(unfinished.engines());
         Files.writeString(DataVersions.file(unfinished.root()), new DataVersions(Optional.of(version.minorVersion()), Optional.empty(), Optional.empty()).text(),
                 StandardOpenOption.CREATE_NEW, StandardOpenOption.SYNC);
-        PrivateFiles.sync(unfinished.engines());
+        DurableFiles.sync(unfinished.engines());
     }
 
     private static void deleteAll(RowChanges changes, EngineView view, Bucket bucket) {

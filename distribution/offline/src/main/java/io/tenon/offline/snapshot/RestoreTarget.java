@@ -1,5 +1,6 @@
 package io.tenon.offline.snapshot;
 
+import io.tenon.api.disk.DurableFiles;
 import io.tenon.offline.store.MemberFolder;
 import io.tenon.offline.store.PrivateFiles;
 import io.tenon.runtime.member.folder.OfflineStore;
@@ -9,7 +10,6 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Set;
@@ -74,12 +74,12 @@ final class RestoreTarget implements AutoCloseable {
         requireEmpty(target);
         removeAllBut(unfinished.root(), Set.of(LOCK));
         PrivateFiles.create(unfinished.snap());
-        PrivateFiles.sync(target.root());
+        DurableFiles.sync(target.root());
         if (target.walElsewhere().isPresent()) {
             PrivateFiles.create(target.wal());
             removeAllBut(target.wal(), Set.of(LOST_AND_FOUND, UNFINISHED));
             Files.write(walMarker(target), new byte[0]);
-            PrivateFiles.sync(target.wal());
+            DurableFiles.sync(target.wal());
         }
     }
 
@@ -133,17 +133,17 @@ final class RestoreTarget implements AutoCloseable {
 
     /** Makes the built member that of the data directory; durable on return. */
     void putInPlace() throws IOException {
-        PrivateFiles.sync(unfinished.snap());
-        PrivateFiles.sync(unfinished.member());
+        DurableFiles.sync(unfinished.snap());
+        DurableFiles.sync(unfinished.member());
         // A service manager may have tried to start the node meanwhile.
         if (!isOfRefusedStart(target)) {
             throw new CommandException("another process uses " + target.member() + "; stop it and restore again");
         }
-        PrivateFiles.remove(target.member());
-        Files.move(unfinished.member(), target.member(), StandardCopyOption.ATOMIC_MOVE);
+        DurableFiles.deleteTree(target.member());
+        DurableFiles.renameUnsynced(unfinished.member(), target.member());
         complete = true;
-        PrivateFiles.sync(target.root());
-        PrivateFiles.sync(target.root().toAbsolutePath().getParent());
+        DurableFiles.sync(target.root());
+        DurableFiles.sync(target.root().toAbsolutePath().getParent());
     }
 
     /** Without {@link #putInPlace}, removes all files and folders that the restore has made. */
@@ -153,8 +153,8 @@ final class RestoreTarget implements AutoCloseable {
             if (target.walElsewhere().isPresent() && Files.exists(walMarker(target))) {
                 releaseWal();
             }
-            PrivateFiles.remove(unfinished.root());
-            PrivateFiles.sync(target.root());
+            DurableFiles.deleteTree(unfinished.root());
+            DurableFiles.sync(target.root());
             if (!complete && rootIsNew && hasOnly(target.root(), _ -> false)) {
                 Files.delete(target.root());
             }
@@ -166,7 +166,7 @@ final class RestoreTarget implements AutoCloseable {
             removeAllBut(target.wal(), Set.of(LOST_AND_FOUND, UNFINISHED));
         }
         Files.delete(walMarker(target));
-        PrivateFiles.sync(target.wal());
+        DurableFiles.sync(target.wal());
         if (!complete && walIsNew) {
             Files.delete(target.wal());
         }
@@ -194,7 +194,7 @@ final class RestoreTarget implements AutoCloseable {
     private static void removeAllBut(Path folder, Set<String> kept) throws IOException {
         for (Path entry : entries(folder)) {
             if (!kept.contains(name(entry))) {
-                PrivateFiles.remove(entry);
+                DurableFiles.deleteTree(entry);
             }
         }
     }

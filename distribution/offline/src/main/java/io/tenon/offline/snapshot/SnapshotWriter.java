@@ -1,5 +1,6 @@
 package io.tenon.offline.snapshot;
 
+import io.tenon.api.disk.DurableFiles;
 import io.tenon.offline.command.ProgressLine;
 import io.tenon.offline.store.PrivateFiles;
 import io.tenon.spi.command.CommandException;
@@ -69,7 +70,7 @@ public final class SnapshotWriter implements AutoCloseable {
     private void finish() throws IOException {
         channel.force(true);
         Files.move(part, file);
-        PrivateFiles.sync(file.toAbsolutePath().getParent());
+        DurableFiles.sync(file.toAbsolutePath().getParent());
     }
 
     @Override

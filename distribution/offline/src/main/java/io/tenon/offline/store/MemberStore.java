@@ -1,6 +1,7 @@
 package io.tenon.offline.store;
 
 import io.tenon.api.config.Flags;
+import io.tenon.api.disk.DurableFiles;
 import io.tenon.cluster.EtcdDatabase;
 import io.tenon.runtime.member.bootstrap.StartRefusedException;
 import io.tenon.runtime.member.folder.OfflineStore;
@@ -83,7 +84,7 @@ public final class MemberStore implements AutoCloseable {
         } catch (IOException | RuntimeException | Error failed) {
             log.close();
             if (scratch.isPresent()) {
-                PrivateFiles.remove(scratch.get());
+                DurableFiles.deleteTree(scratch.get());
             }
             throw failed;
         }
@@ -123,7 +124,7 @@ public final class MemberStore implements AutoCloseable {
         try (log) {
             session.close();
         } finally {
-            PrivateFiles.remove(scratch);
+            DurableFiles.deleteTree(scratch);
         }
     }
 }

@@ -7,11 +7,11 @@ import com.google.protobuf.ByteString;
 import io.tenon.api.Reply;
 import io.tenon.api.config.Flags;
 import io.tenon.api.consensus.Consensus;
+import io.tenon.api.disk.DurableFiles;
 import io.tenon.api.loop.LoopHost;
 import io.tenon.mvcc.read.RowKeys;
 import io.tenon.mvcc.read.StoredKeyValue;
 import io.tenon.offline.UtilResult;
-import io.tenon.offline.store.PrivateFiles;
 import io.tenon.runtime.member.storage.LogFingerprint;
 import io.tenon.spi.log.InspectedLog;
 import io.tenon.spi.log.LogBeginning;
@@ -130,7 +130,7 @@ record MemberHistory(Path directory, List<Path> olderCopies, State truth, Map<St
             copy(live, last);
         }
         for (Path directory : ofEtcd ? Stream.concat(copies.stream(), Stream.of(last)).toList() : List.<Path>of()) {
-            PrivateFiles.remove(directory.resolve("member/tenon"));
+            DurableFiles.deleteTree(directory.resolve("member/tenon"));
             Files.delete(directory.resolve("member/wal/SYNCED"));
         }
         return new MemberHistory(last, copies, truth, snapshots, ofEtcd);
@@ -142,7 +142,7 @@ record MemberHistory(Path directory, List<Path> olderCopies, State truth, Map<St
         Path restored = saveSnapshot(live, "before0");
         run(live, flags, random);
         saveSnapshot(live, "before1");
-        PrivateFiles.remove(live.resolve("member"));
+        DurableFiles.deleteTree(live.resolve("member"));
         assertEquals(0, UtilResult.of("snapshot", "restore", restored, "--data-dir", live).exit());
     }
 

@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.tenon.api.disk.DurableFiles;
 import io.tenon.offline.UtilResult;
 import io.tenon.offline.store.MemberFolder;
 import io.tenon.offline.store.MemberStore;
-import io.tenon.offline.store.PrivateFiles;
 import io.tenon.spi.storage.EngineView;
 import io.tenon.testkit.TestEffort;
 import java.io.IOException;
@@ -75,9 +75,9 @@ class RandomDamageTest {
                 } catch (AssertionError | IOException | RuntimeException failure) {
                     failures.add("seed " + seed + ", " + trial.steps + ": " + failure);
                 }
-                PrivateFiles.remove(folder.resolve("trial"));
+                DurableFiles.deleteTree(folder.resolve("trial"));
             }
-            PrivateFiles.remove(made);
+            DurableFiles.deleteTree(made);
         }
         System.out.println(count + " seeds from " + first + ": " + outcomes);
         assertEquals("", String.join("\n", failures));
@@ -148,7 +148,7 @@ class RandomDamageTest {
             damaged.add(name);
             steps.add(kind + " " + name);
             if (kind == Damage.REMOVED || kind == Damage.OLDER) {
-                PrivateFiles.remove(path);
+                DurableFiles.deleteTree(path);
                 if (kind == Damage.OLDER && Files.exists(older)) {
                     MemberHistory.copy(older, path);
                 }

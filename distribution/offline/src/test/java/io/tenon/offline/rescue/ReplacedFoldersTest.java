@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.tenon.api.disk.DurableFiles;
 import io.tenon.offline.UtilResult;
 import io.tenon.offline.rescue.MemberHistory.State;
-import io.tenon.offline.store.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,7 +42,7 @@ class ReplacedFoldersTest {
     }
 
     private void replace(Path from, String name) throws IOException {
-        PrivateFiles.remove(data.resolve(name));
+        DurableFiles.deleteTree(data.resolve(name));
         MemberHistory.copy(from.resolve(name), data.resolve(name));
     }
 
@@ -89,7 +89,7 @@ class ReplacedFoldersTest {
         make("bolt");
         Files.copy(source.equals("restored") ? restored.resolve("member/snap/db") : data.resolve("snapshots/earlier.db"), data.resolve("member/snap/db"),
                 StandardCopyOption.REPLACE_EXISTING);
-        PrivateFiles.remove(data.resolve(removed));
+        DurableFiles.deleteTree(data.resolve(removed));
         assertRefused("tenon util ");
         UtilResult result = UtilResult.of("rescue", data, "--to", folder.resolve("rescued"));
         assertEquals(0, result.exit(), result.toString());
@@ -115,8 +115,8 @@ class ReplacedFoldersTest {
     @Test
     void emptiedFoldersAreRefusedUntilTheStoreIsMoved() throws IOException {
         make("mvstore");
-        PrivateFiles.remove(data.resolve("member/wal"));
-        PrivateFiles.remove(data.resolve("member/snap"));
+        DurableFiles.deleteTree(data.resolve("member/wal"));
+        DurableFiles.deleteTree(data.resolve("member/snap"));
         assertRefused("mv " + data.resolve("member/tenon") + " " + data.resolve("member/tenon.old"));
         assertFalse(Files.exists(data.resolve("member/wal")));
         Files.move(data.resolve("member/tenon"), data.resolve("member/tenon.old"));
@@ -126,7 +126,7 @@ class ReplacedFoldersTest {
     @Test
     void joiningMemberWithoutLogDisplacesTheStore() throws IOException {
         make("mvstore");
-        PrivateFiles.remove(data.resolve("member/wal"));
+        DurableFiles.deleteTree(data.resolve("member/wal"));
         MemberHistory.start(data, Map.of("initial-cluster-state", "existing")).close();
         assertTrue(Files.exists(data.resolve("member/tenon/displaced-1/1-mvstore/data.mv")));
         assertEquals(1, MemberHistory.served(data).revision());
@@ -135,7 +135,7 @@ class ReplacedFoldersTest {
     @Test
     void copyWithoutTheStoreIsFilledFromACompleteLog() throws IOException {
         make("mvstore");
-        PrivateFiles.remove(data.resolve("member/tenon"));
+        DurableFiles.deleteTree(data.resolve("member/tenon"));
         assertEquals(latest, MemberHistory.served(data));
     }
 
@@ -145,15 +145,15 @@ class ReplacedFoldersTest {
         make("mvstore");
         data = restored;
         MemberHistory.run(data, Map.of(), random);
-        PrivateFiles.remove(data.resolve("member/tenon"));
+        DurableFiles.deleteTree(data.resolve("member/tenon"));
         assertRefused("begins with a restored snapshot");
     }
 
     @Test
     void databaseWithoutAnyLogNamesTheRestore() throws IOException {
         make("bolt");
-        PrivateFiles.remove(data.resolve("member/tenon"));
-        PrivateFiles.remove(data.resolve("member/wal"));
+        DurableFiles.deleteTree(data.resolve("member/tenon"));
+        DurableFiles.deleteTree(data.resolve("member/wal"));
         assertRefused("--skip-hash-check");
     }
 }

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.tenon.api.disk.DurableFiles;
 import io.tenon.offline.UtilResult;
 import io.tenon.offline.rescue.MemberHistory.State;
-import io.tenon.offline.store.PrivateFiles;
 import io.tenon.wire.etcdserverpb.InternalRaftRequest;
 import io.tenon.wire.etcdserverpb.PutRequest;
 import java.io.IOException;
@@ -91,7 +91,7 @@ class RescueSourcesTest {
         Files.delete(data.resolve("member/snap/db"));
         zero("member/wal", "k5 first");
         rescue(2);
-        PrivateFiles.remove(rescued);
+        DurableFiles.deleteTree(rescued);
         assertTrue(rescue(0, "--snapshot", snapshot).out().startsWith("store    " + snapshot));
         assertEquals(truth.revision() + ", -1", UtilResult.of("hashkv", rescued).ok().split(", ", 2)[1]);
         assertEquals(truth, MemberHistory.served(rescued));
@@ -102,7 +102,7 @@ class RescueSourcesTest {
         put(0, 40, "first");
         MemberHistory.saveSnapshot(data, "saved");
         State truth = put(40, 60, "second");
-        PrivateFiles.remove(data.resolve("member/wal"));
+        DurableFiles.deleteTree(data.resolve("member/wal"));
         zero("member/snap", "k20 first");
         assertTrue(rescue(2).out().contains("\nfilled   "));
         assertEquals(truth, MemberHistory.served(rescued));
@@ -114,7 +114,7 @@ class RescueSourcesTest {
         Path older = MemberHistory.copy(data.resolve("member"), folder.resolve("older"));
         State truth = put(5, 15, "second");
         MemberHistory.saveSnapshot(data, "saved");
-        PrivateFiles.remove(data.resolve("member"));
+        DurableFiles.deleteTree(data.resolve("member"));
         Files.move(older, data.resolve("member"));
         rescue(2);
         assertEquals(truth, MemberHistory.served(rescued));
@@ -126,14 +126,14 @@ class RescueSourcesTest {
         Path restored = Files.move(MemberHistory.saveSnapshot(data, "restored"), folder.resolve("restored.db"));
         put(5, 30, "discarded");
         MemberHistory.saveSnapshot(data, "later");
-        PrivateFiles.remove(data.resolve("member"));
+        DurableFiles.deleteTree(data.resolve("member"));
         assertEquals(0, UtilResult.of("snapshot", "restore", restored, "--data-dir", data).exit());
         State truth = put(50, 60, "second");
         Files.delete(data.resolve("member/snap/db"));
         Files.delete(data.resolve("member/snap/db.imported"));
         assertTrue(rescue(2).out().contains("may not be the file that was restored"));
         assertTrue(MemberHistory.served(rescued).rows().containsKey("key k50"));
-        PrivateFiles.remove(rescued);
+        DurableFiles.deleteTree(rescued);
         rescue(2, "--snapshot", restored);
         assertEquals(truth, MemberHistory.served(rescued));
     }

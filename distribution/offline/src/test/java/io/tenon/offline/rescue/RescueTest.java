@@ -10,6 +10,7 @@ import io.tenon.api.consensus.Entry;
 import io.tenon.api.consensus.EntryType;
 import io.tenon.api.consensus.HardState;
 import io.tenon.api.consensus.LogMark;
+import io.tenon.api.disk.DurableFiles;
 import io.tenon.mvcc.StoredHash;
 import io.tenon.mvcc.read.RowKeys;
 import io.tenon.mvcc.read.StoredKeyValue;
@@ -24,7 +25,6 @@ import io.tenon.offline.store.LogTail;
 import io.tenon.offline.store.MemberFolder;
 import io.tenon.offline.store.MemberStore;
 import io.tenon.offline.store.OfflineLog;
-import io.tenon.offline.store.PrivateFiles;
 import io.tenon.offline.store.RowChanges;
 import io.tenon.offline.store.StoreCopy;
 import io.tenon.runtime.member.folder.OfflineStore;
@@ -208,7 +208,7 @@ class RescueTest {
         if (result.exit() == 0) {
             assertEquals(whole, left);
         }
-        PrivateFiles.remove(rescued);
+        DurableFiles.deleteTree(rescued);
     }
 
     @ParameterizedTest
@@ -271,7 +271,7 @@ class RescueTest {
             store.session().commit(newer, new LogMark(1, ENTRIES / 2));
             store.session().flush();
         }
-        PrivateFiles.remove(member.wal());
+        DurableFiles.deleteTree(member.wal());
         losePages(lost.equals("key") ? RowKeys.put(TestSnapshots.KEYS / 2, 0) : TestSnapshots.utf8(lost));
         UtilResult result = rescue();
         assertEquals(2, result.exit());
@@ -412,7 +412,7 @@ class RescueTest {
     @Test
     void missingLogIsNamed() throws IOException {
         Content whole = read(damaged);
-        PrivateFiles.remove(damaged.resolve("member/wal"));
+        DurableFiles.deleteTree(damaged.resolve("member/wal"));
         UtilResult result = rescue();
         assertEquals(2, result.exit());
         assertTrue(result.out().contains("missing  log: entries after "), result.out());
@@ -421,7 +421,7 @@ class RescueTest {
 
     @Test
     void nothingIsWrittenIfNothingCanBeRead() throws IOException {
-        PrivateFiles.remove(damaged.resolve("member"));
+        DurableFiles.deleteTree(damaged.resolve("member"));
         assertEquals(new UtilResult(1, "", "Error: " + damaged + " is not a data directory: it has no folder member"), rescue());
         Files.createDirectories(damaged.resolve("member/snap"));
         assertEquals("Error: nothing can be read in " + damaged, rescue().err());

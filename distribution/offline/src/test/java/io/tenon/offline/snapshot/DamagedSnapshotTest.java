@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.tenon.api.disk.DurableFiles;
 import io.tenon.offline.UtilResult;
-import io.tenon.offline.store.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -75,7 +75,7 @@ class DamagedSnapshotTest {
             if (call("snapshot", "restore", damaged, "--skip-hash-check", "--data-dir", data).exit() != 0) {
                 assertFalse(Files.exists(data));
             }
-            PrivateFiles.remove(data);
+            DurableFiles.deleteTree(data);
         }
         assertTrue(refused > CASES / 4, refused + " of " + CASES + " were refused without their hash");
     }
