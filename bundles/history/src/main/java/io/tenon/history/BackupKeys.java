@@ -6,6 +6,7 @@ import io.tenon.api.Refusal;
 import io.tenon.api.StatusCode;
 import io.tenon.bolt.BoltException;
 import io.tenon.bolt.BoltFile;
+import io.tenon.spi.storage.RowKeys;
 import io.tenon.wire.mvccpb.KeyValue;
 import java.io.Closeable;
 import java.io.IOException;
@@ -30,7 +31,6 @@ final class BackupKeys implements Closeable {
     /** Of the heap, beside the name. */
     private static final int BYTES_OF_A_KEY = 150;
     private static final byte[] BUCKET = "key".getBytes(StandardCharsets.US_ASCII);
-    private static final int TOMBSTONE_BYTES = 18;
     private static final int HASH_BYTES = 32;
     private static final int SECTOR_BYTES = 512;
     private static final int PIECE_BYTES = 1 << 20;
@@ -130,7 +130,7 @@ final class BackupKeys implements Closeable {
             KeyValue kv = parse(value);
             ByteString key = kv.getKey();
             if (key.startsWith(prefix) && !key.isEmpty()) {
-                if (row.length == TOMBSTONE_BYTES || !wanted.test(kv)) {
+                if (RowKeys.isTombstone(row) || !wanted.test(kv)) {
                     bytes[0] -= rows.remove(key) == null ? 0 : BYTES_OF_A_KEY + key.size();
                 } else {
                     bytes[0] += rows.put(key, row) == null ? BYTES_OF_A_KEY + key.size() : 0;

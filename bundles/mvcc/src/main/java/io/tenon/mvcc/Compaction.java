@@ -5,10 +5,10 @@ import io.tenon.api.Reply;
 import io.tenon.api.loop.WorkerPool;
 import io.tenon.mvcc.index.RevisionRow;
 import io.tenon.mvcc.read.MvccView;
-import io.tenon.mvcc.read.RowKeys;
 import io.tenon.spi.state.ApplyContext;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineClosedException;
+import io.tenon.spi.storage.RowKeys;
 import io.tenon.wire.etcdserverpb.CompactionResponse;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -186,7 +186,7 @@ final class Compaction {
         if (removing) {
             List<RevisionRow> rows = new ArrayList<>();
             forgotten.remove(pace.sliceRevisions, row -> {
-                rows.add(RowKeys.revision(row));
+                rows.add(RevisionRow.of(row));
                 context.delete(Bucket.KEY, row);
             });
             keyspace.summaries().remove(rows);

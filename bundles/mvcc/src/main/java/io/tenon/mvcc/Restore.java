@@ -7,12 +7,12 @@ import io.tenon.mvcc.index.RevisionRow;
 import io.tenon.mvcc.index.RowLoader;
 import io.tenon.mvcc.index.RowSummaries;
 import io.tenon.mvcc.read.MvccView;
-import io.tenon.mvcc.read.RowKeys;
 import io.tenon.mvcc.read.StoredKeyValue;
 import io.tenon.spi.state.LeasePort;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineCorruptException;
 import io.tenon.spi.storage.EngineView;
+import io.tenon.spi.storage.RowKeys;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -85,7 +85,7 @@ final class Restore {
      * @throws EngineCorruptException it does not follow from the rows before
      */
     private void row(byte[] rowKey, byte[] value, long summary) {
-        RevisionRow row = RowKeys.revision(rowKey);
+        RevisionRow row = RevisionRow.of(rowKey);
         summaries.add(row, summary);
         StoredKeyValue stored = StoredKeyValue.parse(value);
         byte[] key = stored.keyBytes();

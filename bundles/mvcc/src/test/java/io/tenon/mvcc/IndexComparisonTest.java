@@ -3,11 +3,11 @@ package io.tenon.mvcc;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.tenon.mvcc.read.RowKeys;
 import io.tenon.spi.state.RowComparison;
 import io.tenon.spi.state.RowComparison.Agreement;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineCorruptException;
+import io.tenon.spi.storage.RowKeys;
 import io.tenon.wire.etcdserverpb.CompactionRequest;
 import java.util.ArrayList;
 import java.util.List;

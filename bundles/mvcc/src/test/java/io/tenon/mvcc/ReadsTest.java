@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.api.Refusals;
 import io.tenon.api.kv.RangeResult;
-import io.tenon.mvcc.read.RowKeys;
 import io.tenon.spi.storage.Bucket;
+import io.tenon.spi.storage.RowKeys;
 import io.tenon.testkit.state.MemoryTables;
 import io.tenon.testkit.state.RecordedReply;
 import io.tenon.wire.etcdserverpb.RangeRequest;

@@ -3,6 +3,7 @@ package io.tenon.backup.archive;
 import io.tenon.api.backup.ChangeFeed;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineView;
+import io.tenon.spi.storage.RowKeys;
 import io.tenon.spi.storage.RowVisitor;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -78,12 +79,12 @@ public final class FileUpload {
                 }
             }
             long[] revision = {previous.revision()};
-            view.scan(Bucket.KEY, KeyRows.rowKey(revision[0] + 1, 0), new byte[0], (key, value) -> {
-                if (KeyRows.revision(key) == revision[0] + 1) {
+            view.scan(Bucket.KEY, RowKeys.put(revision[0] + 1, 0), new byte[0], (key, value) -> {
+                if (RowKeys.uncheckedMain(key) == revision[0] + 1) {
                     file.entry(0, ++revision[0], draft.epochMillis(), Records.LATE);
                 }
                 file.row(Records.PUT, Bucket.KEY, key, value);
-                return KeyRows.revision(key) == revision[0];
+                return RowKeys.uncheckedMain(key) == revision[0];
             });
             if (revision[0] != draft.revision()) {
                 throw new MissingRevisionException(revision[0] + 1);

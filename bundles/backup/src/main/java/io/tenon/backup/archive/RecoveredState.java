@@ -6,6 +6,7 @@ import io.tenon.api.backup.ChangeFeed.Position;
 import io.tenon.bolt.BoltSource;
 import io.tenon.bolt.BoltWriter;
 import io.tenon.spi.storage.Bucket;
+import io.tenon.spi.storage.RowKeys;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.IOException;
@@ -147,8 +148,8 @@ public final class RecoveredState implements Closeable {
         Position position = replay.state().position();
         Map<byte[], byte[]> meta = tables.of(Bucket.META);
         // This also keeps the revision if its rows are all deletions.
-        meta.put(KeyRows.SCHEDULED_COMPACTION, KeyRows.rowKey(position.revision(), 0));
-        meta.put(KeyRows.FINISHED_COMPACTION, KeyRows.rowKey(position.revision(), 0));
+        meta.put(KeyRows.SCHEDULED_COMPACTION, RowKeys.put(position.revision(), 0));
+        meta.put(KeyRows.FINISHED_COMPACTION, RowKeys.put(position.revision(), 0));
         meta.put("consistent_index".getBytes(StandardCharsets.US_ASCII), longBytes(position.index()));
         meta.put("term".getBytes(StandardCharsets.US_ASCII), longBytes(position.term()));
         BoltWriter.of(new Database(tables)).writeTo(stream);
@@ -192,7 +193,7 @@ public final class RecoveredState implements Closeable {
             if (!writeTable(name, rows)) {
                 try (Keys all = keys()) {
                     for (Optional<Key> key = all.next(); key.isPresent(); key = all.next()) {
-                        rows.row(KeyRows.rowKey(key.get().revision, key.get().sub), key.get().kv);
+                        rows.row(RowKeys.put(key.get().revision, key.get().sub), key.get().kv);
                     }
                 }
             }
@@ -203,7 +204,7 @@ public final class RecoveredState implements Closeable {
             if (!writeTable(name, rows)) {
                 RowIndex.Cursor heads = index.new Cursor();
                 for (Optional<RowIndex.Head> head = heads.next(); head.isPresent(); head = heads.next()) {
-                    rows.row(KeyRows.rowKey(head.get().revision(), head.get().sub()), new byte[head.get().length()]);
+                    rows.row(RowKeys.put(head.get().revision(), head.get().sub()), new byte[head.get().length()]);
                 }
             }
         }

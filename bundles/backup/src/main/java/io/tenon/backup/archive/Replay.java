@@ -6,6 +6,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.tenon.api.backup.ChangeFeed.Position;
 import io.tenon.spi.backup.BackupTarget.StoredObject;
 import io.tenon.spi.storage.Bucket;
+import io.tenon.spi.storage.RowKeys;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -142,7 +143,7 @@ final class Replay {
             return;
         }
         if (bucket == Bucket.KEY) {
-            readKeyRow(ByteBuffer.wrap(key), value);
+            readKeyRow(key, value);
         } else if (type == Records.DELETE) {
             tables.of(bucket).remove(key);
         } else {
@@ -150,7 +151,7 @@ final class Replay {
         }
     }
 
-    private void readKeyRow(ByteBuffer rowKey, ByteBuffer kv) throws IOException {
+    private void readKeyRow(byte[] rowKey, ByteBuffer kv) throws IOException {
         CodedInputStream fields = CodedInputStream.newInstance(kv.array(), kv.arrayOffset(), kv.remaining());
         ByteString key = ByteString.EMPTY;
         long lease = 0;
@@ -163,7 +164,7 @@ final class Replay {
         }
         // A restore that raises the revision leaves a row of no key.
         if (!key.isEmpty()) {
-            visitor.row(new KeyRow(rowKey.getLong(0), rowKey.getLong(KeyRows.SUB_AT), rowKey.capacity() > KeyRows.PUT_BYTES, key, lease, objectNumber, kv,
+            visitor.row(new KeyRow(RowKeys.uncheckedMain(rowKey), RowKeys.sub(rowKey), RowKeys.isTombstone(rowKey), key, lease, objectNumber, kv,
                     entryTime));
         }
     }

@@ -6,6 +6,7 @@ import io.tenon.api.backup.ChangeFeed.Position;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineView;
+import io.tenon.spi.storage.RowKeys;
 import io.tenon.spi.storage.RowVisitor;
 import io.tenon.wire.mvccpb.KeyValue;
 import java.io.IOException;
@@ -86,7 +87,7 @@ public final class ModelCluster {
             KeyValue before = live.getOrDefault(key, KeyValue.newBuilder().setKey(ByteString.copyFromUtf8(key)).setCreateRevision(revision).build());
             live.put(key, before.toBuilder().setModRevision(revision).setVersion(before.getVersion() + 1).setValue(ByteString.copyFrom(value))
                     .setLease(random.nextInt(3) == 0 ? leases.stream().reduce(0L, Math::max) : 0).build());
-            return new ChangeFeed.Row(Bucket.KEY, KeyRows.rowKey(revision, sub), Optional.of(live.get(key).toByteArray()));
+            return new ChangeFeed.Row(Bucket.KEY, RowKeys.put(revision, sub), Optional.of(live.get(key).toByteArray()));
         }).toList();
     }
 
@@ -95,8 +96,7 @@ public final class ModelCluster {
         live.values().removeIf(which);
         revision += gone.isEmpty() ? 0 : 1;
         return IntStream.range(0, gone.size()).mapToObj(sub -> {
-            byte[] rowKey = Arrays.copyOf(KeyRows.rowKey(revision, sub), KeyRows.PUT_BYTES + 1);
-            rowKey[KeyRows.PUT_BYTES] = 't';
+            byte[] rowKey = RowKeys.tombstone(revision, sub);
             return new ChangeFeed.Row(Bucket.KEY, rowKey, Optional.of(KeyValue.newBuilder().setKey(gone.get(sub).getKey()).build().toByteArray()));
         }).toList();
     }
@@ -119,7 +119,7 @@ public final class ModelCluster {
         Map<ByteString, KeyValue> keys = new HashMap<>();
         for (Map.Entry<byte[], byte[]> row : tables(index).of(Bucket.KEY).entrySet()) {
             KeyValue kv = KeyValue.parseFrom(row.getValue());
-            keys.compute(kv.getKey(), (_, _) -> row.getKey().length > KeyRows.PUT_BYTES ? null : kv);
+            keys.compute(kv.getKey(), (_, _) -> RowKeys.isTombstone(row.getKey()) ? null : kv);
         }
         return keys;
     }

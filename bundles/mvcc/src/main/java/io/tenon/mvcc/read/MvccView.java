@@ -7,6 +7,7 @@ import io.tenon.mvcc.index.SummaryView;
 import io.tenon.spi.state.Rows;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineCorruptException;
+import io.tenon.spi.storage.RowKeys;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 

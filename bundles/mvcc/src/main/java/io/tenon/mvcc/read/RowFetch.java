@@ -2,6 +2,7 @@ package io.tenon.mvcc.read;
 
 import io.tenon.mvcc.index.RevisionRow;
 import io.tenon.spi.storage.Bucket;
+import io.tenon.spi.storage.RowKeys;
 
 /**
  * Fetches the rows of many revisions. Keys that were written one after the other are adjacent in the store whatever their names, so

@@ -7,6 +7,7 @@ import com.google.protobuf.CodedOutputStream;
 import io.tenon.mvcc.index.IndexView;
 import io.tenon.mvcc.index.RevisionRow;
 import io.tenon.mvcc.index.RowSummaries;
+import io.tenon.spi.storage.RowKeys;
 import io.tenon.testkit.state.FakeAnswerMemory;
 import java.util.List;
 import org.junit.jupiter.api.Test;

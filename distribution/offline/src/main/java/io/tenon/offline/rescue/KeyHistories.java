@@ -2,13 +2,13 @@ package io.tenon.offline.rescue;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.consensus.LogMark;
-import io.tenon.mvcc.read.RowKeys;
 import io.tenon.mvcc.read.StoredKeyValue;
 import io.tenon.offline.store.RowChanges;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineException;
 import io.tenon.spi.storage.EngineSession;
 import io.tenon.spi.storage.EngineView;
+import io.tenon.spi.storage.RowKeys;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;

@@ -2,10 +2,10 @@ package io.tenon.offline.rescue;
 
 import com.google.protobuf.ByteString;
 import io.tenon.bolt.BoltFile;
-import io.tenon.mvcc.read.RowKeys;
 import io.tenon.mvcc.read.StoredKeyValue;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineView;
+import io.tenon.spi.storage.RowKeys;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -44,7 +44,7 @@ final class OlderRows {
         try (BoltFile older = BoltFile.open(database)) {
             long[] lastRevision = {0};
             scan(older, Bucket.KEY, (_, row, value) -> {
-                lastRevision[0] = StoreFindings.revisionOf(row);
+                lastRevision[0] = RowKeys.uncheckedMain(row);
                 if (lastRevision[0] <= damaged.compactRevision()) {
                     compacted.put(keyOf(value), row);
                 }
@@ -57,7 +57,7 @@ final class OlderRows {
     }
 
     private void addVersion(byte[] row, byte[] value, long lastOlderRevision) throws IOException {
-        if (StoreFindings.revisionOf(row) > damaged.compactRevision()) {
+        if (RowKeys.uncheckedMain(row) > damaged.compactRevision()) {
             addIfLost(Bucket.KEY, row, value);
         } else if (Arrays.equals(row, compacted.get(keyOf(value))) && !RowKeys.isTombstone(row) && addIfLost(Bucket.KEY, row, value)
                 && lastOlderRevision < damaged.compactRevision()) {

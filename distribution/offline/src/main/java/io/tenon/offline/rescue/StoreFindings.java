@@ -3,6 +3,7 @@ package io.tenon.offline.rescue;
 import io.tenon.mvcc.read.StoredKeyValue;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineCorruptException;
+import io.tenon.spi.storage.RowKeys;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -21,7 +22,6 @@ final class StoreFindings {
     private static final String TERM = "term";
     private static final byte[] V2_KEYS = "/1/".getBytes(StandardCharsets.US_ASCII);
     /** A revision, an underscore and a second number; a deletion has a letter behind them. */
-    private static final int REVISION_BYTES = 17;
     private static final int MOST_LOSSES = 1_000;
 
     private final Rows target;
@@ -69,18 +69,18 @@ final class StoreFindings {
             return;
         }
         if (bucket == Bucket.META && value.length >= Long.BYTES && new String(key, StandardCharsets.US_ASCII).endsWith("CompactRev")) {
-            compactRevision = Math.max(compactRevision, revisionOf(value));
+            compactRevision = Math.max(compactRevision, RowKeys.uncheckedMain(value));
         }
         if (bucket == Bucket.KEY) {
             if (!isRevision(key, value)) {
                 gaps.add(new Gap(Optional.of(bucket.bucketName()), key, Optional.of(Arrays.copyOf(key, key.length + 1))));
-                lost("a damaged row of key" + (key.length < Long.BYTES ? "" : ", revision " + revisionOf(key)));
+                lost("a damaged row of key" + (key.length < Long.BYTES ? "" : ", revision " + RowKeys.uncheckedMain(key)));
                 return;
             }
-            if (revisionOf(key) >= lastRevision && key.length == REVISION_BYTES && value.length > 0) {
+            if (RowKeys.uncheckedMain(key) >= lastRevision && key.length == RowKeys.PUT_BYTES && value.length > 0) {
                 newestPut = Optional.of(value);
             }
-            lastRevision = Math.max(lastRevision, revisionOf(key));
+            lastRevision = Math.max(lastRevision, RowKeys.uncheckedMain(key));
         }
         bucketsWithRows.add(bucket);
         rows++;
@@ -94,8 +94,7 @@ final class StoreFindings {
 
     /** Whether a row is one of the keyspace: what its key says agrees with its value. */
     static boolean isRevision(byte[] key, byte[] value) {
-        boolean deletion = key.length == REVISION_BYTES + 1 && key[REVISION_BYTES] == 't';
-        if (key.length != REVISION_BYTES && !deletion || key[Long.BYTES] != '_' || revisionOf(key) <= 0) {
+        if (!RowKeys.isWellFormed(key) || RowKeys.uncheckedMain(key) <= 0) {
             return false;
         }
         try {
@@ -103,15 +102,11 @@ final class StoreFindings {
             StoredKeyValue content = StoredKeyValue.parse(value);
             boolean hasKey = content.key().length() > 0;
             // After a restore with a higher revision, the newest row is empty.
-            return deletion ? hasKey : value.length == 0 || hasKey && content.modified() == revisionOf(key) && content.version() > 0
+            return RowKeys.isTombstone(key) ? hasKey : value.length == 0 || hasKey && content.modified() == RowKeys.uncheckedMain(key) && content.version() > 0
                     && content.created() > 0 && content.created() <= content.modified();
         } catch (EngineCorruptException damaged) {
             return false;
         }
-    }
-
-    static long revisionOf(byte[] key) {
-        return ByteBuffer.wrap(key).getLong();
     }
 
     /** @param what as the operator reads it behind "missing" */
@@ -140,7 +135,7 @@ final class StoreFindings {
     }
 
     private static long boundRevision(byte[] key) {
-        return revisionOf(Arrays.copyOf(key, Math.max(key.length, Long.BYTES)));
+        return RowKeys.uncheckedMain(Arrays.copyOf(key, Math.max(key.length, Long.BYTES)));
     }
 
     boolean hasGaps() {

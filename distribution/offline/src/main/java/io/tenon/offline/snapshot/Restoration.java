@@ -34,11 +34,11 @@ import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineCorruptException;
 import io.tenon.spi.storage.EngineSession;
 import io.tenon.spi.storage.EngineView;
+import io.tenon.spi.storage.RowKeys;
 import io.tenon.spi.storage.StorageEngine;
 import io.tenon.spi.storage.export.ExportSource;
 import io.tenon.storage.bolt.BoltEngine;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -268,7 +268,7 @@ public final class Restoration {
             if (amount < 0 || newest + amount < newest) {
                 throw new CommandException("--bump-revision " + Long.toUnsignedString(amount) + " exceeds the highest possible revision");
             }
-            byte[] row = key(newest + amount);
+            byte[] row = RowKeys.first(newest + amount);
             changes.put(Bucket.KEY, row, NO_VALUE);
             changes.put(Bucket.META, SCHEDULED, row);
         }
@@ -290,15 +290,11 @@ public final class Restoration {
 
         private static boolean hasAnyFrom(EngineView view, long revision) {
             boolean[] any = {false};
-            view.scan(Bucket.KEY, key(revision), TO_THE_END, (key, value) -> {
+            view.scan(Bucket.KEY, RowKeys.first(revision), TO_THE_END, (key, value) -> {
                 any[0] = true;
                 return false;
             });
             return any[0];
-        }
-
-        private static byte[] key(long revision) {
-            return ByteBuffer.allocate(2 * Long.BYTES + 1).putLong(revision).put((byte) '_').putLong(0).array();
         }
     }
 }

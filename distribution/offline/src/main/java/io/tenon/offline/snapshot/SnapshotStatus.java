@@ -7,8 +7,8 @@ import io.tenon.offline.command.OutputFormat;
 import io.tenon.offline.command.OutputFormat.Figure;
 import io.tenon.offline.command.ProgressLine;
 import io.tenon.spi.storage.Bucket;
+import io.tenon.spi.storage.RowKeys;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -68,7 +68,7 @@ record SnapshotStatus(int hash, long revision, long totalKeys, long sizeBytes) {
             if (inKeys && key.length < Long.BYTES) {
                 throw new IOException("bucket key has a row that is not a revision");
             }
-            revision = inKeys ? ByteBuffer.wrap(key).getLong() : revision;
+            revision = inKeys ? RowKeys.uncheckedMain(key) : revision;
             rows++;
             crc.update(key);
             crc.update(value);

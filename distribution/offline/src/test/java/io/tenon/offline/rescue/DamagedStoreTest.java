@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.consensus.LogMark;
-import io.tenon.mvcc.read.RowKeys;
 import io.tenon.mvcc.read.StoredKeyValue;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineCorruptException;
 import io.tenon.spi.storage.EngineView;
+import io.tenon.spi.storage.RowKeys;
 import io.tenon.spi.storage.RowVisitor;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -27,7 +27,7 @@ class DamagedStoreTest {
         @Override
         public void scan(Bucket bucket, byte[] from, byte[] toExclusive, RowVisitor visitor) {
             // A key that is longer than a revision is behind its row.
-            long first = from.length == 0 ? 1 : StoreFindings.revisionOf(from) + (from.length > Long.BYTES ? 1 : 0);
+            long first = from.length == 0 ? 1 : RowKeys.uncheckedMain(from) + (from.length > Long.BYTES ? 1 : 0);
             boolean more = true;
             for (long revision = first; more && revision <= LAST; revision++) {
                 if (isDamaged.test(revision)) {
@@ -66,7 +66,7 @@ class DamagedStoreTest {
 
     private static void checkAllReadableRowsAreFound(LongPredicate isDamaged) throws IOException {
         List<Long> found = new ArrayList<>();
-        DamagedStore.Engine.read(new DamagedView(isDamaged), Bucket.KEY, new StoreFindings((bucket, key, value) -> found.add(StoreFindings.revisionOf(key))));
+        DamagedStore.Engine.read(new DamagedView(isDamaged), Bucket.KEY, new StoreFindings((bucket, key, value) -> found.add(RowKeys.uncheckedMain(key))));
         assertEquals(LongStream.rangeClosed(1, LAST).filter(isDamaged.negate()).boxed().toList(), found);
     }
 

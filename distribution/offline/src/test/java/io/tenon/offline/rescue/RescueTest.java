@@ -12,7 +12,6 @@ import io.tenon.api.consensus.HardState;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.api.disk.DurableFiles;
 import io.tenon.mvcc.StoredHash;
-import io.tenon.mvcc.read.RowKeys;
 import io.tenon.mvcc.read.StoredKeyValue;
 import io.tenon.offline.UtilResult;
 import io.tenon.offline.command.ProgressLine;
@@ -33,6 +32,7 @@ import io.tenon.runtime.member.storage.Manifest;
 import io.tenon.spi.command.CommandException;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineView;
+import io.tenon.spi.storage.RowKeys;
 import io.tenon.wire.etcdserverpb.InternalRaftRequest;
 import io.tenon.wire.etcdserverpb.PutRequest;
 import java.io.ByteArrayInputStream;
@@ -157,7 +157,7 @@ class RescueTest {
             view.scanVerified(Bucket.KEY, (key, value) -> {
                 StoredKeyValue stored = StoredKeyValue.parse(value);
                 return stored.valueSlice().equals(VALUE) ? content.puts.add(ByteString.copyFrom(stored.keyBytes()).toStringUtf8())
-                        : content.rows.put(StoreFindings.revisionOf(key), ByteString.copyFrom(value)) == null;
+                        : content.rows.put(RowKeys.uncheckedMain(key), ByteString.copyFrom(value)) == null;
             });
             StoredHash.of(view, 0);
         }

@@ -5,8 +5,8 @@ import io.tenon.api.consensus.LogMark;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineException;
 import io.tenon.spi.storage.EngineSession;
+import io.tenon.spi.storage.RowKeys;
 import io.tenon.wire.mvccpb.KeyValue;
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 
@@ -69,7 +69,7 @@ public final class CommitScript {
     }
 
     private static byte[] revision(long number) {
-        return ByteBuffer.allocate(2 * Long.BYTES + 1).putLong(number).put((byte) '_').putLong(0).array();
+        return RowKeys.first(number);
     }
 
     /** The state after this commit. */

@@ -6,17 +6,17 @@ import io.tenon.spi.storage.EngineException;
 import io.tenon.spi.storage.EngineOptions;
 import io.tenon.spi.storage.EngineSession;
 import io.tenon.spi.storage.EngineView;
+import io.tenon.spi.storage.RowKeys;
 import io.tenon.spi.storage.StorageEngine;
 import java.io.PrintStream;
 import java.lang.management.ManagementFactory;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
 
 /** Measures the cost of an engine per row, with data like etcd's: revisions as keys, encoded KeyValues as values. */
 public final class EngineBench {
     private static final int VALUE_BYTES = 300;
-    private static final int KEY_BYTES = 17;
+    private static final int KEY_BYTES = RowKeys.PUT_BYTES;
     private static final long CACHE_BYTES = 64L << 20;
 
     private final StorageEngine engine;
@@ -114,7 +114,7 @@ public final class EngineBench {
     }
 
     private static byte[] key(long revision) {
-        return ByteBuffer.allocate(KEY_BYTES).putLong(revision).put((byte) '_').putLong(0).array();
+        return RowKeys.first(revision);
     }
 
     private static long cpuNanos() {

@@ -9,6 +9,7 @@ import io.tenon.api.cluster.NodeIdentity;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineView;
+import io.tenon.spi.storage.RowKeys;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -119,8 +120,8 @@ public final class ChangeBuffer {
             return;
         }
         Row row = new Row(bucket, key, Optional.of(value));
-        if (bucket == Bucket.KEY && ByteBuffer.wrap(key).getLong() != revision) {
-            revision = ByteBuffer.wrap(key).getLong();
+        if (bucket == Bucket.KEY && RowKeys.uncheckedMain(key) != revision) {
+            revision = RowKeys.uncheckedMain(key);
             anchorRow = Optional.of(row);
         } else if (bucket == Bucket.META && Arrays.equals(key, SCHEDULED_COMPACTION)) {
             compactedRevision = ByteBuffer.wrap(value).getLong();

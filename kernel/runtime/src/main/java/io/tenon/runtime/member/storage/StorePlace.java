@@ -3,8 +3,8 @@ package io.tenon.runtime.member.storage;
 import com.google.protobuf.ByteString;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineView;
+import io.tenon.spi.storage.RowKeys;
 import io.tenon.spi.storage.RowVisitor;
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
 
@@ -54,7 +54,7 @@ public record StorePlace(Bucket bucket, ByteString key) {
         @Override
         public boolean row(byte[] key, byte[] value) {
             // As in etcd, the key of a row of the keyspace begins with its revision.
-            if (bucket == Bucket.KEY && key.length >= Long.BYTES && ByteBuffer.wrap(key).getLong() > lastRevision) {
+            if (bucket == Bucket.KEY && key.length >= Long.BYTES && RowKeys.uncheckedMain(key) > lastRevision) {
                 return false;
             }
             sizeBytes += key.length + value.length + ROW_OVERHEAD_BYTES;
