@@ -2,11 +2,12 @@ package io.tenon.backup;
 
 import io.tenon.api.disk.DurableFiles;
 import io.tenon.api.maintenance.DatabaseSnapshot;
+import io.tenon.api.maintenance.SnapshotTrailer;
 import io.tenon.bolt.BoltFile;
 import io.tenon.spi.storage.session.DiskSpace;
 import java.io.BufferedOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.URLEncoder;
@@ -17,8 +18,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -114,26 +113,18 @@ final class SnapshotFolder {
     private void write(DatabaseSnapshot snapshot, Path part) throws IOException {
         try (FileChannel file = FileChannel.open(part, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
-            var hashed = new HashedFile(file);
-            var buffered = new BufferedOutputStream(hashed, PIECE_BYTES);
-            snapshot.writeTo(buffered);
+            var buffered = new BufferedOutputStream(new SyncedFile(file), PIECE_BYTES);
+            SnapshotTrailer.write(snapshot::writeTo, buffered);
             buffered.flush();
-            hashed.write(hashed.hash.digest());
             file.force(true);
         }
     }
 
     private void verify(Path part, long databaseBytes) throws IOException {
-        MessageDigest hash = newHash();
-        try (InputStream file = Files.newInputStream(part)) {
-            byte[] piece = new byte[PIECE_BYTES];
-            for (long left = databaseBytes; left > 0; left -= piece.length) {
-                requireWanted();
-                hash.update(piece, 0, file.readNBytes(piece, 0, (int) Math.min(piece.length, left)));
-            }
-            if (!MessageDigest.isEqual(hash.digest(), file.readNBytes(piece.length))) {
-                throw new IOException(part + " differs from the snapshot that was written");
-            }
+        try {
+            SnapshotTrailer.readChecked(part, databaseBytes, (_, _) -> requireWanted());
+        } catch (SnapshotTrailer.MismatchException | EOFException changed) {
+            throw new IOException(part + " differs from the snapshot that was written", changed);
         }
         try (BoltFile database = BoltFile.open(part)) {
             database.check();
@@ -157,21 +148,12 @@ final class SnapshotFolder {
         }
     }
 
-    private static MessageDigest newHash() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
-        }
-    }
-
-    /** Writes a file with regular syncs, and computes its hash. */
-    private final class HashedFile extends OutputStream {
-        private final MessageDigest hash = newHash();
+    /** Writes a file with regular syncs. */
+    private final class SyncedFile extends OutputStream {
         private final FileChannel file;
         private long unsyncedBytes;
 
-        HashedFile(FileChannel file) {
+        SyncedFile(FileChannel file) {
             this.file = file;
         }
 
@@ -183,7 +165,6 @@ final class SnapshotFolder {
         @Override
         public void write(byte[] bytes, int from, int count) throws IOException {
             requireWanted();
-            hash.update(bytes, from, count);
             for (ByteBuffer left = ByteBuffer.wrap(bytes, from, count); left.hasRemaining();) {
                 unsyncedBytes += file.write(left);
             }

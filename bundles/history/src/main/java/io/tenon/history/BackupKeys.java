@@ -4,18 +4,17 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.tenon.api.Refusal;
 import io.tenon.api.StatusCode;
+import io.tenon.api.maintenance.SnapshotTrailer;
 import io.tenon.bolt.BoltException;
 import io.tenon.bolt.BoltFile;
 import io.tenon.spi.storage.RowKeys;
 import io.tenon.wire.mvccpb.KeyValue;
 import java.io.Closeable;
+import java.io.EOFException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -31,9 +30,6 @@ final class BackupKeys implements Closeable {
     /** Of the heap, beside the name. */
     private static final int BYTES_OF_A_KEY = 150;
     private static final byte[] BUCKET = "key".getBytes(StandardCharsets.US_ASCII);
-    private static final int HASH_BYTES = 32;
-    private static final int SECTOR_BYTES = 512;
-    private static final int PIECE_BYTES = 1 << 20;
 
     private final Path path;
     private final BoltFile file;
@@ -89,36 +85,20 @@ final class BackupKeys implements Closeable {
     /** Returns the warning for a copied database, which has whole sectors and no hash; then only its pages are checked. */
     private static List<String> checkHash(Path path) throws IOException {
         long sizeBytes = Files.size(path);
-        if (sizeBytes % SECTOR_BYTES == 0) {
+        if (SnapshotTrailer.isBareDatabase(sizeBytes)) {
             return List.of("the file has no SHA-256, so a changed value would not be noticed: it is a copied database, or a snapshot that lost its end");
         }
-        if (sizeBytes % SECTOR_BYTES != HASH_BYTES) {
+        if (!SnapshotTrailer.isPresent(sizeBytes)) {
             throw refusal(path + " is truncated or no snapshot: its " + sizeBytes + " bytes are neither whole pages nor pages with a SHA-256");
         }
-        long left = sizeBytes - HASH_BYTES;
-        try (InputStream bytes = Files.newInputStream(path)) {
-            MessageDigest hash = sha256();
-            while (left > 0) {
-                byte[] piece = bytes.readNBytes((int) Math.min(left, PIECE_BYTES));
-                if (piece.length == 0) {
-                    throw refusal(path + " became shorter while it was read");
-                }
-                hash.update(piece);
-                left -= piece.length;
-            }
-            if (!Arrays.equals(bytes.readNBytes(HASH_BYTES), hash.digest())) {
-                throw refusal(path + " is damaged: its SHA-256 does not match");
-            }
+        try {
+            SnapshotTrailer.readChecked(path, sizeBytes - SnapshotTrailer.BYTES, (_, _) -> { });
+        } catch (EOFException cut) {
+            throw refusal(path + " became shorter while it was read");
+        } catch (SnapshotTrailer.MismatchException damaged) {
+            throw refusal(path + " is damaged: its SHA-256 does not match");
         }
         return List.of();
-    }
-
-    static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
-        }
     }
 
     /** The rows of the newest versions, in the order of the file. */

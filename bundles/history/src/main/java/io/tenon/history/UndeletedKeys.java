@@ -12,6 +12,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Optional;
@@ -29,7 +30,7 @@ final class UndeletedKeys implements KeyRestorer.KeySource, Closeable {
     private final KeyHistory history;
     private final GroupIndex index;
     private final Group group;
-    private final MessageDigest digest = BackupKeys.sha256();
+    private final MessageDigest digest = sha256();
     /** One for each value of the group, sorted. The place that a binary search finds is that of the key in the next two fields. */
     private final long[] hashes;
     /** The last revision in which the group has the key. */
@@ -116,5 +117,13 @@ final class UndeletedKeys implements KeyRestorer.KeySource, Closeable {
     @Override
     public void close() throws IOException {
         values.close();
+    }
+
+    private static MessageDigest sha256() {
+        try {
+            return MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java platform has SHA-256", e);
+        }
     }
 }

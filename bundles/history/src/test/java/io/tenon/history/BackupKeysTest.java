@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.RefusedException;
+import io.tenon.api.maintenance.SnapshotTrailer;
 import io.tenon.bolt.BoltSource;
 import io.tenon.bolt.BoltWriter;
 import io.tenon.wire.mvccpb.KeyValue;
@@ -37,7 +38,7 @@ class BackupKeysTest {
                 rows.row(new byte[17], KeyValue.newBuilder().setKey(ByteString.copyFromUtf8("/app/a")).build().toByteArray());
             }
         }).writeTo(bytes);
-        bytes.write(BackupKeys.sha256().digest(bytes.toByteArray()));
+        bytes.write(SnapshotTrailer.newDigest().digest(bytes.toByteArray()));
         return bytes.toByteArray();
     }
 

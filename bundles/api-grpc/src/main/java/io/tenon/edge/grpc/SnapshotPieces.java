@@ -1,12 +1,12 @@
 package io.tenon.edge.grpc;
 
 import com.google.protobuf.ByteString;
+import io.tenon.api.maintenance.SnapshotTrailer;
 import io.tenon.wire.etcdserverpb.SnapshotResponse;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 
@@ -22,7 +22,7 @@ final class SnapshotPieces extends OutputStream {
     private final String version;
     private final Consumer<SnapshotResponse> sink;
     private final Semaphore permits = new Semaphore(MOST_UNSENT);
-    private final MessageDigest digest = sha256();
+    private final MessageDigest digest = SnapshotTrailer.newDigest();
     private final byte[] piece = new byte[PIECE_BYTES];
     private int filled;
     private long remainingBytes;
@@ -32,14 +32,6 @@ final class SnapshotPieces extends OutputStream {
     SnapshotPieces(String version, Consumer<SnapshotResponse> sink) {
         this.version = version;
         this.sink = sink;
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException(impossible);
-        }
     }
 
     void begin(long sizeBytes) {

@@ -1,21 +1,17 @@
 package io.tenon.offline.snapshot;
 
+import io.tenon.api.maintenance.SnapshotTrailer;
 import io.tenon.offline.command.ProgressLine;
 import io.tenon.offline.store.PrivateFiles;
 import io.tenon.spi.command.CommandException;
 import io.tenon.storage.bolt.file.DatabaseLock;
-import java.io.EOFException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.Arrays;
 import java.util.Optional;
 import java.util.Set;
 
@@ -26,10 +22,6 @@ import java.util.Set;
  * @param hashed        whether the SHA-256 is there
  */
 public record SnapshotFile(Path path, long databaseBytes, boolean hashed) {
-    static final int HASH_BYTES = 32;
-    /** The smallest unit of a database's size. */
-    private static final int SECTOR_BYTES = 512;
-    private static final int PIECE_BYTES = 1 << 20;
 
     public static SnapshotFile of(Path path) throws IOException {
         if (Files.isDirectory(path)) {
@@ -41,8 +33,8 @@ public record SnapshotFile(Path path, long databaseBytes, boolean hashed) {
         }
         requireUnused(path);
         long size = Files.size(path);
-        boolean hashed = size % SECTOR_BYTES == HASH_BYTES;
-        return new SnapshotFile(path, hashed ? size - HASH_BYTES : size, hashed);
+        boolean hashed = SnapshotTrailer.isPresent(size);
+        return new SnapshotFile(path, hashed ? size - SnapshotTrailer.BYTES : size, hashed);
     }
 
     /** The folder {@code member}, or a copy of it, if the path is its {@code snap/db}, which is absent because another engine keeps the data. */
@@ -68,14 +60,6 @@ public record SnapshotFile(Path path, long databaseBytes, boolean hashed) {
             // No other process has it open.
         } catch (DatabaseLock.LockedException running) {
             throw new CommandException(running.getMessage() + "; ask the running member for a snapshot: tenon util snapshot save");
-        }
-    }
-
-    static MessageDigest newHash() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
         }
     }
 
@@ -105,30 +89,17 @@ public record SnapshotFile(Path path, long databaseBytes, boolean hashed) {
     }
 
     private void read(OutputStream target, ProgressLine progress, HashCheck check) throws IOException {
-        MessageDigest hash = newHash();
-        try (InputStream file = Files.newInputStream(path)) {
-            byte[] piece = new byte[PIECE_BYTES];
-            for (long left = databaseBytes; left > 0;) {
-                int count = file.read(piece, 0, (int) Math.min(piece.length, left));
-                if (count < 0) {
-                    throw new EOFException(path + " was cut off while it was read");
-                }
-                target.write(piece, 0, count);
-                if (check == HashCheck.REQUIRED) {
-                    hash.update(piece, 0, count);
-                }
-                left -= count;
-                progress.advance(count);
+        SnapshotTrailer.Pieces copy = (piece, count) -> {
+            target.write(piece, 0, count);
+            progress.advance(count);
+        };
+        try {
+            switch (check) {
+                case REQUIRED -> SnapshotTrailer.readChecked(path, databaseBytes, copy);
+                case SKIPPED -> SnapshotTrailer.readUnchecked(path, databaseBytes, copy);
             }
-            if (check == HashCheck.REQUIRED) {
-                compare(file.readNBytes(HASH_BYTES), hash.digest());
-            }
-        }
-    }
-
-    public static void compare(byte[] expected, byte[] found) throws CommandException {
-        if (!Arrays.equals(expected, found)) {
-            throw new CommandException("expected sha256 " + numbers(expected) + ", got " + numbers(found));
+        } catch (SnapshotTrailer.MismatchException damaged) {
+            throw new CommandException("expected sha256 " + numbers(damaged.stored()) + ", got " + numbers(damaged.computed()));
         }
     }
 

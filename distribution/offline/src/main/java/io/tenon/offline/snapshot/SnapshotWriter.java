@@ -1,6 +1,7 @@
 package io.tenon.offline.snapshot;
 
 import io.tenon.api.disk.DurableFiles;
+import io.tenon.api.maintenance.SnapshotTrailer;
 import io.tenon.offline.command.ProgressLine;
 import io.tenon.offline.store.PrivateFiles;
 import io.tenon.spi.command.CommandException;
@@ -11,8 +12,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.security.DigestOutputStream;
-import java.security.MessageDigest;
 import java.util.Set;
 
 /** Writes a snapshot. It has the suffix {@code .part} until it is complete; an existing file is never overwritten. */
@@ -49,10 +48,7 @@ public final class SnapshotWriter implements AutoCloseable {
 
     /** Writes a database, and its hash behind it. */
     public void database(Writing database) throws IOException {
-        MessageDigest hash = SnapshotFile.newHash();
-        OutputStream stream = Channels.newOutputStream(channel);
-        database.to(new DigestOutputStream(stream, hash));
-        stream.write(hash.digest());
+        SnapshotTrailer.write(database::to, Channels.newOutputStream(channel));
         finish();
     }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.api.disk.DurableFiles;
+import io.tenon.api.maintenance.SnapshotTrailer;
 import io.tenon.offline.UtilResult;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -65,7 +66,7 @@ class DamagedSnapshotTest {
             bytes[at] ^= (byte) (1 + random.nextInt(255));
             Files.write(damaged, bytes);
             assertEquals(1, call("snapshot", "status", damaged).exit());
-            Files.write(damaged, Arrays.copyOf(bytes, bytes.length - SnapshotFile.HASH_BYTES));
+            Files.write(damaged, Arrays.copyOf(bytes, bytes.length - SnapshotTrailer.BYTES));
             refused += call("snapshot", "status", damaged).exit();
             call("hashkv", damaged);
             if (i % RESTORED_OF != 0) {

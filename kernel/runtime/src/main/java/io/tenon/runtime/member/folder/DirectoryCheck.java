@@ -3,6 +3,7 @@ package io.tenon.runtime.member.folder;
 import io.tenon.api.cluster.MemberIds;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.consensus.LogMark;
+import io.tenon.api.maintenance.SnapshotTrailer;
 import io.tenon.runtime.member.bootstrap.StartRefusedException;
 import io.tenon.runtime.member.snapshot.EtcdDatabaseFiles;
 import io.tenon.runtime.member.storage.EngineDirectory;
@@ -31,9 +32,6 @@ final class DirectoryCheck {
     private static final Logger LOG = LoggerFactory.getLogger(DirectoryCheck.class);
     /** The term of a new cluster's first entries, and so of every restored database. Leaders have later terms. */
     private static final long BOOTSTRAP_TERM = 1;
-    /** A database consists of whole sectors, and a snapshot has its SHA-256 behind them. */
-    private static final int SECTOR_BYTES = 512;
-    private static final int SNAPSHOT_HASH_BYTES = 32;
 
     private final NodeConfig config;
     private final DataDirectory data;
@@ -139,7 +137,7 @@ final class DirectoryCheck {
         if (log.recovery().lastTerm() <= BOOTSTRAP_TERM || place.index() >= log.recovery().lastIndex()) {
             return;
         }
-        if (Files.size(database) % SECTOR_BYTES == SNAPSHOT_HASH_BYTES) {
+        if (SnapshotTrailer.isPresent(Files.size(database))) {
             throw copiedDatabase(database, "it is a snapshot. " + putBack());
         }
         if (place.term() == BOOTSTRAP_TERM && !log.beginsWithRestore() && databaseFiles.hasKeys(database)) {
