@@ -1,5 +1,6 @@
 package io.tenon.simulator.disk;
 
+import io.tenon.api.disk.DurableFiles;
 import io.tenon.simulator.world.RandomStream;
 import io.tenon.spi.storage.EngineException;
 import io.tenon.spi.storage.EngineOptions;
@@ -12,9 +13,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** The real default engine. Its folders are real; the contents of its files are on disks that lose data when the power fails. */
 final class CrashableMvStore implements CrashableEngine {
@@ -68,11 +67,7 @@ final class CrashableMvStore implements CrashableEngine {
 
     @Override
     public void remove(Path folder) throws IOException {
-        try (Stream<Path> inside = Files.walk(folder)) {
-            for (Path path : inside.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(path);
-            }
-        }
+        DurableFiles.deleteTree(folder);
     }
 
     @Override
