@@ -2,6 +2,7 @@ package io.tenon.api.command;
 
 import io.tenon.api.Refusal;
 import io.tenon.api.StatusCode;
+import io.tenon.api.contract.Contract;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
@@ -15,6 +16,8 @@ import org.osgi.annotation.versioning.ProviderType;
  * text that the shell prints, and {@link io.tenon.api.NodeTimeoutException} if the node does not answer in time.
  */
 @ProviderType
+@Contract(duringUpdate = Contract.DuringUpdate.REPEAT,
+        absent = "this request needs the bundle shell, which does not run or is too old; start or update it, or add it to the profile")
 public interface OperatorCommands {
 
     /** Lists all recorded deletions, as {@code deleted --all}. */

@@ -1,6 +1,7 @@
 package io.tenon.api.comparison;
 
 import io.tenon.api.Reply;
+import io.tenon.api.contract.Contract;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
@@ -8,6 +9,7 @@ import org.osgi.annotation.versioning.ProviderType;
  * Thread-safe; never blocks.
  */
 @ProviderType
+@Contract(absent = "the comparison of members is not available: the bundle corruption does not run; start it, or add it to the profile")
 public interface MemberComparison {
 
     /** Answers with the newest result at once, or compares first if there is none. */

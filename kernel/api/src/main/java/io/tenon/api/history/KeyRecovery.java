@@ -3,6 +3,7 @@ package io.tenon.api.history;
 import com.google.protobuf.ByteString;
 import io.tenon.api.Refusal;
 import io.tenon.api.StatusCode;
+import io.tenon.api.contract.Contract;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -14,12 +15,15 @@ import org.osgi.annotation.versioning.ProviderType;
  * empty refuse, and say how to deploy it. Callers have the rights of the node's owner. Thread-safe; methods may block on the disk, so no loop calls them.
  */
 @ProviderType
+@Contract(duringUpdate = Contract.DuringUpdate.REFUSE, absent = "the bundle history, which restores keys, does not run: "
+        + "'start history' starts it if it is stopped; otherwise copy bundles/5-tools/tenon-history-*.jar of the installation into its folder deploy/")
 public interface KeyRecovery {
 
     /** Recorded deletions, newest first. Deletions of single keys of one minute that belong together are one. */
     List<DeletedGroup> deleted();
 
     /** The values that were saved before a compaction; empty without the bundle. */
+    @Contract.EmptyIfAbsent
     Optional<BinSize> bin();
 
     /**
@@ -42,6 +46,7 @@ public interface KeyRecovery {
     }
 
     /** Whether this member has a continuous backup, which has versions that the member no longer has. */
+    @Contract.EmptyIfAbsent
     default boolean hasBackup() {
         return false;
     }
@@ -91,11 +96,13 @@ public interface KeyRecovery {
     }
 
     /** Decodes a stored object. Empty if no running bundle knows the value, also without the bundle {@code history}. */
+    @Contract.EmptyIfAbsent
     default Optional<DecodedValue> decode(ByteString value) {
         return Optional.empty();
     }
 
     /** As {@link #decode}, but quick: a few words that name the object, without its content. */
+    @Contract.EmptyIfAbsent
     default Optional<String> summarize(ByteString value) {
         return Optional.empty();
     }

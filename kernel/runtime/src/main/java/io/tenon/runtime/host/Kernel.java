@@ -10,6 +10,7 @@ import io.tenon.api.config.LiveFlags;
 import io.tenon.api.config.LogLevels;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.consensus.LeaderView;
+import io.tenon.api.contract.Contracts;
 import io.tenon.api.loop.LoopHost;
 import io.tenon.api.loop.WorkerPool;
 import io.tenon.api.maintenance.LocalHealth;
@@ -23,6 +24,7 @@ import io.tenon.api.status.StatusBoard;
 import io.tenon.api.swap.EngineSwaps;
 import io.tenon.runtime.host.deploy.NodeHealth;
 import io.tenon.runtime.host.deploy.TrialVersions;
+import io.tenon.runtime.host.slot.ProxySlots;
 import io.tenon.runtime.host.slot.Slots;
 import io.tenon.runtime.member.NodeMetrics;
 import io.tenon.runtime.member.StorageMetrics;
@@ -80,8 +82,10 @@ public final class Kernel {
         threads = new LoopThreads(plan, shutdown::loopFailed);
         ProposalService proposals = new ProposalService();
         Slots slots = new Slots();
+        ProxySlots proxies = new ProxySlots(bundles, slots.services().keySet());
         pauses = new PauseMonitor(config.timing().election().toMillis() / 2, () -> {
             slots.expire(System.nanoTime());
+            proxies.expire(System.nanoTime());
             return threads.look();
         });
         NodeMaintenance maintenance = new NodeMaintenance(config, workers, slots.cluster());
@@ -104,6 +108,8 @@ public final class Kernel {
         register(bundles, RequestMemory.class, requests);
         bundles.registerService(MetricSource.class, sink -> requests.report(sink, "tenon_"), new Hashtable<>());
         registerServices(config, slots, proposals, maintenance, shutdown);
+        register(bundles, Contracts.class, proxies);
+        proxies.register();
         register(bundles, StatusBoard.class, status);
         register(bundles, ChangeFeed.class, new ChangeFeedService(status::parts));
         register(bundles, PeerBook.class, peerAddresses);

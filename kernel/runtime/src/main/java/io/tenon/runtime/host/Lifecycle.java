@@ -159,9 +159,6 @@ final class Lifecycle implements ProviderTracker.Listener {
         return List.of(Seat.of(ElectionOption.class, read -> { }, services.options()::remove),
                 Seat.of(PeerTransport.class, services.transports()::add, services.transports()::remove),
                 services.slots().peerCallsSeat(),
-                services.slots().memberComparisonSeat(),
-                services.slots().keyRecoverySeat(),
-                services.slots().operatorCommandsSeat(),
                 Seat.of(DatabaseForm.class, form -> services.databaseFiles().form(Optional.of(form)),
                         gone -> services.databaseFiles().form(providerTracker.first(DatabaseForm.class))),
                 Seat.of(ClusterDiscovery.class, asked -> { }, discovery::left));

@@ -80,7 +80,7 @@ final class SlotQueue<T> {
             if (call.reply.isWanted()) {
                 call.work.accept(now);
             } else {
-                refuse(call, Refusals.REQUEST_CANCELED);
+                refuse(call.reply, Refusals.REQUEST_CANCELED);
             }
         }
         provider = Optional.of(now);
@@ -105,13 +105,13 @@ final class SlotQueue<T> {
                 late.add(calls.poll());
             }
         }
-        late.forEach(call -> refuse(call, unavailable()));
+        late.forEach(call -> refuse(call.reply, unavailable()));
     }
 
     /** The caller's bundle may have stopped, and the code of the reply with it; the other calls must still be answered. */
-    private void refuse(Call<T> call, Refusal refusal) {
+    void refuse(Reply<?> reply, Refusal refusal) {
         try {
-            call.reply.refuse(refusal);
+            reply.refuse(refusal);
         } catch (RuntimeException | LinkageError failure) {
             LOG.warn("a call that waited for {} cannot be answered", contract, failure);
         }

@@ -10,11 +10,7 @@ import io.tenon.api.auth.Auth;
 import io.tenon.api.auth.Demand;
 import io.tenon.api.auth.Gate;
 import io.tenon.api.cluster.Cluster;
-import io.tenon.api.command.OperatorCommands;
-import io.tenon.api.comparison.ComparisonResult;
-import io.tenon.api.comparison.MemberComparison;
 import io.tenon.api.consensus.Message;
-import io.tenon.api.history.KeyRecovery;
 import io.tenon.api.kv.KeyHistory;
 import io.tenon.api.kv.KeyValues;
 import io.tenon.api.kv.RangePages;
@@ -87,16 +83,13 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** The permanent services that bundles refer to, and behind which providers come and go. */
+/** The hand-written slots, which serve the requests of clients and peers. {@link ProxySlots} has all others. */
 public final class Slots {
     private final KeyHistorySlot keyHistory = new KeyHistorySlot();
     private final ClusterSlot cluster = new ClusterSlot();
     private final PeerCallsSlot peerCalls = new PeerCallsSlot();
-    private final MemberComparisonSlot memberComparison = new MemberComparisonSlot();
     private final WatchesSlot watches = new WatchesSlot();
     private final PeerInboxSlot inbox = new PeerInboxSlot();
-    private final KeyRecoverySlot keyRecovery = new KeyRecoverySlot();
-    private final OperatorCommandsSlot operatorCommands = new OperatorCommandsSlot();
     /** Slots of the services that bundles of state machines provide. */
     private final List<ServiceSlot<?>> ofState;
 
@@ -120,12 +113,9 @@ public final class Slots {
         Map<Class<?>, Object> services = new LinkedHashMap<>();
         ofState.forEach(slot -> services.put(slot.contract(), slot.service()));
         services.put(PeerCalls.class, peerCalls);
-        services.put(MemberComparison.class, memberComparison);
         services.put(Watches.class, watches);
         services.put(WatcherList.class, watches);
         services.put(PeerInbox.class, inbox);
-        services.put(KeyRecovery.class, keyRecovery);
-        services.put(OperatorCommands.class, operatorCommands);
         return services;
     }
 
@@ -161,21 +151,6 @@ public final class Slots {
         return Seat.of(PeerCalls.class, peerCalls.slotQueue::provide, peerCalls.slotQueue::withdraw);
     }
 
-    /** The seat of the comparison of members, which a node may lack. */
-    public Seat<MemberComparison> memberComparisonSeat() {
-        return Seat.of(MemberComparison.class, memberComparison.slotQueue::provide, memberComparison.slotQueue::withdraw);
-    }
-
-    /** The seat of the recovery of keys, which a node may lack. */
-    public Seat<KeyRecovery> keyRecoverySeat() {
-        return Seat.of(KeyRecovery.class, keyRecovery.slotQueue::provide, keyRecovery.slotQueue::withdraw);
-    }
-
-    /** The seat of the shell's commands, which a node may lack. */
-    public Seat<OperatorCommands> operatorCommandsSeat() {
-        return Seat.of(OperatorCommands.class, operatorCommands::provide, operatorCommands::withdraw);
-    }
-
     /** Sets the inbox for transports, while a member runs. */
     public void inbox(Optional<PeerInbox> now) {
         inbox.node(now);
@@ -196,7 +171,6 @@ public final class Slots {
     public void expire(long nowNanos) {
         ofState.forEach(slot -> slot.slotQueue().expire(nowNanos));
         peerCalls.slotQueue.expire(nowNanos);
-        memberComparison.slotQueue.expire(nowNanos);
     }
 
     /** Ends the streams: the node stops. */
@@ -526,21 +500,6 @@ public final class Slots {
         @Override
         public void call(URI base, PeerRequest request, Duration limit, Reply<PeerAnswer> reply) {
             slotQueue.call(calls -> calls.call(base, request, limit, reply), reply);
-        }
-    }
-
-    /** The slot of the comparison of members. */
-    private static final class MemberComparisonSlot implements MemberComparison {
-        final SlotQueue<MemberComparison> slotQueue = new SlotQueue<>("the comparison of members");
-
-        @Override
-        public void latest(Reply<ComparisonResult> reply) {
-            slotQueue.call(comparison -> comparison.latest(reply), reply);
-        }
-
-        @Override
-        public void compareNow(Reply<ComparisonResult> reply) {
-            slotQueue.call(comparison -> comparison.compareNow(reply), reply);
         }
     }
 

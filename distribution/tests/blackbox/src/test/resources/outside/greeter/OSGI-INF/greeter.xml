@@ -1,0 +1,7 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<scr:component xmlns:scr="http://www.osgi.org/xmlns/scr/v1.4.0" name="com.example.greeter.SlowGreeter" immediate="true" init="1">
+  <service>
+    <provide interface="com.example.greeting.Greeter"/>
+  </service>
+  <implementation class="com.example.greeter.SlowGreeter"/>
+</scr:component>
