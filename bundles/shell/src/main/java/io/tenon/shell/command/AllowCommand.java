@@ -1,5 +1,7 @@
 package io.tenon.shell.command;
 
+import io.tenon.api.Slot;
+import io.tenon.api.contract.Contracts;
 import io.tenon.api.kv.DeleteLimit;
 import io.tenon.api.text.Durations;
 import io.tenon.shell.text.AmountFormat;
@@ -11,8 +13,6 @@ import java.util.Optional;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
-import org.osgi.service.component.annotations.ReferenceCardinality;
-import org.osgi.service.component.annotations.ReferencePolicy;
 
 /** {@code tenon:allow}: the limit on deletes, and its suspension. */
 @Component(service = Command.class, immediate = true)
@@ -29,21 +29,14 @@ public final class AllowCommand extends Command {
             "allow deletes TIME    suspends both for this time, such as 30s, 5m or 1h30m; at most 24h",
             "allow deletes off     ends a suspension at once"), "allow");
 
-    private volatile Optional<DeleteLimit> limit = Optional.empty();
+    private final Contracts contracts;
+    private final DeleteLimit limit;
 
     @Activate
-    public AllowCommand() {
+    public AllowCommand(@Reference(target = Slot.TARGET) Contracts contracts) {
         super(HELP);
-    }
-
-    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
-    void bindLimit(DeleteLimit deployed) {
-        limit = Optional.of(deployed);
-    }
-
-    void unbindLimit(DeleteLimit gone) {
-        // While the bundle is replaced its successor may have arrived already.
-        limit = limit.filter(now -> now != gone);
+        this.contracts = contracts;
+        limit = contracts.slot(DeleteLimit.class);
     }
 
     @Override
@@ -66,10 +59,9 @@ public final class AllowCommand extends Command {
             time = Optional.of(time(arguments, arguments.phrase()));
         }
         arguments.end();
-        Optional<DeleteLimit> now = limit;
-        if (now.isPresent()) {
-            time.ifPresent(now.get()::allow);
-            return arguments.answer(report(now.get().state()));
+        if (contracts.awaitProvider(DeleteLimit.class)) {
+            time.ifPresent(limit::allow);
+            return arguments.answer(report(limit.state()));
         }
         if (time.isPresent()) {
             throw new IllegalStateException(NO_LIMIT);

@@ -5,9 +5,11 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import io.tenon.api.Refusal;
+import io.tenon.api.Slot;
 import io.tenon.api.StatusCode;
 import io.tenon.api.backup.BackupStatus;
 import io.tenon.api.backup.Backups;
+import io.tenon.api.contract.Contracts;
 import io.tenon.shell.text.AmountFormat;
 import io.tenon.shell.text.Cell;
 import io.tenon.shell.text.Report;
@@ -28,8 +30,6 @@ import java.util.stream.Collectors;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
-import org.osgi.service.component.annotations.ReferenceCardinality;
-import org.osgi.service.component.annotations.ReferencePolicy;
 
 /** {@code tenon:backup}: the continuous backup and the scheduled snapshots. */
 @Component(service = Command.class, immediate = true)
@@ -47,21 +47,14 @@ public final class BackupsCommand extends Command {
             "backup verify    checks every object, recovers the current state without writing it, and compares its hash with this member's",
             "Both continue if the command is interrupted. 'restore PREFIX --at TIME' and 'tenon util backup restore' recover."), "backup");
 
-    private volatile Optional<Backups> backups = Optional.empty();
+    private final Contracts contracts;
+    private final Backups backups;
 
     @Activate
-    public BackupsCommand() {
+    public BackupsCommand(@Reference(target = Slot.TARGET) Contracts contracts) {
         super(HELP);
-    }
-
-    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
-    void bindBackups(Backups deployed) {
-        backups = Optional.of(deployed);
-    }
-
-    void unbindBackups(Backups gone) {
-        // While the bundle is replaced its successor may have arrived already.
-        backups = backups.filter(now -> !now.equals(gone));
+        this.contracts = contracts;
+        backups = contracts.slot(Backups.class);
     }
 
     @Override
@@ -74,17 +67,20 @@ public final class BackupsCommand extends Command {
         Optional<String> action = arguments.next();
         arguments.end();
         if (action.isEmpty()) {
-            return arguments.answer(report(backups.map(Backups::status).orElseGet(() -> new BackupStatus(Optional.empty(), Optional.empty())), Instant.now()));
+            BackupStatus status = contracts.awaitProvider(Backups.class) ? backups.status() : new BackupStatus(Optional.empty(), Optional.empty());
+            return arguments.answer(report(status, Instant.now()));
         }
         if (!action.get().equals(SAVE) && !action.get().equals(VERIFY)) {
             throw arguments.complaint("does not know " + action.get());
         }
-        Backups now = backups.orElseThrow(Refusal.of(StatusCode.FAILED_PRECONDITION, NO_BACKUP)::asException);
-        String result = await(action.get().equals(SAVE) ? now.save() : now.verify(), now, arguments);
+        if (!contracts.awaitProvider(Backups.class)) {
+            throw Refusal.of(StatusCode.FAILED_PRECONDITION, NO_BACKUP).asException();
+        }
+        String result = await(action.get().equals(SAVE) ? backups.save() : backups.verify(), arguments);
         return arguments.wantsJson() ? new Report().fact("result", Cell.of(result)).json() : result;
     }
 
-    private static String await(CompletionStage<String> work, Backups backups, CommandArguments arguments) throws InterruptedException {
+    private String await(CompletionStage<String> work, CommandArguments arguments) throws InterruptedException {
         CompletableFuture<String> result = work.toCompletableFuture();
         while (true) {
             try {

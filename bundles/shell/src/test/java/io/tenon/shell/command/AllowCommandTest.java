@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.tenon.api.contract.Contracts;
 import io.tenon.api.kv.DeleteLimit;
 import java.time.Duration;
 import java.util.List;
@@ -12,7 +13,23 @@ import org.junit.jupiter.api.Test;
 
 class AllowCommandTest {
     private final TestLimit limit = new TestLimit();
-    private final AllowCommand command = new AllowCommand();
+    private boolean deployed = true;
+    private final AllowCommand command = new AllowCommand(new Contracts() {
+        @Override
+        public <T> T slot(Class<T> contract) {
+            return contract.cast(limit);
+        }
+
+        @Override
+        public boolean isProvided(Class<?> contract) {
+            return deployed;
+        }
+
+        @Override
+        public boolean awaitProvider(Class<?> contract) {
+            return deployed;
+        }
+    });
 
     private static final class TestLimit implements DeleteLimit {
         private Duration allowed = Duration.ZERO;
@@ -34,7 +51,6 @@ class AllowCommandTest {
 
     @Test
     void stateIsShown() {
-        command.bindLimit(limit);
         assertEquals("""
                 keys in one request  1,000
                 protected prefixes   /registry/
@@ -46,7 +62,6 @@ class AllowCommandTest {
 
     @Test
     void timeMayBeWrittenInSeveralWays() {
-        command.bindLimit(limit);
         run("deletes", "5", "min");
         assertEquals(Duration.ofMinutes(5), limit.allowed);
         run("deletes", "1h30m");
@@ -66,6 +81,7 @@ class AllowCommandTest {
 
     @Test
     void nodeWithoutLimitTellsHowToGetOne() {
+        deployed = false;
         assertTrue(run().contains("--tenon-delete-limit"), run());
         assertEquals("{\"mostKeys\":null}", run("--json"));
         assertThrows(IllegalStateException.class, () -> run("deletes", "5m"));

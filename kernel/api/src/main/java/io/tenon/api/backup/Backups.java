@@ -1,10 +1,15 @@
 package io.tenon.api.backup;
 
+import io.tenon.api.contract.Contract;
 import java.util.concurrent.CompletionStage;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** The backups of this member. A service of the bundle {@code backup}, which a node may lack. Callers act as the node's owner. Thread-safe; nothing blocks. */
+/**
+ * The backups of this member. A service of the bundle {@code backup}, which a node may lack; its slot comes from {@link io.tenon.api.contract.Contracts}.
+ * Callers act as the node's owner. Thread-safe; only the slot blocks, while the bundle is replaced.
+ */
 @ProviderType
+@Contract(absent = "the bundle backup does not run; start it")
 public interface Backups {
 
     /** What is known without a request to the target. It lists the folder of the scheduled snapshots, so no loop calls it. */

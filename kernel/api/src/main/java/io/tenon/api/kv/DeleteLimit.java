@@ -1,12 +1,14 @@
 package io.tenon.api.kv;
 
+import io.tenon.api.contract.Contract;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** The limit on deletes of this member, for operators. A service without a slot: it is there while its bundle is. Thread-safe. */
+/** The limit on deletes of this member, for operators. Its slot comes from {@link io.tenon.api.contract.Contracts}. Thread-safe. */
 @ProviderType
+@Contract(absent = "the bundle delete-limit does not run; start it, or put it into the folder deploy")
 public interface DeleteLimit {
     /** The longest time for which {@link #allow} suspends the limit. */
     Duration LONGEST = Duration.ofHours(24);
