@@ -32,4 +32,16 @@ class RootPasswordIT {
             }
         }
     }
+
+    @Test
+    void changedPasswordFileIsReported() throws Exception {
+        Path file = Files.writeString(folder.resolve("password"), "sesame\n");
+        try (TenonServer server = TenonServer.start(folder.resolve("node.etcd"), "--tenon-root-password-file=" + file)) {
+            server.awaitPrinted("root has the password of --tenon-root-password-file");
+            server.stop();
+            Files.writeString(file, "changed\n");
+            server.start();
+            server.awaitPrinted("etcdctl user passwd root");
+        }
+    }
 }

@@ -20,6 +20,7 @@ import io.tenon.wire.etcdserverpb.AuthUserAddResponse;
 import io.tenon.wire.etcdserverpb.AuthUserChangePasswordRequest;
 import io.tenon.wire.etcdserverpb.AuthUserChangePasswordResponse;
 import io.tenon.wire.etcdserverpb.AuthUserGrantRoleRequest;
+import io.tenon.wire.etcdserverpb.AuthenticateRequest;
 import io.tenon.wire.etcdserverpb.InternalRaftRequest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -76,6 +77,9 @@ public final class RootAccount {
                     + FLAG + " (in the configuration file, if there is one). To serve without authentication, set --tenon-require-auth=false");
         }
         if (file.isEmpty() || !gate.isOpen()) {
+            if (!file.isEmpty()) {
+                comparePassword();
+            }
             then.run();
             return;
         }
@@ -95,6 +99,25 @@ public final class RootAccount {
             return Optional.empty();
         }
         return Optional.of("authentication is off, so " + (file.isEmpty() ? "--tenon-require-auth would end the start" : "--" + FLAG + " would enable it"));
+    }
+
+    /** An operator who has changed the file may believe that the old password is void. The start does not wait for the result. */
+    private void comparePassword() {
+        AuthenticateRequest login;
+        try {
+            login = AuthenticateRequest.newBuilder().setName(ROOT).setPassword(password()).build();
+        } catch (StartRefusedException unusable) {
+            LOG.warn("cannot compare root's password with --{} reason=\"{}\"", FLAG, unusable.getMessage());
+            return;
+        }
+        auth.authenticate(login, NodeOwner.READER, Reply.of(_ -> LOG.info("root has the password of --{}", FLAG), refusal -> {
+            if (refusal.equals(Refusals.AUTHENTICATION_FAILED_INVALID_USER_ID_OR_PASSWORD)) {
+                LOG.warn("root keeps its password, which differs from --{} hint=\"the file counts only while authentication is off; to change the "
+                        + "password, run: etcdctl user passwd root\"", FLAG);
+            } else {
+                LOG.info("cannot compare root's password with --{} reason=\"{}\"", FLAG, refusal.text());
+            }
+        }));
     }
 
     private String password() throws StartRefusedException {
