@@ -58,7 +58,8 @@ class StructureTest {
     @Test
     void freeSpaceIsReadWithoutTheTableOfMounts() throws IOException {
         Map<String, String> sources = sources();
-        sources.values().removeIf(Pattern.compile("\\bgetFileStore\\(").asPredicate().negate());
+        // A file system provider has to declare the method, but must not call it either.
+        sources.values().removeIf(Pattern.compile("(?<!public FileStore )\\bgetFileStore\\(").asPredicate().negate());
         assertEquals(Set.of(), sources.keySet(), "use DiskSpace instead");
     }
 

@@ -143,8 +143,8 @@ final class ObservedProvider extends FileSystemProvider {
     }
 
     @Override
-    public FileStore getFileStore(Path path) throws IOException {
-        return real.getFileStore(plain(path));
+    public FileStore getFileStore(Path path) {
+        throw new UnsupportedOperationException("use DiskSpace instead");
     }
 
     @Override
