@@ -17,6 +17,8 @@
   </licenses>
 
   <modules>
+    <!-- The testkit needs it. -->
+    <module>distribution/servers</module>
     <module>kernel</module>
     <module>bundles</module>
     <module>distribution/tests/harness</module>

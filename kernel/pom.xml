@@ -18,7 +18,6 @@
   <modules>
     <module>wire</module>
     <module>api</module>
-    <module>servers</module>
     <module>testkit</module>
     <module>runtime</module>
     <module>launcher</module>

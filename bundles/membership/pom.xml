@@ -17,4 +17,9 @@
   <properties>
     <bundle.name>io.tenon.membership</bundle.name>
   </properties>
+
+  <dependencies>
+    <!-- For DNS lookups. -->
+    <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-tls</artifactId></dependency>
+  </dependencies>
 </project>

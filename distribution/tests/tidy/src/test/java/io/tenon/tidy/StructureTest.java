@@ -25,7 +25,7 @@ class StructureTest {
     private static final int TEST_NAME_MAX = 60;
     private static final int SMALL_LINES = 15;
     private static final Pattern TEST = Pattern.compile("@(?:\\w*Test|TestFactory)\\b.*?\\b(?:void|Stream<\\w+>) (\\w+)\\(", Pattern.DOTALL);
-    private static final String STARTER = "kernel/servers/src/main/java/io/tenon/servers/ChildProcess.java";
+    private static final String STARTER = "distribution/servers/src/main/java/io/tenon/servers/ChildProcess.java";
     private static final Pattern START = Pattern.compile("new\\s+ProcessBuilder\\s*\\(|getRuntime\\(\\)\\s*\\.exec\\(|ProcessBuilder::new");
     private static final Pattern QUESTION = Pattern.compile("(?:what|who|whose|which|where)[A-Z].*");
     private static final Pattern TYPE_NAME = Pattern.compile("\\b[A-Z]\\w*");

@@ -11,7 +11,7 @@
   </parent>
 
   <artifactId>tenon-servers</artifactId>
-  <name>Tenon kernel: servers</name>
+  <name>Tenon distribution: servers</name>
   <description>Starts servers as processes and calls them. A plain jar that is shipped with tenon-bench; the tests use it too.</description>
 
   <!-- Only BalancedChannel and RawMethods need these, and their callers bring a gRPC of their own. -->
