@@ -4,35 +4,29 @@ import io.tenon.api.config.PeersChoice;
 import io.tenon.api.config.SmallTextFile;
 import io.tenon.api.config.UrlAddress;
 import io.tenon.membership.rules.PeerList;
+import io.tenon.tls.DnsResolver;
 import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Hashtable;
+import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import javax.naming.Context;
-import javax.naming.NamingException;
-import javax.naming.directory.Attribute;
-import javax.naming.directory.InitialDirContext;
 
 /** Finds the list of peers that {@code --tenon-peers} describes. Used by one thread, which may block. */
 final class PeerLookup {
-    private static final String TYPE = "SRV";
-    private static final int PORT_FIELD = 2;
-    private static final int TARGET_FIELD = 3;
+    private static final Duration DNS_FIRST_TIMEOUT = Duration.ofSeconds(1);
+    private static final int DNS_ATTEMPTS = 2;
 
     private final PeersChoice choice;
-    private final String dnsServer;
+    private final DnsResolver dns;
     private List<String> lastUrls = List.of();
 
-    /** @param dnsServer for SRV records, as the JDK's DNS provider wants it; {@code dns:} for those of the system */
+    /** @param dnsServer for SRV records, as {@link DnsResolver} takes it */
     PeerLookup(PeersChoice choice, String dnsServer) {
         this.choice = choice;
-        this.dnsServer = dnsServer;
+        dns = new DnsResolver(dnsServer, DNS_FIRST_TIMEOUT, DNS_ATTEMPTS);
     }
 
     /** After a failure the list is incomplete, and has the earlier peers, which may still answer. */
@@ -44,7 +38,7 @@ final class PeerLookup {
                 case PeersChoice.Addresses(String name) -> choice.parse(addresses(name));
                 case PeersChoice.Services(String name) -> choice.parse(targets(name));
             };
-        } catch (IOException | NamingException | IllegalArgumentException failure) {
+        } catch (IOException | IllegalArgumentException failure) {
             return new PeerList(lastUrls, "cannot read it: " + failure.getMessage());
         }
         boolean complete = choice.size() == 0 || choice.size() == lastUrls.size();
@@ -58,23 +52,7 @@ final class PeerLookup {
                 .map(address -> ipv6 ? "[" + address.getHostAddress() + "]" : address.getHostAddress()).collect(Collectors.joining(","));
     }
 
-    @SuppressWarnings("BanJNDI") // DNS answers text, not objects.
-    private String targets(String name) throws NamingException {
-        Hashtable<String, String> environment = new Hashtable<>(Map.of(Context.INITIAL_CONTEXT_FACTORY, "com.sun.jndi.dns.DnsContextFactory",
-                Context.PROVIDER_URL, dnsServer, "com.sun.jndi.dns.timeout.retries", "2"));
-        // The JDK looks for its DNS provider through this loader. That of a bundle does not find it.
-        Thread.currentThread().setContextClassLoader(ClassLoader.getPlatformClassLoader());
-        InitialDirContext dns = new InitialDirContext(environment);
-        try {
-            Attribute records = dns.getAttributes(name, new String[] {TYPE}).get(TYPE);
-            List<String> targets = new ArrayList<>();
-            for (int at = 0; records != null && at < records.size(); at++) {
-                String[] fields = String.valueOf(records.get(at)).split(" ", -1);
-                targets.add(fields.length > TARGET_FIELD ? fields[TARGET_FIELD] + ":" + fields[PORT_FIELD] : "");
-            }
-            return String.join(",", targets);
-        } finally {
-            dns.close();
-        }
+    private String targets(String name) throws IOException {
+        return dns.services(name).stream().map(target -> target.host() + ":" + target.port()).collect(Collectors.joining(","));
     }
 }

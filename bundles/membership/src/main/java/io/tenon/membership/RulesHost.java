@@ -5,6 +5,7 @@ import io.tenon.api.config.PeersChoice;
 import io.tenon.membership.rules.PeerList;
 import io.tenon.membership.rules.Surroundings;
 import io.tenon.spi.transport.PeerCalls;
+import io.tenon.tls.DnsResolver;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executors;
@@ -28,7 +29,7 @@ final class RulesHost implements Surroundings.Scheduler, AutoCloseable {
 
     RulesHost(NodeConfig config, PeersChoice choice, PeerCalls calls) {
         surroundings = new Surroundings(Surroundings.Settings.of(config), () -> list, calls, this);
-        PeerLookup lookup = new PeerLookup(choice, "dns:");
+        PeerLookup lookup = new PeerLookup(choice, DnsResolver.SYSTEM_SERVERS);
         if (choice.source() instanceof PeersChoice.Listed) {
             list = lookup.read();
         } else {

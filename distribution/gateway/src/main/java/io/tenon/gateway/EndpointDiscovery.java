@@ -1,9 +1,9 @@
 package io.tenon.gateway;
 
 import io.tenon.api.config.UrlAddress;
-import io.tenon.launcher.SrvDiscovery.SrvResolver;
 import io.tenon.launcher.log.LogLine;
 import io.tenon.launcher.log.LogLine.Severity;
+import io.tenon.tls.DnsResolver;
 import io.tenon.tls.Tls;
 import java.io.IOException;
 import java.net.Socket;
@@ -11,13 +11,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import javax.naming.NamingException;
 
 /**
  * {@code --discovery-srv} of the gateway: members are the targets of {@code _etcd-client-ssl._tcp} and {@code _etcd-client._tcp} in a domain. DNS answers can
  * be forged, so without {@code --insecure-discovery} a member must show a certificate for that domain.
  */
-record EndpointDiscovery(SrvResolver records, GatewayOptions options) {
+record EndpointDiscovery(DnsResolver records, GatewayOptions options) {
     private static final int TIMEOUT_MILLIS = 5_000;
 
     /** @throws IOException no usable member was found; the message has the reason for each record */
@@ -45,8 +44,9 @@ record EndpointDiscovery(SrvResolver records, GatewayOptions options) {
         String suffix = options.text("discovery-srv-name");
         String name = suffix.isEmpty() ? service : service + "-" + suffix;
         try {
-            return records.lookup(name, domain()).stream().map(target -> new UrlAddress(target.host(), target.port())).toList();
-        } catch (NamingException failure) {
+            return records.services("_" + name + "._tcp." + domain()).stream()
+                    .map(target -> new UrlAddress(target.host(), target.port())).toList();
+        } catch (IOException failure) {
             failures.add("_" + name + "._tcp." + domain() + ": " + failure.getMessage());
             return List.of();
         }

@@ -1,7 +1,7 @@
 package io.tenon.gateway;
 
 import io.tenon.api.config.UrlAddress;
-import io.tenon.launcher.SrvDiscovery.SrvResolver;
+import io.tenon.launcher.SrvDiscovery;
 import io.tenon.launcher.log.LogLine;
 import io.tenon.launcher.log.LogLine.Severity;
 import io.tenon.launcher.log.LoggingSetup;
@@ -104,7 +104,7 @@ public abstract sealed class GatewayCommand implements OfflineCommand {
 
     private static void serve(String command, GatewayOptions options, Runnable ready) throws IOException {
         List<UrlAddress> endpoints = options.text("discovery-srv").isEmpty() ? options.endpoints()
-                : new EndpointDiscovery(SrvResolver.ofMachine(), options).discover();
+                : new EndpointDiscovery(SrvDiscovery.systemResolver(), options).discover();
         try (TcpGateway gateway = TcpGateway.open(options.listen(), endpoints, options.retryDelay())) {
             if (command.equals(GRPC_PROXY)) {
                 log(new LogLine(Severity.WARN, "grpc-proxy only forwards connections: watches and leases are not coalesced, and clients see the members"));

@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.api.config.UrlAddress;
-import io.tenon.launcher.SrvDiscovery.SrvResolver;
 import io.tenon.servers.FreePorts;
 import io.tenon.servers.LocalAuthority;
 import io.tenon.testkit.FakeDnsServer;
+import io.tenon.tls.DnsResolver;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -180,7 +180,8 @@ class TcpGatewayTest {
         byte[] host = FakeDnsServer.name("localhost");
         byte[] record = ByteBuffer.allocate(3 * Short.BYTES + host.length).putInt(0).putShort((short) port).put(host).array();
         try (var dns = new FakeDnsServer(SRV, name -> name.equals(service + "._tcp.example.com") ? List.of(record) : List.of())) {
-            return new EndpointDiscovery(SrvResolver.of("127.0.0.1", dns.port()), start("gateway", List.of(flags))).discover();
+            var resolver = new DnsResolver("dns://127.0.0.1:" + dns.port(), Duration.ofSeconds(1), 4);
+            return new EndpointDiscovery(resolver, start("gateway", List.of(flags))).discover();
         }
     }
 

@@ -189,7 +189,7 @@ public final class Main {
         if (!SrvDiscovery.isAskedFor(config)) {
             return config;
         }
-        NodeConfig discovered = new SrvDiscovery(SrvDiscovery.SrvResolver.ofMachine(), Main::address).discover(config);
+        NodeConfig discovered = new SrvDiscovery(SrvDiscovery.systemResolver(), Main::address).discover(config);
         log(new LogLine(Severity.INFO, "discovered the members of the cluster").with("initial-cluster", discovered.flags().get("initial-cluster")));
         return discovered;
     }

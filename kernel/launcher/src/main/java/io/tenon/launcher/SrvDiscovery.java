@@ -4,21 +4,17 @@ import io.tenon.api.config.BadFlagException;
 import io.tenon.api.config.Flags;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.config.UrlAddress;
+import io.tenon.tls.DnsResolver;
+import java.io.IOException;
 import java.net.URI;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Hashtable;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
-import javax.naming.Context;
-import javax.naming.NamingEnumeration;
-import javax.naming.NamingException;
-import javax.naming.directory.Attribute;
-import javax.naming.directory.InitialDirContext;
 
 /**
  * {@code --discovery-srv}: the members of a new cluster are the targets of {@code _etcd-server-ssl._tcp} (https) and
@@ -28,14 +24,21 @@ import javax.naming.directory.InitialDirContext;
 public final class SrvDiscovery {
     private static final String DOMAIN = "discovery-srv";
     private static final String SUFFIX = "discovery-srv-name";
+    private static final Duration DNS_FIRST_TIMEOUT = Duration.ofSeconds(1);
+    private static final int DNS_ATTEMPTS = 4;
 
-    private final SrvResolver records;
+    private final DnsResolver records;
     private final UnaryOperator<String> resolve;
 
     /** @param resolve from a host name to its address, or to the name itself when it has none */
-    public SrvDiscovery(SrvResolver records, UnaryOperator<String> resolve) {
+    public SrvDiscovery(DnsResolver records, UnaryOperator<String> resolve) {
         this.records = records;
         this.resolve = resolve;
+    }
+
+    /** Asks the name servers of this machine. A start can wait for them: each gets 15 seconds in all. */
+    public static DnsResolver systemResolver() {
+        return new DnsResolver(DnsResolver.SYSTEM_SERVERS, DNS_FIRST_TIMEOUT, DNS_ATTEMPTS);
     }
 
     /** True if the flags ask for SRV discovery. */
@@ -86,73 +89,11 @@ public final class SrvDiscovery {
 
     private List<URI> urls(String scheme, String service, String domain, List<String> failures) {
         try {
-            return records.lookup(service, domain).stream().map(target -> URI.create(scheme + "://" + target.host() + ":" + target.port())).toList();
-        } catch (NamingException | IllegalArgumentException failure) {
+            return records.services("_" + service + "._tcp." + domain).stream()
+                    .map(target -> URI.create(scheme + "://" + target.host() + ":" + target.port())).toList();
+        } catch (IOException | IllegalArgumentException failure) {
             failures.add("error querying DNS SRV records for _" + service + "._tcp." + domain + ": " + failure.getMessage());
             return List.of();
-        }
-    }
-
-    /** Looks up SRV records in DNS, with the JDK's resolver. */
-    public static final class SrvResolver {
-        private static final String TYPE = "SRV";
-        /** Priority, weight, port, target. */
-        private static final int FIELDS = 4;
-
-        private final Hashtable<String, String> environment = new Hashtable<>();
-
-        private SrvResolver(String server) {
-            environment.put(Context.INITIAL_CONTEXT_FACTORY, "com.sun.jndi.dns.DnsContextFactory");
-            environment.put(Context.PROVIDER_URL, server);
-        }
-
-        /** Asks the DNS servers that this machine is configured with. */
-        public static SrvResolver ofMachine() {
-            return new SrvResolver("dns:");
-        }
-
-        /** Asks only this server. */
-        public static SrvResolver of(String host, int port) {
-            return new SrvResolver("dns://" + host + ":" + port);
-        }
-
-        /** The address of a service. */
-        public record Target(String host, int port) {
-        }
-
-        /**
-         * The targets of {@code _service._tcp.domain}, in the order of the answer; at least one.
-         *
-         * @throws NamingException there are none, or the servers do not answer
-         */
-        @SuppressWarnings("BanJNDI") // DNS answers text, not objects.
-        public List<Target> lookup(String service, String domain) throws NamingException {
-            String name = "_" + service + "._tcp." + domain;
-            InitialDirContext dns = new InitialDirContext(environment);
-            try {
-                Optional<Attribute> records = Optional.ofNullable(dns.getAttributes(name, new String[] {TYPE}).get(TYPE));
-                if (records.isEmpty()) {
-                    throw new NamingException("no SRV records");
-                }
-                return targets(records.get());
-            } finally {
-                dns.close();
-            }
-        }
-
-        private static List<Target> targets(Attribute records) throws NamingException {
-            List<Target> targets = new ArrayList<>();
-            NamingEnumeration<?> each = records.getAll();
-            while (each.hasMore()) {
-                String record = String.valueOf(each.next());
-                String[] fields = record.split(" ");
-                if (fields.length != FIELDS) {
-                    throw new NamingException("record cannot be read: " + record);
-                }
-                String host = fields[FIELDS - 1];
-                targets.add(new Target(host.endsWith(".") ? host.substring(0, host.length() - 1) : host, Integer.parseInt(fields[FIELDS - 2])));
-            }
-            return targets;
         }
     }
 }

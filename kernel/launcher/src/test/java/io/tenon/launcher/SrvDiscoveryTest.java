@@ -8,11 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.tenon.api.config.BadFlagException;
 import io.tenon.api.config.Flags;
 import io.tenon.api.config.NodeConfig;
-import io.tenon.launcher.SrvDiscovery.SrvResolver;
-import io.tenon.launcher.SrvDiscovery.SrvResolver.Target;
 import io.tenon.testkit.FakeDnsServer;
+import io.tenon.tls.DnsResolver;
+import io.tenon.tls.DnsResolver.Target;
 import java.net.URI;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +35,7 @@ final class SrvDiscoveryTest {
 
     private static Map<String, List<URI>> discover(Map<String, List<Target>> records, NodeConfig config) throws Exception {
         try (var dns = new FakeDnsServer(SRV, name -> records.getOrDefault(name, List.of()).stream().map(SrvDiscoveryTest::data).toList())) {
-            NodeConfig discovered = new SrvDiscovery(SrvResolver.of("127.0.0.1", dns.port()), HOSTS).discover(config);
+            NodeConfig discovered = new SrvDiscovery(new DnsResolver("dns://127.0.0.1:" + dns.port(), Duration.ofSeconds(1), 4), HOSTS).discover(config);
             assertFalse(SrvDiscovery.isAskedFor(discovered));
             return discovered.bootstrap().initialCluster();
         }
