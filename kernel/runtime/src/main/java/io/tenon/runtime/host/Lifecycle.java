@@ -3,18 +3,15 @@ package io.tenon.runtime.host;
 import io.tenon.api.Refusals;
 import io.tenon.api.auth.Auth;
 import io.tenon.api.auth.Gate;
-import io.tenon.api.cluster.ClusterMember;
 import io.tenon.api.cluster.NodeIdentity;
 import io.tenon.api.config.CorruptionChecks;
 import io.tenon.api.config.DefragmentChoice;
 import io.tenon.api.config.ElectionChoice;
 import io.tenon.api.config.NodeConfig;
-import io.tenon.api.config.PeersChoice;
 import io.tenon.api.consensus.Consensus;
 import io.tenon.api.loop.LoopHost;
 import io.tenon.api.maintenance.StoreChecks;
 import io.tenon.api.metrics.MetricSource;
-import io.tenon.api.status.Lack;
 import io.tenon.api.swap.EngineSwaps;
 import io.tenon.runtime.host.deploy.NodeHealth;
 import io.tenon.runtime.host.deploy.TrialVersions;
@@ -22,11 +19,7 @@ import io.tenon.runtime.host.slot.Slots;
 import io.tenon.runtime.member.LifecycleExecutor;
 import io.tenon.runtime.member.Node;
 import io.tenon.runtime.member.NodeParts;
-import io.tenon.runtime.member.bootstrap.Bootstrap;
-import io.tenon.runtime.member.bootstrap.DiscoveryTask;
-import io.tenon.runtime.member.bootstrap.FirstStart;
-import io.tenon.runtime.member.bootstrap.ManagedStart;
-import io.tenon.runtime.member.bootstrap.MembershipAdvice;
+import io.tenon.runtime.member.bootstrap.StartKind;
 import io.tenon.runtime.member.bootstrap.StartRefusedException;
 import io.tenon.runtime.member.consensus.ElectionOptions;
 import io.tenon.runtime.member.folder.DataDirectory;
@@ -42,6 +35,7 @@ import io.tenon.runtime.member.seat.Seats;
 import io.tenon.runtime.member.service.NodeMaintenance;
 import io.tenon.runtime.member.service.ProposalService;
 import io.tenon.runtime.member.snapshot.EtcdDatabaseFiles;
+import io.tenon.runtime.member.start.PeerUrlCheck;
 import io.tenon.runtime.member.start.Readiness;
 import io.tenon.runtime.member.start.RootAccount;
 import io.tenon.runtime.member.start.StartupDefragment;
@@ -50,17 +44,14 @@ import io.tenon.runtime.member.start.VersionsFile;
 import io.tenon.runtime.member.swap.EngineSwapService;
 import io.tenon.runtime.member.verify.ContinuousCheck;
 import io.tenon.runtime.member.verify.StoreCheckService;
-import io.tenon.spi.consensus.ConsensusProvider;
 import io.tenon.spi.discovery.Applicant;
 import io.tenon.spi.discovery.ClusterDiscovery;
 import io.tenon.spi.election.ElectionOption;
-import io.tenon.spi.log.LogStore;
 import io.tenon.spi.node.ClientDrain;
 import io.tenon.spi.node.StartCheck;
 import io.tenon.spi.storage.StorageEngine;
 import io.tenon.spi.storage.export.DatabaseForm;
 import io.tenon.spi.transport.LocalMember;
-import io.tenon.spi.transport.PeerCalls;
 import io.tenon.spi.transport.PeerTransport;
 import java.io.IOException;
 import java.time.Duration;
@@ -70,8 +61,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -90,8 +79,6 @@ import org.slf4j.LoggerFactory;
  */
 final class Lifecycle implements ProviderTracker.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(Lifecycle.class);
-    /** How long a member that is not ready waits before it compares its peer URLs; the cluster may be about to tell it of an update. */
-    private static final long PEER_URL_CHECK_TIMEOUT_NANOS = Duration.ofSeconds(5).toNanos();
 
     private final BundleContext bundles;
     private final NodeConfig config;
@@ -99,9 +86,8 @@ final class Lifecycle implements ProviderTracker.Listener {
     private final NodeShutdown shutdown;
     private final LifecycleExecutor thread;
     private final ProviderTracker providerTracker;
-    private final DiscoveryTask discovery;
-    private final FirstStart firstStart;
-    private final Optional<ManagedStart> managed;
+    private final StartKind startKind;
+    private final PeerUrlCheck peerUrls;
     private final Node node;
     private final StartGate gate;
     private final StatusService status;
@@ -116,7 +102,6 @@ final class Lifecycle implements ProviderTracker.Listener {
     private final List<Seat<?>> registries;
     /** Written only by the lifecycle thread. */
     private volatile NodeState state;
-    private boolean peerUrlsChecked;
 
     /** The kernel's own services that the lifecycle fills. */
     record Services(LoopThreads threads, NodeShutdown shutdown, Slots slots, ProposalService proposals, NodeMaintenance maintenance, ElectionOptions options,
@@ -132,15 +117,11 @@ final class Lifecycle implements ProviderTracker.Listener {
         shutdown = services.shutdown();
         thread = new LifecycleExecutor(shutdown::fail);
         providerTracker = new ProviderTracker(bundles, this);
-        discovery = new DiscoveryTask(config, work -> thread.execute(work::run), this::bootIfWaiting);
-        firstStart = new FirstStart(discovery::config, () -> providerTracker.first(PeerCalls.class), services.peerAddresses());
-        managed = PeersChoice.of(config.flags())
-                .map(_ -> new ManagedStart(config, firstStart, new ManagedStart.Host(this::offer, work -> thread.execute(work::run), this::bootIfWaiting)));
-        Bootstrap bootstrap = managed.isPresent() ? managed.get() : firstStart;
+        startKind = StartKind.of(config, new StartKind.Host(thread, providerTracker, services.peerAddresses(), this::offer, this::bootIfWaiting));
+        peerUrls = new PeerUrlCheck(config, startKind);
         node = new Node(config, new Node.Environment(services.loopsOfMember(), new LocalEngineDirectory(DataDirectory.of(config)),
-                System::currentTimeMillis, new Random()::nextLong, bootstrap, services.peerAddresses(), services.databaseFiles(), shutdown::fail));
-        gate = new StartGate(node, providerTracker, new StartGate.Inputs(discovery, managed, services.databaseFiles(), services.options()), thread,
-                this::bootIfWaiting);
+                System::currentTimeMillis, new Random()::nextLong, startKind, services.peerAddresses(), services.databaseFiles(), shutdown::fail));
+        gate = new StartGate(node, providerTracker, new StartGate.Inputs(startKind, services.databaseFiles(), services.options()));
         status = new StatusService(config, services, gate::lacks);
         rootAccount = new RootAccount(config, services.proposals(), services.slots().service(Auth.class), services.slots().service(Gate.class));
         readiness = new Readiness(thread, new Readiness.StartChecks(CorruptionChecks.of(config.flags()),
@@ -161,7 +142,7 @@ final class Lifecycle implements ProviderTracker.Listener {
                 services.slots().peerCallsSeat(),
                 Seat.of(DatabaseForm.class, form -> services.databaseFiles().form(Optional.of(form)),
                         gone -> services.databaseFiles().form(providerTracker.first(DatabaseForm.class))),
-                Seat.of(ClusterDiscovery.class, asked -> { }, discovery::left));
+                Seat.of(ClusterDiscovery.class, asked -> { }, startKind::left));
     }
 
     /** The status of the node, also before it has started. */
@@ -188,7 +169,16 @@ final class Lifecycle implements ProviderTracker.Listener {
 
     /** Health of the member, for the supervisor of deployments. */
     NodeHealth health() {
-        return new LifecycleHealth();
+        return new LifecycleHealth(this, providerTracker, services, config);
+    }
+
+    NodeState state() {
+        return state;
+    }
+
+    /** Queues a step for the lifecycle thread. */
+    void execute(LifecycleExecutor.Step step) {
+        thread.execute(step);
     }
 
     private boolean isEnding() {
@@ -267,17 +257,12 @@ final class Lifecycle implements ProviderTracker.Listener {
         state = running;
         running.seats().settle();
         readiness.await(running.parts(), () -> rootAccount.require(thread, this::isEnding, () -> ready(running.parts())));
-        thread.executeIn(PEER_URL_CHECK_TIMEOUT_NANOS, () -> checkPeerUrls(running.parts()));
+        thread.executeIn(PeerUrlCheck.TIMEOUT_NANOS, () -> checkPeerUrls(running.parts()));
     }
 
-    /** Only warns: the member can serve, and the command that updates the URLs needs a cluster that serves. */
     private void checkPeerUrls(NodeParts now) {
-        Optional<ClusterMember> self = now.machines().membershipInPlace().stream().flatMap(membership -> membership.members().stream())
-                .filter(member -> member.id() == now.identity().memberId()).findFirst();
-        if (self.isPresent() && managed.isEmpty() && !peerUrlsChecked && !isEnding()) {
-            peerUrlsChecked = true;
-            new MembershipAdvice(config).changedPeerUrls(self.get())
-                    .ifPresent(advice -> LOG.warn("the peer URLs of this member have changed hint=\"{}\"", advice));
+        if (!isEnding()) {
+            peerUrls.run(now);
         }
     }
 
@@ -335,7 +320,7 @@ final class Lifecycle implements ProviderTracker.Listener {
      */
     void stopMember(Consumer<Duration> postponeExit) {
         boolean first = !stopping.getAndSet(true);
-        firstStart.giveUp();
+        startKind.giveUp();
         if (first && !shutdown.isFailure() && state instanceof NodeState.Running running) {
             Duration timeout = config.timing().requestTimeout();
             LeadershipHandover leadership = running.member().leadership();
@@ -346,8 +331,7 @@ final class Lifecycle implements ProviderTracker.Listener {
             postponeExit.accept(Duration.ZERO);
         }
         thread.inTurn(() -> {
-            discovery.close();
-            managed.ifPresent(ManagedStart::close);
+            startKind.close();
             if (state instanceof NodeState.Running running) {
                 stop(running);
             }
@@ -366,7 +350,7 @@ final class Lifecycle implements ProviderTracker.Listener {
     }
 
     /** Asks on the lifecycle thread. Empty if the node stops meanwhile. */
-    private <T> Optional<T> ask(Supplier<T> question) {
+    <T> Optional<T> ask(Supplier<T> question) {
         try {
             return Optional.of(thread.call(question::get));
         } catch (InterruptedException interrupted) {
@@ -417,79 +401,5 @@ final class Lifecycle implements ProviderTracker.Listener {
         providerTracker.close();
         thread.close();
         services.threads().close();
-    }
-
-    /** Tells the supervisor of deployments what a running member lacks, and hands leadership over for it. */
-    private final class LifecycleHealth implements NodeHealth {
-        /** One to notice the loss, one to campaign, one for a split vote. */
-        private static final int ELECTIONS_UNTIL_LEADER = 3;
-
-        private Set<String> complaints(NodeState now) {
-            Set<String> complaints = new TreeSet<>();
-            if (now instanceof NodeState.Running running) {
-                Stream.concat(running.seats().lacks().stream(), services.slots().peerCallsLack().stream()).map(Lack::missing)
-                        .forEach(missing -> complaints.add(missing + " is missing"));
-                Optional<Consensus> consensus = running.parts().consensus().get();
-                // Without a connected quorum no version of a bundle would find a leader.
-                if (consensus.isPresent() && consensus.get().status().leader() == 0 && running.member().leadership().canCommit()) {
-                    complaints.add(NO_LEADER);
-                }
-            }
-            return complaints;
-        }
-
-        @Override
-        public Set<String> complaints() {
-            return ask(() -> complaints(state)).orElse(Set.of("the node stops"));
-        }
-
-        @Override
-        public boolean leaveForUpdate(Bundle bundle) {
-            return ask(() -> !(state instanceof NodeState.Running running) || !isNeededByLeader(bundle)
-                    || running.member().leadership().leave(LeadershipHandover.Reason.UPDATE)).orElse(false);
-        }
-
-        private boolean isNeededByLeader(Bundle bundle) {
-            List<Object> own = providerTracker.of(bundle);
-            List<PeerTransport> transports = providerTracker.all(PeerTransport.class);
-            return own.stream().anyMatch(provider -> provider instanceof ConsensusProvider || provider instanceof LogStore)
-                    || !transports.isEmpty() && own.containsAll(transports);
-        }
-
-        @Override
-        public void stayAfterUpdate() {
-            thread.execute(() -> {
-                if (state instanceof NodeState.Running running) {
-                    running.member().leadership().stay(LeadershipHandover.Reason.UPDATE);
-                }
-            });
-        }
-
-        @Override
-        public void fail(String reason) {
-            shutdown.fail(reason);
-        }
-
-        @Override
-        public Duration electionPatience() {
-            return Duration.ofMillis(config.timing().election().toMillis() * ELECTIONS_UNTIL_LEADER);
-        }
-    }
-
-    /** State of the member. Owned by the lifecycle thread. */
-    private sealed interface NodeState {
-
-        /** Where providers arrive and leave. */
-        Seats seats();
-
-        /** Something is missing that a start needs. */
-        record Waiting(Seats seats) implements NodeState {
-        }
-
-        record Running(NodeParts parts, MemberSeats member, Seats seats) implements NodeState {
-        }
-
-        record Stopped(Seats seats) implements NodeState {
-        }
     }
 }

@@ -9,8 +9,7 @@ import io.tenon.runtime.member.LifecycleExecutor;
 import io.tenon.runtime.member.Node;
 import io.tenon.runtime.member.TestMachine;
 import io.tenon.runtime.member.apply.StateMachines;
-import io.tenon.runtime.member.bootstrap.DiscoveryTask;
-import io.tenon.runtime.member.bootstrap.FirstStart;
+import io.tenon.runtime.member.bootstrap.StartKind;
 import io.tenon.runtime.member.consensus.ElectionOptions;
 import io.tenon.runtime.member.folder.DataDirectory;
 import io.tenon.runtime.member.folder.LocalEngineDirectory;
@@ -26,7 +25,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.io.TempDir;
@@ -75,10 +73,10 @@ class StartGateTest {
         NodeConfig config = Flags.parse(Map.of("data-dir", folder.toString(), "tenon-storage-engine", ENGINE));
         var addresses = new PeerAddresses();
         EtcdDatabaseFiles files = EtcdDatabaseFiles.none();
+        StartKind kind = StartKind.of(config, new StartKind.Host(thread, providers, addresses, _ -> Assertions.fail("no flag asks for an offer"), () -> { }));
         var node = new Node(config, new Node.Environment(new ManualLoopHost(), new LocalEngineDirectory(DataDirectory.of(config)), () -> 0, () -> 0,
-                new FirstStart(() -> config, Optional::empty, addresses), addresses, files, Assertions::fail));
-        var discovery = new DiscoveryTask(config, _ -> Assertions.fail("no flag asks for discovery"), () -> { });
-        return new StartGate(node, providers, new StartGate.Inputs(discovery, Optional.empty(), files, new ElectionOptions()), thread, () -> { });
+                kind, addresses, files, Assertions::fail));
+        return new StartGate(node, providers, new StartGate.Inputs(kind, files, new ElectionOptions()));
     }
 
     @ParameterizedTest

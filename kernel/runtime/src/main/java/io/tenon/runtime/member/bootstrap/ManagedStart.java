@@ -3,16 +3,18 @@ package io.tenon.runtime.member.bootstrap;
 import io.tenon.api.cluster.ClusterMember;
 import io.tenon.api.cluster.NodeIdentity;
 import io.tenon.api.config.NodeConfig;
+import io.tenon.api.consensus.Consensus;
+import io.tenon.api.status.Lack;
+import io.tenon.runtime.member.Node;
 import io.tenon.runtime.member.folder.ApplicantDisk;
 import io.tenon.runtime.member.folder.DataDirectory;
 import io.tenon.spi.discovery.Applicant;
 import io.tenon.spi.log.LogBeginning;
 import io.tenon.spi.log.LogIdentity;
+import io.tenon.spi.log.LogStore;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,55 +23,52 @@ import org.slf4j.LoggerFactory;
  * The first start of a member with {@code --tenon-peers}: offers the {@link Applicant} to the bundle that manages membership, and begins the log as that
  * bundle decides (ADR 52). Used by the lifecycle thread.
  */
-public final class ManagedStart implements Bootstrap, AutoCloseable {
+final class ManagedStart implements StartKind {
     private static final Logger LOG = LoggerFactory.getLogger(ManagedStart.class);
 
-    private final NodeConfig config;
     private final ApplicantDisk disk;
-    private final FirstStart firstStart;
+    private final ConfiguredStart configured;
     private final Host host;
     private Optional<Runnable> withdrawal = Optional.empty();
     private Optional<Place> place = Optional.empty();
     private volatile String reason = "the bundle membership has not decided yet";
 
-    /**
-     * What this start needs of the host.
-     *
-     * @param offer     registers the service, and returns the action that withdraws it; the applicant's peer port is closed when that action returns
-     * @param lifecycle runs a step on the lifecycle thread
-     * @param onDecided run there when {@link #awaited} has become empty
-     */
-    public record Host(Function<Applicant, Runnable> offer, Consumer<DiscoveryTask.Step> lifecycle, DiscoveryTask.Step onDecided) {
-    }
-
     private record Place(LogBeginning beginning, List<ClusterMember> members) {
     }
 
-    public ManagedStart(NodeConfig config, FirstStart firstStart, Host host) {
-        this.config = config;
-        this.firstStart = firstStart;
+    ManagedStart(NodeConfig config, Host host) {
         this.host = host;
+        configured = new ConfiguredStart(() -> config, host);
         disk = new ApplicantDisk(DataDirectory.of(config));
     }
 
-    /** True until the first call of {@link #awaited}. */
-    public boolean isUnused() {
-        return withdrawal.isEmpty() && place.isEmpty();
-    }
-
-    /** Called while there is no log. Returns the reason for which the start waits, which changes over time; empty once the member has its place. */
-    public Optional<Supplier<String>> awaited() throws IOException {
-        if (isUnused()) {
+    @Override
+    public Optional<Supplier<Lack>> awaited(Node node, LogStore log) throws IOException, StartRefusedException {
+        if (!node.isNew(log) || place.isPresent()) {
+            return configured.awaited(node, log);
+        }
+        if (withdrawal.isEmpty()) {
+            node.requireEmpty();
             withdrawal = Optional.of(host.offer().apply(new WaitingMember(disk.memberId(), disk.formerClusterId())));
         }
-        return place.isPresent() ? Optional.empty() : Optional.of(() -> reason);
+        return Optional.of(() -> new Lack("a place in the cluster", "the start of the node", reason));
+    }
+
+    @Override
+    public boolean updatesPeerUrls() {
+        return true;
+    }
+
+    @Override
+    public void giveUp() {
+        configured.giveUp();
     }
 
     @Override
     public LogBeginning decide() throws StartRefusedException {
         Place given = place.orElseThrow(() -> new StartRefusedException("the log was removed during the start"));
         if (given.beginning().entries().isEmpty()) {
-            firstStart.prepareJoin(config, given.beginning().identity().memberId(), given.members());
+            configured.prepareJoin(given.beginning().identity().memberId(), given.members());
             try {
                 disk.makeSpace();
             } catch (IOException failure) {
@@ -94,11 +93,11 @@ public final class ManagedStart implements Bootstrap, AutoCloseable {
     }
 
     private void settle(Place given) {
-        host.lifecycle().accept(() -> {
+        host.thread().execute(() -> {
             if (withdrawal.isPresent()) {
                 place = Optional.of(given);
                 close();
-                host.onDecided().run();
+                host.again().run();
             }
         });
     }

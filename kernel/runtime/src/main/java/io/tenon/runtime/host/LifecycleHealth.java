@@ -1,0 +1,86 @@
+package io.tenon.runtime.host;
+
+import io.tenon.api.config.NodeConfig;
+import io.tenon.api.consensus.Consensus;
+import io.tenon.api.status.Lack;
+import io.tenon.runtime.host.deploy.NodeHealth;
+import io.tenon.runtime.member.leader.LeadershipHandover;
+import io.tenon.spi.consensus.ConsensusProvider;
+import io.tenon.spi.log.LogStore;
+import io.tenon.spi.transport.PeerTransport;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.osgi.framework.Bundle;
+
+/** Tells the supervisor of deployments what a running member lacks, and hands leadership over for it. */
+final class LifecycleHealth implements NodeHealth {
+    /** One to notice the loss, one to campaign, one for a split vote. */
+    private static final int ELECTIONS_UNTIL_LEADER = 3;
+
+    private final Lifecycle lifecycle;
+    private final ProviderTracker providerTracker;
+    private final Lifecycle.Services services;
+    private final NodeConfig config;
+
+    LifecycleHealth(Lifecycle lifecycle, ProviderTracker providerTracker, Lifecycle.Services services, NodeConfig config) {
+        this.lifecycle = lifecycle;
+        this.providerTracker = providerTracker;
+        this.services = services;
+        this.config = config;
+    }
+
+    private Set<String> complaints(NodeState now) {
+        Set<String> complaints = new TreeSet<>();
+        if (now instanceof NodeState.Running running) {
+            Stream.concat(running.seats().lacks().stream(), services.slots().peerCallsLack().stream()).map(Lack::missing)
+                    .forEach(missing -> complaints.add(missing + " is missing"));
+            Optional<Consensus> consensus = running.parts().consensus().get();
+            // Without a connected quorum no version of a bundle would find a leader.
+            if (consensus.isPresent() && consensus.get().status().leader() == 0 && running.member().leadership().canCommit()) {
+                complaints.add(NO_LEADER);
+            }
+        }
+        return complaints;
+    }
+
+    @Override
+    public Set<String> complaints() {
+        return lifecycle.ask(() -> complaints(lifecycle.state())).orElse(Set.of("the node stops"));
+    }
+
+    @Override
+    public boolean leaveForUpdate(Bundle bundle) {
+        return lifecycle.ask(() -> !(lifecycle.state() instanceof NodeState.Running running) || !isNeededByLeader(bundle)
+                || running.member().leadership().leave(LeadershipHandover.Reason.UPDATE)).orElse(false);
+    }
+
+    private boolean isNeededByLeader(Bundle bundle) {
+        List<Object> own = providerTracker.of(bundle);
+        List<PeerTransport> transports = providerTracker.all(PeerTransport.class);
+        return own.stream().anyMatch(provider -> provider instanceof ConsensusProvider || provider instanceof LogStore)
+                || !transports.isEmpty() && own.containsAll(transports);
+    }
+
+    @Override
+    public void stayAfterUpdate() {
+        lifecycle.execute(() -> {
+            if (lifecycle.state() instanceof NodeState.Running running) {
+                running.member().leadership().stay(LeadershipHandover.Reason.UPDATE);
+            }
+        });
+    }
+
+    @Override
+    public void fail(String reason) {
+        services.shutdown().fail(reason);
+    }
+
+    @Override
+    public Duration electionPatience() {
+        return Duration.ofMillis(config.timing().election().toMillis() * ELECTIONS_UNTIL_LEADER);
+    }
+}

@@ -1,0 +1,77 @@
+package io.tenon.runtime.member.bootstrap;
+
+import io.tenon.api.cluster.ClusterMember;
+import io.tenon.api.config.NodeConfig;
+import io.tenon.api.status.Lack;
+import io.tenon.runtime.member.Node;
+import io.tenon.spi.log.LogBeginning;
+import io.tenon.spi.log.LogIdentity;
+import io.tenon.spi.log.LogStore;
+import io.tenon.spi.transport.PeerCalls;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/** The start of a member whose flags name the members of a new cluster, or of the cluster that it joins. The other kinds end with its steps. */
+final class ConfiguredStart implements StartKind {
+    private static final long PEERS_AWAITED_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private final Supplier<NodeConfig> config;
+    private final Host host;
+    private final FirstStart firstStart;
+    private OptionalLong peersAwaitedSinceNanos = OptionalLong.empty();
+
+    /** @param config called when the start begins, because the members may have to be discovered first */
+    ConfiguredStart(Supplier<NodeConfig> config, Host host) {
+        this.config = config;
+        this.host = host;
+        firstStart = new FirstStart(config, () -> host.providers().first(PeerCalls.class), host.peerAddresses());
+    }
+
+    @Override
+    public Optional<Supplier<Lack>> awaited(Node node, LogStore log) {
+        return awaitsPeers() ? Optional.of(() -> StartKind.lack("a transport to ask other members")) : Optional.empty();
+    }
+
+    /**
+     * A first start that asks other members waits a moment for a transport, which may be deployed last; not for ever, because there are
+     * clusters without one.
+     */
+    private boolean awaitsPeers() {
+        if (!FirstStart.asks(config.get()) || host.providers().first(PeerCalls.class).isPresent()) {
+            return false;
+        }
+        if (peersAwaitedSinceNanos.isEmpty()) {
+            peersAwaitedSinceNanos = OptionalLong.of(System.nanoTime());
+            host.thread().executeIn(PEERS_AWAITED_NANOS, host.again());
+        }
+        return System.nanoTime() - peersAwaitedSinceNanos.getAsLong() < PEERS_AWAITED_NANOS;
+    }
+
+    @Override
+    public LogBeginning decide() throws StartRefusedException {
+        return firstStart.decide();
+    }
+
+    /** Checks the version of the cluster that has added this member, and tells the transport where its members are. */
+    void prepareJoin(long self, List<ClusterMember> members) throws StartRefusedException {
+        firstStart.prepareJoin(config.get(), self, members);
+    }
+
+    @Override
+    public void resume(LogIdentity identity) {
+        firstStart.resume(identity);
+    }
+
+    @Override
+    public void giveUp() {
+        firstStart.giveUp();
+    }
+
+    @Override
+    public void close() {
+        // This kind has no search that outlasts a call.
+    }
+}
