@@ -126,7 +126,7 @@ public final class AuthMachine extends PasswordCalls implements StateMachine, Pe
         }
     }
 
-    /** Checked between two entries. Grants that are under way are not counted; the limit of waiting proposals bounds them. */
+    /** Checked between two entries. Grants that are under way are not counted; the caller limits them. */
     @Override
     public void checkGrant(InternalRaftRequest entry, Reply<InternalRaftRequest> reply) {
         boolean taken = services.proposals.onApplyLoop(() -> {

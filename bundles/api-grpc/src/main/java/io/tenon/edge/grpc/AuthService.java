@@ -35,6 +35,7 @@ import io.tenon.wire.etcdserverpb.AuthUserListRequest;
 import io.tenon.wire.etcdserverpb.AuthUserRevokeRoleRequest;
 import io.tenon.wire.etcdserverpb.AuthenticateRequest;
 import io.tenon.wire.etcdserverpb.InternalRaftRequest;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -48,6 +49,8 @@ public final class AuthService implements BindableService {
     private final CallServices calls;
     private final Auth auth;
     private final Proposals proposals;
+    /** The size of the grants that have no answer yet. */
+    private final AtomicLong pendingGrantBytes = new AtomicLong();
 
     @Activate
     public AuthService(@Reference CallServices calls, @Reference(target = Slot.TARGET) Auth auth,
@@ -107,8 +110,26 @@ public final class AuthService implements BindableService {
     /** A call that makes a user or role larger, and is logged if that stays within its limit. */
     private <Q extends MessageLite> UnaryMethod<Q, MessageLite> granting(String name, Parser<Q> parser,
                                                                          BiFunction<InternalRaftRequest.Builder, Q, InternalRaftRequest.Builder> body) {
-        return UnaryMethod.of(name, parser, Demands.IDENTITY, (request, context, reply) ->
-                auth.checkGrant(body.apply(context.entry(), request).build(), reply.step(entry -> proposals.propose(entry, reply))));
+        return UnaryMethod.of(name, parser, Demands.IDENTITY, (request, context, reply) -> grant(body.apply(context.entry(), request).build(), reply));
+    }
+
+    /** The check sees only applied grants. So the grants that are under way have a limit too, or many at once could make a row of any size. */
+    private void grant(InternalRaftRequest entry, Reply<MessageLite> reply) {
+        int sizeBytes = entry.getSerializedSize();
+        long otherBytes = pendingGrantBytes.getAndAdd(sizeBytes);
+        Reply<MessageLite> counted = reply.step(answer -> {
+            pendingGrantBytes.addAndGet(-sizeBytes);
+            reply.accept(answer);
+        }, refusal -> {
+            pendingGrantBytes.addAndGet(-sizeBytes);
+            reply.refuse(refusal);
+        });
+        // A single grant that is too large gets the refusal of the check, because trying again would not help.
+        if (otherBytes > 0 && otherBytes + sizeBytes > Auth.MAX_ROW_BYTES) {
+            counted.refuse(Refusals.TOO_MANY_REQUESTS);
+        } else {
+            auth.checkGrant(entry, counted.step(checked -> proposals.propose(checked, counted)));
+        }
     }
 
     /** A call whose request is logged unchanged, even if it only reads, as in etcd. */

@@ -18,7 +18,9 @@ import io.tenon.wire.etcdserverpb.InternalRaftRequest;
 import io.tenon.wire.etcdserverpb.ResponseHeader;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.LinkedBlockingQueue;
 
 /** A log that records proposals and answers with results that a test has set; its users always have the right password. */
 final class FakeProposals implements Proposals, KeyHistory, Auth {
@@ -26,12 +28,19 @@ final class FakeProposals implements Proposals, KeyHistory, Auth {
     final List<InternalRaftRequest> proposed = new CopyOnWriteArrayList<>();
     volatile Message answer = ResponseHeader.getDefaultInstance();
     volatile boolean rowsAreFull;
+    /** While this is set, proposals get no answer, and their replies go to {@link #held}. */
+    volatile boolean holds;
+    final BlockingQueue<Reply<Message>> held = new LinkedBlockingQueue<>();
 
     @Override
     @SuppressWarnings("unchecked") // the test sets the result that belongs to its call
     public <T> void propose(InternalRaftRequest request, Reply<T> reply) {
         proposed.add(request);
-        reply.accept((T) answer);
+        if (holds) {
+            held.add((Reply<Message>) reply);
+        } else {
+            reply.accept((T) answer);
+        }
     }
 
     @Override
