@@ -36,6 +36,8 @@ public final class ProposalPipeline {
     /** Bytes of a payload in addition to a key and a value. */
     private static final int MOST_PLAIN_BYTES = 64;
     private static final int MAX_START_ENTRY_BYTES = 4 << 10;
+    /** The part of the v2 tree with the members and the version. Keys of clients are below {@code /1/}. */
+    private static final String V2_CLUSTER_PREFIX = "/0/";
     private static final ParsedSize PARSED = ParsedSize.of(InternalRaftRequest.getDescriptor());
 
     private final RequestCodec codec;
@@ -164,7 +166,7 @@ public final class ProposalPipeline {
         if (stopped) {
             return Optional.of(Refusals.SERVER_STOPPED);
         }
-        if (data.size() > bounds.maxRequestBytes() && !isNeededForStart(kind, data)) {
+        if (data.size() > bounds.maxRequestBytes() && !isNeededForStart(kind, request, data)) {
             return Optional.of(Refusals.REQUEST_IS_TOO_LARGE);
         }
         boolean noRoom = waitingBytes.get() + heapBytes > bounds.mostWaitingBytes() && !waiting.isEmpty();
@@ -175,9 +177,9 @@ public final class ProposalPipeline {
     }
 
     /** A member publishes its attributes and the cluster's version with these kinds, so a tiny {@code --max-request-bytes} must not refuse them. */
-    private static boolean isNeededForStart(RequestKind kind, ByteString data) {
-        return data.size() <= MAX_START_ENTRY_BYTES
-                && (kind == RequestKind.V2 || kind == RequestKind.CLUSTER_MEMBER_ATTR_SET || kind == RequestKind.CLUSTER_VERSION_SET);
+    private static boolean isNeededForStart(RequestKind kind, InternalRaftRequest request, ByteString data) {
+        return data.size() <= MAX_START_ENTRY_BYTES && (kind == RequestKind.CLUSTER_MEMBER_ATTR_SET || kind == RequestKind.CLUSTER_VERSION_SET
+                || (kind == RequestKind.V2 && request.getV2().getPath().startsWith(V2_CLUSTER_PREFIX)));
     }
 
     private void add(PendingRequest pending) {

@@ -15,6 +15,9 @@ import io.tenon.api.proposal.Precondition;
 import io.tenon.testkit.state.RecordedReply;
 import io.tenon.wire.etcdserverpb.InternalRaftRequest;
 import io.tenon.wire.etcdserverpb.PutRequest;
+import io.tenon.wire.etcdserverpb.Request;
+import io.tenon.wire.membershippb.ClusterMemberAttrSetRequest;
+import io.tenon.wire.membershippb.ClusterVersionSetRequest;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -64,6 +67,22 @@ class ProposalPipelineTest {
     void singleLargeProposalIsAccepted() {
         propose(500_000);
         assertEquals(List.of(), refusals);
+    }
+
+    @Test
+    void tinyRequestLimitAdmitsOnlyTheEntriesOfAStart() {
+        ProposalPipeline tiny = TestPipeline.of(0, 1_000_000_000, 100, System::nanoTime);
+        tiny.propose(InternalRaftRequest.newBuilder().setClusterMemberAttrSet(ClusterMemberAttrSetRequest.newBuilder().setMemberID(1)).build(), reply);
+        tiny.propose(InternalRaftRequest.newBuilder().setClusterVersionSet(ClusterVersionSetRequest.newBuilder().setVer("3.5.0")).build(), reply);
+        tiny.propose(v2Put("/0/members/1/attributes"), reply);
+        tiny.propose(v2Put("/0/version"), reply);
+        assertEquals(List.of(), refusals);
+        tiny.propose(v2Put("/1/key"), reply);
+        assertEquals(List.of(Refusals.REQUEST_IS_TOO_LARGE), refusals);
+    }
+
+    private static InternalRaftRequest v2Put(String path) {
+        return InternalRaftRequest.newBuilder().setV2(Request.newBuilder().setMethod("PUT").setPath(path).setVal("value")).build();
     }
 
     /** A consensus that keeps its proposals. */
