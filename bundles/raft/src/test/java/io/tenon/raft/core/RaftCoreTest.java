@@ -428,6 +428,7 @@ class RaftCoreTest {
         var beyond = new Message(MessageType.HEARTBEAT, 1, 2, 2, 0, 0, List.of(), 17, Snapshot.EMPTY, false, 0, ByteString.EMPTY);
         String text = assertThrows(IllegalStateException.class, () -> receive(beyond)).getMessage();
         assertTrue(text.startsWith("commit 17 beyond last 10, commit so far 10. Was the raft log corrupted, truncated, or lost? Replace this member"), text);
+        assertTrue(text.contains("--wal-dir"), text);
         assertThrows(IllegalStateException.class, () -> core.step(new Input.Applied(12)));
         start(1, 2, 3);
         lead();
