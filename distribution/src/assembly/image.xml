@@ -117,6 +117,18 @@
         <exclude>io.tenon:tenon-launcher</exclude>
       </excludes>
     </dependencySet>
+    <!-- A copy of the flags that each bundle declares, so that a flag can name its bundle after the jar was removed. -->
+    <dependencySet>
+      <outputDirectory>lib/flags/${artifact.artifactId}</outputDirectory>
+      <useProjectArtifact>false</useProjectArtifact>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+      <includes>
+        <include>io.tenon:*</include>
+      </includes>
+      <unpack>true</unpack>
+      <unpackOptions><includes><include>META-INF/tenon/flags.conf</include></includes></unpackOptions>
+    </dependencySet>
     <!-- Libraries that are bundles as they come, and what runs Declarative Services. -->
     <dependencySet>
       <outputDirectory>bundles/1-libraries</outputDirectory>

@@ -1,7 +1,6 @@
 package io.tenon.backup;
 
 import io.tenon.api.backup.BackupUrl;
-import io.tenon.api.config.Flags;
 import io.tenon.api.config.NodeConfig;
 import java.io.IOException;
 import java.net.URI;
@@ -24,8 +23,8 @@ record BackupSettings(URI url, Optional<Path> keyFile, Duration keep, Duration b
     static Optional<BackupSettings> of(NodeConfig config) {
         return Optional.of(config.text("tenon-backup-url")).filter(url -> !url.isEmpty()).map(url -> new BackupSettings(BackupUrl.parse(url),
                 Optional.of(config.text("tenon-backup-key-file")).filter(file -> !file.isEmpty()).map(Path::of),
-                Flags.durationWithDays(config.text("tenon-backup-keep")), Flags.durationWithDays(config.text("tenon-backup-base-every")),
-                Flags.durationWithDays(config.text("tenon-backup-verify-every")), config.dataDirectory().resolve("member/tenon/backup")));
+                config.duration("tenon-backup-keep"), config.duration("tenon-backup-base-every"),
+                config.duration("tenon-backup-verify-every"), config.dataDirectory().resolve("member/tenon/backup")));
     }
 
     /** Creates {@link #folder} if it is missing. Called only while the node runs, because a start examines the data directory. */

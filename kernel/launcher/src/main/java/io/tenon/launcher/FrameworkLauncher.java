@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.osgi.framework.AllServiceListener;
 import org.osgi.framework.Bundle;
@@ -67,11 +68,14 @@ final class FrameworkLauncher {
     /**
      * Creates the framework without bundles.
      *
+     * @param more     further properties of the framework
      * @param cache    an empty folder that no other process uses
      * @param notifier learns of progress of a long start, and of the stop
      */
-    static FrameworkLauncher create(NodeConfig config, Image image, Path cache, SystemdNotifier notifier) throws BundleException {
-        var properties = new HashMap<>(toolProperties(image, cache));
+    static FrameworkLauncher create(NodeConfig config, Map<String, String> more, Path cache, SystemdNotifier notifier) throws BundleException {
+        Image image = Image.current();
+        var properties = new HashMap<>(more);
+        properties.putAll(toolProperties(image, cache));
         properties.putAll(deployProperties(image));
         ClassPathConnector connector = ClassPathConnector.ofThisProcess();
         Framework framework = NodeFramework.create(config, properties, cache, connector);
@@ -118,6 +122,11 @@ final class FrameworkLauncher {
         } catch (InvalidSyntaxException impossible) {
             throw new IllegalStateException(impossible);
         }
+    }
+
+    /** Lets the kernel find the values of flags that a deployed bundle adds. Called before {@link #start}. */
+    void offerLateFlags(Function<String, Map<String, String>> values) {
+        framework.getBundleContext().registerService(Function.class, values, new Hashtable<>(Map.of("tenon.flags.late", true)));
     }
 
     private static Map<String, String> toolProperties(Image image, Path cache) {

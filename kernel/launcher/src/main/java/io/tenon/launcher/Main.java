@@ -6,10 +6,12 @@ import io.tenon.api.config.LogChoice;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.config.PeersChoice;
 import io.tenon.launcher.command.BuildInfo;
+import io.tenon.launcher.command.LateFlags;
 import io.tenon.launcher.command.StartupAction;
 import io.tenon.launcher.compat.CompatChoice;
 import io.tenon.launcher.compat.CompatRestart;
 import io.tenon.launcher.compat.StoredVersions;
+import io.tenon.launcher.image.InstalledFlags;
 import io.tenon.launcher.log.LogLine;
 import io.tenon.launcher.log.LogLine.Severity;
 import io.tenon.launcher.log.LoggingSetup;
@@ -18,7 +20,6 @@ import io.tenon.launcher.process.MemoryLock;
 import io.tenon.launcher.process.ProcessRestart;
 import io.tenon.launcher.process.Signals;
 import io.tenon.launcher.process.SystemdNotifier;
-import io.tenon.launcher.profile.BundleSelection;
 import io.tenon.launcher.profile.BundleSelection.ProfileException;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -57,6 +58,10 @@ public final class Main {
     /** Counted down when the main thread has cleaned up and is about to exit. */
     private static final CountDownLatch DONE = new CountDownLatch(1);
 
+    /** The bundles of this start, and their flags. */
+    private record Bundles(List<Image.StartLevel> levels, InstalledFlags flags, LateFlags lateFlags) {
+    }
+
     private Main() {
     }
 
@@ -64,7 +69,7 @@ public final class Main {
         Optional<String> noHandlers = Signals.install();
         LoggingSetup.install();
         noHandlers.ifPresent(reason -> log(new LogLine(Severity.INFO, "signals will end the process with an exit code, as in any JVM").with("reason", reason)));
-        int exitCode = answer(invocation(List.of(arguments), System.getenv()), start -> run(start, List.of(arguments)));
+        int exitCode = serve(List.of(arguments));
         Optional<String> clusterVersion = Optional.ofNullable(System.getProperty(CLUSTER_VERSION));
         if (exitCode != 0 && clusterVersion.isPresent() && !Signals.isEnding()) {
             exitCode = follow(List.of(arguments), clusterVersion.get());
@@ -75,6 +80,18 @@ public final class Main {
 
     private static SystemdNotifier notifier() {
         return SystemdNotifier.at(Optional.ofNullable(System.getenv("NOTIFY_SOCKET")));
+    }
+
+    /** @return the exit code */
+    private static int serve(List<String> arguments) {
+        InstalledFlags bundles;
+        try {
+            bundles = InstalledFlags.declare(Image.current().home());
+        } catch (IOException e) {
+            log(new LogLine(Severity.FATAL, "cannot start").with("error", e.getMessage()));
+            return 1;
+        }
+        return answer(invocation(arguments, System.getenv()).checkedBy(bundles), start -> run(start, arguments, bundles));
     }
 
     private static StartupAction invocation(List<String> arguments, Map<String, String> environment) {
@@ -128,7 +145,7 @@ public final class Main {
         });
     }
 
-    private static int run(StartupAction.Start start, List<String> arguments) {
+    private static int run(StartupAction.Start start, List<String> arguments, InstalledFlags bundles) {
         // On a thread of its own, because the first call of a C function takes some milliseconds.
         Thread.ofPlatform().daemon().name("tenon-priority").start(Main::lowerCompiler);
         NodeConfig config = start.config();
@@ -143,13 +160,14 @@ public final class Main {
                 BootstrapCheck.check(config, Main::address);
             }
             // Before anything is installed, so that an incomplete profile is reported at once.
-            List<Image.StartLevel> levels = Image.current().startLevels(config.text("profile"), BundleSelection.neededBy(config));
+            List<Image.StartLevel> levels = startLevels(config, bundles);
             directory.create();
             LoggingSetup.replaceStandardStreams();
             var restartCheck = new RestartCheck(arguments, System.getenv(), start.config(), Image.current());
             int exitCode;
             try (DataDirectorySetup.FrameworkCache cache = directory.claimCache()) {
-                exitCode = runFramework(config, cache.folder(), levels, new CompatRestart(start.versionFixedBy(), restartCheck::refusal));
+                exitCode = runFramework(config, cache.folder(), new Bundles(levels, bundles, new LateFlags(arguments, System.getenv())),
+                        new CompatRestart(start.versionFixedBy(), restartCheck::refusal));
             }
             if (System.getProperty(REMOVED_FROM) != null) {
                 applyAgain(config);
@@ -177,6 +195,13 @@ public final class Main {
         return 1;
     }
 
+    private static List<Image.StartLevel> startLevels(NodeConfig config, InstalledFlags bundles) throws IOException, ProfileException {
+        List<Image.StartLevel> levels = Image.current().startLevels(config.text("profile"), bundles.neededBy(config));
+        bundles.withoutEffect(config, levels.stream().flatMap(level -> level.bundles().stream()).toList()).forEach((flag, bundle) ->
+                log(new LogLine(Severity.WARN, "flag has no effect, because its bundle does not run").with("flag", flag).with("bundle", bundle)));
+        return levels;
+    }
+
     private static void applyAgain(NodeConfig config) throws IOException {
         Path folder = new ManagedDirectory(config.dataDirectory()).setAside(System.getProperty(REMOVED_FROM));
         log(new LogLine(Severity.INFO, "moved the data of the removed member aside").with("folder", folder.toString()));
@@ -194,19 +219,20 @@ public final class Main {
         return discovered;
     }
 
-    private static int runFramework(NodeConfig config, Path cache, List<Image.StartLevel> levels, CompatRestart restart) throws IOException, BundleException {
+    private static int runFramework(NodeConfig config, Path cache, Bundles bundles, CompatRestart restart) throws IOException, BundleException {
         log(new LogLine(Severity.INFO, "starting").with("name", config.name()).with("data-dir", config.dataDirectory().toString())
                 .with("compat", config.compat().serverVersion()));
         if (config.isOn("memory-mlock")) {
             MemoryLock.take();
         }
         SystemdNotifier notifier = notifier();
-        FrameworkLauncher framework = FrameworkLauncher.create(config, Image.current(), cache, notifier);
+        FrameworkLauncher framework = FrameworkLauncher.create(config, bundles.flags.properties(), cache, notifier);
+        framework.offerLateFlags(bundles.lateFlags);
         framework.offerRestart(restart::obstacle, version -> Thread.ofPlatform().daemon().name("tenon-follow")
                 .start(() -> restart.request(version, framework::restartRefusal, () -> stopToFollow(framework, version))));
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stopOnSignal(framework), "tenon-stop"));
         try {
-            if (!start(framework, levels, notifier)) {
+            if (!start(framework, bundles.levels, notifier)) {
                 return 1;
             }
             framework.awaitEnd();

@@ -1,9 +1,12 @@
 package io.tenon.launcher;
 
 import io.tenon.api.config.BadFlagException;
+import io.tenon.api.config.BundleFlags.Trait;
 import io.tenon.api.config.DataVersions;
+import io.tenon.api.config.DeclaredFlags;
 import io.tenon.api.config.LogChoice;
 import io.tenon.api.config.NodeConfig;
+import io.tenon.api.deploy.BundleName;
 import io.tenon.launcher.command.BuildInfo;
 import io.tenon.launcher.command.StartupAction;
 import io.tenon.launcher.compat.CompatChoice;
@@ -25,6 +28,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -58,7 +63,9 @@ final class RestartCheck {
         // The bundle auth reports an invalid --auth-token, so this must not parse it strictly.
         Stream<String> jwtKeys = Stream.of(config.text("auth-token").split(",", -1))
                 .filter(option -> option.startsWith("priv-key=") || option.startsWith("pub-key=")).map(option -> option.substring(option.indexOf('=') + 1));
-        Stream.concat(jwtKeys, Stream.of(config.text("tenon-backup-key-file"))).filter(file -> !file.isEmpty()).map(Path::of).forEach(files::add);
+        Stream<String> ofBundles = config.flags().keySet().stream().filter(flag -> flag.endsWith("-file") && DeclaredFlags.has(flag, Trait.PROTECTS))
+                .map(config::text);
+        Stream.concat(jwtKeys, ofBundles).filter(file -> !file.isEmpty()).map(Path::of).forEach(files::add);
         return files;
     }
 
@@ -81,13 +88,19 @@ final class RestartCheck {
             }
             requireSameSettings(settingsFor(running.compat().clusterVersion()));
             NodeConfig next = settingsFor(clusterVersion);
-            image.startLevels(next.text("profile"), BundleSelection.neededBy(next));
+            image.startLevels(next.text("profile"), shipped(BundleSelection.neededBy(next)));
             requireLogFiles(next);
             requireTlsFiles(next);
             return Optional.empty();
         } catch (IOException | ProfileException | BadFlagException refused) {
             return Optional.of(String.valueOf(refused.getMessage()));
         }
+    }
+
+    /** The start has found the other bundles in the folder deploy. */
+    private Set<String> shipped(Set<String> bundles) throws IOException {
+        return image.startLevels().stream().flatMap(level -> level.bundles().stream()).map(jar -> BundleName.ofFile(jar.getFileName().toString()))
+                .filter(bundles::contains).collect(Collectors.toSet());
     }
 
     private NodeConfig settingsFor(String clusterVersion) {
@@ -99,9 +112,12 @@ final class RestartCheck {
         };
     }
 
-    /** Only a start shows whether an edited configuration file works: it may name a port that is in use, or an empty data directory. */
+    /**
+     * Only a start shows whether an edited configuration file works: it may name a port that is in use, or an empty data directory. Flags
+     * that came or went with a deployed bundle do not count.
+     */
     private void requireSameSettings(NodeConfig now) {
-        List<String> changed = Stream.concat(running.flags().keySet().stream(), now.flags().keySet().stream()).distinct()
+        List<String> changed = running.flags().keySet().stream().filter(now.flags()::containsKey)
                 .filter(flag -> !Objects.equals(running.flags().get(flag), now.flags().get(flag))).sorted().toList();
         if (!changed.isEmpty()) {
             throw BadFlagException.refused("settings have changed since the start: " + String.join(", ", changed));

@@ -3,11 +3,16 @@ package io.tenon.runtime;
 import io.tenon.api.deploy.Deployments;
 import io.tenon.runtime.host.Kernel;
 import io.tenon.runtime.host.deploy.DeploymentService;
+import io.tenon.runtime.host.deploy.NodeFlags;
 import io.tenon.runtime.host.deploy.TrialVersions;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
 import org.osgi.annotation.bundle.Header;
 import org.osgi.framework.BundleActivator;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
+import org.osgi.framework.InvalidSyntaxException;
 
 /** Starts the kernel with the framework and stops it with it; what the folder {@code deploy} has is in place before the bundles after the kernel start. */
 @Header(name = Constants.BUNDLE_ACTIVATOR, value = "${@class}")
@@ -18,11 +23,19 @@ public final class RuntimeActivator implements BundleActivator {
     @Override
     public void start(BundleContext bundles) throws Exception {
         TrialVersions trialVersions = new TrialVersions();
-        kernel = new Kernel(bundles, trialVersions);
-        deployment = new DeploymentService(bundles, kernel.health(), trialVersions);
+        NodeFlags flags = new NodeFlags(name -> Optional.ofNullable(bundles.getProperty(name)), lateValues(bundles));
+        kernel = new Kernel(bundles, flags.config(), trialVersions);
+        deployment = new DeploymentService(bundles, kernel.health(), trialVersions, flags);
         Kernel.register(bundles, Deployments.class, deployment);
         deployment.begin();
         kernel.start();
+    }
+
+    /** The launcher's function that finds the values of new flags. An embedded server has none. */
+    @SuppressWarnings({"unchecked", "rawtypes"}) // The property names the type of the function.
+    private static Function<String, Map<String, String>> lateValues(BundleContext bundles) throws InvalidSyntaxException {
+        return bundles.getServiceReferences(Function.class, "(tenon.flags.late=true)").stream().findFirst()
+                .map(reference -> (Function<String, Map<String, String>>) bundles.getService(reference)).orElse(_ -> Map.of());
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.tenon.api.config;
 
+import io.tenon.api.text.Durations;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -26,11 +28,23 @@ public record Flag(String name, FlagKind kind, String defaultValue, String help,
             return Optional.empty();
         }
         try {
-            kind.check(value);
+            if (kind == FlagKind.DURATION) {
+                duration(value);
+            } else {
+                kind.check(value);
+            }
             return Optional.empty();
         } catch (FlagKind.Malformed e) {
             return Optional.of(e.getMessage());
         }
+    }
+
+    /** Tenon's own flags read more than Go's notation, such as days. */
+    Duration duration(String value) throws FlagKind.Malformed {
+        if (group != Group.TENON) {
+            return GoDuration.parse(value);
+        }
+        return Durations.parse(value).orElseThrow(() -> new FlagKind.Malformed("a duration has a unit, such as " + Durations.EXAMPLES));
     }
 
     /** What to use instead of a refused value; empty if there is no alternative. */

@@ -1,6 +1,7 @@
 package io.tenon.api.config;
 
 import io.tenon.api.config.FlagKind.Malformed;
+import io.tenon.api.text.Sizes;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
@@ -36,8 +37,12 @@ final class FlagNotation {
         if (UNITS.containsKey(name)) {
             return counted(value.strip(), UNITS.get(name));
         }
+        boolean isNumber = flag.kind() == FlagKind.INT || flag.kind() == FlagKind.UINT;
+        if (isNumber && flag.group() == Flag.Group.TENON && (name.endsWith("-bytes") || DeclaredFlags.has(name, BundleFlags.Trait.SIZE))) {
+            return size(value);
+        }
         Matcher size = BINARY_SIZE.matcher(value.strip());
-        if (name.endsWith("-bytes") && size.matches()) {
+        if (isNumber && name.endsWith("-bytes") && size.matches()) {
             return Long.toString(Long.parseLong(size.group(1)) << 10 * (1 + PREFIXES.indexOf(size.group(2))));
         }
         if (name.equals("auto-compaction-retention")) {
@@ -46,6 +51,17 @@ final class FlagNotation {
             return text.matches("0[0-9]+") ? text : FlagKind.INT.normalized(text);
         }
         return flag.kind().normalized(value);
+    }
+
+    /** The default of a flag that is not in the table yet. */
+    static String ofDefault(FlagKind kind, Set<BundleFlags.Trait> traits, String value) {
+        return traits.contains(BundleFlags.Trait.SIZE) ? size(value) : kind.normalized(value);
+    }
+
+    /** A number without a unit keeps the notations of Go, such as {@code 0x400}. */
+    private static String size(String value) {
+        String number = FlagKind.INT.normalized(value);
+        return number.matches("-?[0-9]+") ? number : Sizes.parse(value).stream().mapToObj(Long::toString).findFirst().orElse(number);
     }
 
     /** {@code 100ms} is 100 for a flag in milliseconds. */

@@ -16,6 +16,7 @@ import io.tenon.api.config.Flag.Group;
 import io.tenon.api.config.Flag.Standing;
 import io.tenon.api.config.Flag.Versions;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,10 +24,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * All flags as data: etcd's, how Tenon treats them, and Tenon's own. A flag that changed between versions of etcd has a row for each. A node
- * accepts the flags of all versions: a command line outlives an update of the cluster, and its node must still start.
+ * All flags as data: etcd's, how Tenon treats them, the kernel's own, and those of {@link DeclaredFlags bundles}. A flag that changed between
+ * versions of etcd has a row for each. A node accepts the flags of all versions: a command line outlives an update of the cluster, and its node must
+ * still start.
  */
 public final class FlagTable {
 
@@ -34,6 +37,7 @@ public final class FlagTable {
     static final String EXPERIMENTAL = "experimental-";
 
     private static final List<Flag> ROWS = new ArrayList<>();
+    private static final Set<String> NAMES = new HashSet<>();
 
     static {
         member();
@@ -57,6 +61,7 @@ public final class FlagTable {
         for (Flag row : ROWS) {
             flags.merge(row.name(), row, (before, next) -> next.versions().include(compat) ? next : before);
         }
+        DeclaredFlags.flags().forEach(declared -> flags.put(declared.flag().name(), declared.flag()));
         return flags;
     }
 
@@ -67,12 +72,18 @@ public final class FlagTable {
 
     /** A flag by name, whichever version it is of; the command line is read before the version is known. */
     public static Optional<Flag> find(String name) {
-        return ROWS.stream().filter(row -> row.name().equals(name)).findFirst();
+        return ROWS.stream().filter(row -> row.name().equals(name)).findFirst().or(() -> DeclaredFlags.find(name));
+    }
+
+    /** True for a flag that no bundle has to declare. */
+    static boolean isBuiltIn(String name) {
+        return NAMES.contains(name);
     }
 
     /** Names of the flags that are part of a node's configuration, of all versions. */
     static Set<String> configuring() {
-        return ROWS.stream().filter(row -> row.standing() != Standing.COMMAND && row.standing() != Standing.LEGACY).map(Flag::name)
+        return Stream.concat(ROWS.stream(), DeclaredFlags.flags().stream().map(BundleFlags.Declared::flag))
+                .filter(row -> row.standing() != Standing.COMMAND && row.standing() != Standing.LEGACY).map(Flag::name)
                 .collect(Collectors.toUnmodifiableSet());
     }
 
@@ -269,24 +280,6 @@ public final class FlagTable {
         served(Group.TENON, "tenon-require-auth", BOOL, "false", "end the start if authentication is off; ETCD_ROOT_PASSWORD turns this on");
         served(Group.TENON, "tenon-cache-bytes", INT, "0", "page cache of the storage engine in bytes (0: the engine's default)");
         served(Group.TENON, "tenon-storage-check-interval", DURATION, "1h", "pause between two checks of all stored values for damage (0s: no regular checks)");
-        served(Group.TENON, "tenon-delete-limit", UINT, "0", "maximum keys that one request to this member may delete (0: no limit)");
-        served(Group.TENON, "tenon-protect", COMMA_LIST, "", "comma-separated prefixes below which a request may delete one key at most");
-        served(Group.TENON, "tenon-compare-interval", DURATION, "1m0s", "how often this member compares its data with all others (0s: only on demand)");
-        served(Group.TENON, "tenon-compare-alarm", BOOL, "false", "raise the alarm CORRUPT, which stops writes, if that comparison finds a difference");
-        served(Group.TENON, "tenon-recycle-bin-bytes", INT, "0", "size of the values that are kept of deleted keys after compactions (0: 5 % of the quota)");
-        served(Group.TENON, "tenon-recycle-bin-age", DURATION, "24h", "how long values of deleted keys are kept after compactions (0s: not at all)");
-        served(Group.TENON, "tenon-snapshot-every", DURATION, "0s", "how often this member saves a snapshot that etcd can restore (0s: never)");
-        served(Group.TENON, "tenon-snapshot-keep", UINT, "24", "how many of these snapshots are kept (0: all)");
-        served(Group.TENON, "tenon-snapshot-dir", TEXT, "", "directory of these snapshots (default: snapshots in the data directory)");
-        served(Group.TENON, "tenon-backup-url", TEXT, "", "target of the continuous backup: s3://bucket/prefix, or a directory");
-        served(Group.TENON, "tenon-backup-keep", TEXT, "7d", "how far back the continuous backup can recover (0s: nothing is removed)");
-        served(Group.TENON, "tenon-backup-base-every", TEXT, "6h", "how often it saves the whole store, if that has changed (0s: only after a gap)");
-        served(Group.TENON, "tenon-backup-verify-every", TEXT, "24h", "how often it is read back and compared with this member (0s: never)");
-        served(Group.TENON, "tenon-backup-key-file", TEXT, "", "file with a key of 32 bytes that encrypts it (default: no encryption)");
-        served(Group.TENON, "tenon-backup-buffer-bytes", INT, "0", "memory for changes that are not uploaded (0: an eighth of the heap, at most 256 MiB)");
-        served(Group.TENON, "tenon-console-url", TEXT, "", "URL at which the web console is open for etcd's users; https unless the address is loopback");
-        served(Group.TENON, "tenon-console-cert-file", TEXT, "", "TLS certificate of the web console (default: that of --cert-file)");
-        served(Group.TENON, "tenon-console-key-file", TEXT, "", "TLS key of the web console (default: that of --key-file)");
         row(Group.COMMAND, "config-file", TEXT, "", "YAML configuration file; all other flags and variables are ignored", Standing.COMMAND, Versions.ALL);
         row(Group.COMMAND, "version", BOOL, "false", "print the version and exit", Standing.COMMAND, Versions.ALL);
         row(Group.COMMAND, "help", BOOL, "false", "print this and exit", Standing.COMMAND, Versions.ALL);
@@ -315,5 +308,6 @@ public final class FlagTable {
 
     private static void row(Group group, String name, FlagKind kind, String value, String help, Standing standing, Versions versions) {
         ROWS.add(new Flag(name, kind, value, help, group, standing, versions));
+        NAMES.add(name);
     }
 }

@@ -125,7 +125,7 @@ final class FlagValues {
     }
 
     Duration signedDuration(String name) {
-        return read(name, GoDuration::parse);
+        return read(name, table.containsKey(name) ? table.get(name)::duration : GoDuration::parse);
     }
 
     /** For a flag whose value 0 means its default, as in etcd. */

@@ -22,8 +22,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * From flags to a {@link NodeConfig}. Pure: reads nothing but its argument and the size of the heap, and touches nothing. Reading the
- * {@link NodeConfig#flags()} of a result gives an equal result.
+ * From flags to a {@link NodeConfig}. Pure: reads nothing but its argument, the table of flags and the size of the heap, and touches nothing.
+ * Reading the {@link NodeConfig#flags()} of a result gives an equal result.
  */
 public final class Flags {
 
@@ -67,22 +67,12 @@ public final class Flags {
         requireValidCertificates(values);
         // After the others: etcd compares these URLs only when it opens the ports.
         ClientPortChoice.of(all);
-        ConsoleChoice.of(all);
         TracingChoice.of(all);
-        requireSnapshotInterval(values.signedDuration("tenon-snapshot-every"));
-        BackupFlagCheck.check(values);
         PeersChoice.of(all);
         String walDirectory = values.text("wal-dir");
         return new NodeConfig(name, path("data-dir", dataDirectory), walDirectory.isEmpty() ? Optional.empty() : Optional.of(path("wal-dir", walDirectory)),
                 urls, bootstrap(values, cluster), timing, limits(values), storage(values), compaction, leases,
                 new WatchOptions(values.durationOrDefault("watch-progress-notify-interval")), compat, Collections.unmodifiableMap(all));
-    }
-
-    /** A number without a unit in a configuration file means nanoseconds, and such snapshots would displace all older ones at once. */
-    private static void requireSnapshotInterval(Duration interval) {
-        if (!interval.isZero() && interval.compareTo(Duration.ofSeconds(1)) < 0) {
-            throw BadFlagException.refused("--tenon-snapshot-every must be 0s or at least 1s, with a unit, such as 1h (set to " + interval.toNanos() + "ns)");
-        }
     }
 
     /** Another locale may accept a path that this one refuses. */

@@ -8,7 +8,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Everything a node is started with, validated together. Provided by the kernel as a service; it never changes while the node runs.
+ * Everything a node is started with, validated together. Provided by the kernel as a service; no value changes while the node runs, but
+ * {@link #flags} gains and loses the flags of bundles that are deployed and removed.
  *
  * @param name           {@code --name}
  * @param dataDirectory  {@code --data-dir}
@@ -100,6 +101,6 @@ public record NodeConfig(String name, Path dataDirectory, Optional<Path> walDire
 
     /** The value of a flag that is a duration; zero for negative ones. */
     public Duration duration(String flag) {
-        return GoDuration.ofChecked(text(flag));
+        return FlagValues.checked(flags).duration(flag);
     }
 }

@@ -12,7 +12,7 @@ public final class Secrets {
     private static final String HIDDEN = "********";
     /** A user's flag may contain the password, too. */
     private static final Set<String> FLAGS = Set.of("discovery-user", "discovery-password");
-    private static final Pattern ARGUMENT = Pattern.compile("(--?(" + String.join("|", FLAGS) + "))(=.*)?", Pattern.DOTALL);
+    private static final Pattern ARGUMENT = Pattern.compile("(--?([^=]+))(=.*)?", Pattern.DOTALL);
     /** Words in the names of variables that are no flags, such as {@code ETCD_ROOT_PASSWORD} of container images. */
     private static final Pattern VARIABLE = Pattern.compile(".*(PAS[SW]|SECRET|TOKEN|CREDENTIAL).*", Pattern.CASE_INSENSITIVE);
 
@@ -21,7 +21,11 @@ public final class Secrets {
 
     /** The value as it may be shown. */
     public static String shown(String flag, String value) {
-        return FLAGS.contains(flag) && !value.isEmpty() || flag.equals("tenon-backup-url") && BackupUrl.hasCredentials(value) ? HIDDEN : value;
+        return isSecret(flag) && !value.isEmpty() || DeclaredFlags.owner(flag).isPresent() && BackupUrl.hasCredentials(value) ? HIDDEN : value;
+    }
+
+    private static boolean isSecret(String flag) {
+        return FLAGS.contains(flag) || DeclaredFlags.has(flag, BundleFlags.Trait.SECRET);
     }
 
     /** The value of an environment variable that sets no flag, as it may be shown: its name alone tells whether it is a password. */
@@ -36,7 +40,7 @@ public final class Secrets {
         boolean follows = false;
         for (String each : given) {
             var secret = ARGUMENT.matcher(each);
-            boolean named = !follows && secret.matches();
+            boolean named = !follows && secret.matches() && isSecret(secret.group(2));
             shown.add(follows ? HIDDEN : named && secret.group(3) != null ? secret.group(1) + "=" + HIDDEN : each);
             follows = named && secret.group(3) == null;
         }

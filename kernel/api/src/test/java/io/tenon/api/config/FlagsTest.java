@@ -52,13 +52,8 @@ class FlagsTest {
         otherPlaces(places);
         clientPortPlaces(places);
         newPlaces(places);
-        for (String interval : List.of("tenon-backup-keep", "tenon-backup-base-every", "tenon-backup-verify-every")) {
-            places.put(interval, new Place("2d", config -> Flags.durationWithDays(config.text(interval)), Duration.ofDays(2)));
-        }
         // Other sizes need --tenon-peers; PeersChoiceTest has them.
         places.put("tenon-cluster-size", new Place("0", config -> config.number("tenon-cluster-size"), 0L));
-        places.put("tenon-backup-url", new Place("s3://b", config -> config.text("tenon-backup-url"), "s3://b"));
-        places.put("tenon-backup-buffer-bytes", new Place("2000000", config -> config.number("tenon-backup-buffer-bytes"), 2_000_000L));
         for (String name : List.copyOf(places.keySet())) {
             // Flags that lost their prefix in 3.6 have two names for one place.
             String bare = name.replaceFirst("^experimental-", "");
@@ -142,7 +137,6 @@ class FlagsTest {
         places.put("pre-vote", new Place("F", config -> ElectionChoice.of(config.flags()), new ElectionChoice(false, true)));
         places.put("unsafe-no-fsync", new Place("true", config -> config.storage().sync(), false));
         places.put("tenon-compat", new Place("3.5", config -> config.compat(), Compat.V3_5));
-        places.put("tenon-console-url", new Place("http://[::1]:7", config -> ConsoleChoice.of(config.flags()).orElseThrow().url().getPort(), 7));
         places.put("tenon-storage-engine", new Place("memory", config -> config.storage().engine(), "memory"));
         places.put("tenon-cache-bytes", new Place("13", config -> config.storage().cacheBytes(), 13L));
         places.put("auth-token", new Place("jwt,sign-method=ES256,ttl=10m", config -> TokenOptions.parse(AuthChoice.of(config.flags()).token()),
@@ -327,11 +321,6 @@ class FlagsTest {
         for (String wrong : List.of("collector", "https://collector:4317", "a b:1", "", "://")) {
             assertThrows(BadFlagException.class, () -> tracing("distributed-tracing-address", wrong), wrong);
         }
-    }
-
-    @Test
-    void snapshotsAreNotSavedSeveralTimesASecond() {
-        assertThrows(BadFlagException.class, () -> Flags.parse(Map.of("tenon-snapshot-every", "3600ns")));
     }
 
     @Test

@@ -18,6 +18,7 @@ import java.util.Optional;
  * @param askHelp {@code -h} or {@code -help} was given; later arguments were not parsed
  */
 public record CommandLine(Map<String, String> flags, Optional<String> extra, boolean askHelp) {
+    static final String UNDEFINED = "flag provided but not defined: -";
 
     public static CommandLine parse(List<String> arguments) throws UsageException {
         var flags = new LinkedHashMap<String, String>();
@@ -39,7 +40,7 @@ public record CommandLine(Map<String, String> flags, Optional<String> extra, boo
             if (name.equals("h") || name.equals("help")) {
                 return new CommandLine(flags, Optional.empty(), true);
             }
-            Flag flag = FlagTable.find(name).orElseThrow(() -> new UsageException("flag provided but not defined: -" + name));
+            Flag flag = FlagTable.find(name).orElseThrow(() -> new UsageException(UNDEFINED + name));
             flags.put(name, equals < 0 ? following(flag, rest) : checked(flag, body.substring(equals + 1)));
         }
         return new CommandLine(flags, Optional.empty(), false);

@@ -1,6 +1,8 @@
 package io.tenon.launcher.command;
 
+import io.tenon.api.config.BundleFlags;
 import io.tenon.api.config.Compat;
+import io.tenon.api.config.DeclaredFlags;
 import io.tenon.api.config.Flag;
 import io.tenon.api.config.Flag.Group;
 import io.tenon.api.config.Flag.Standing;
@@ -45,10 +47,18 @@ final class HelpText {
         var text = new StringBuilder("Tenon ").append(build.version()).append(", etcd in Java as OSGi bundles.\n");
         List<Flag> flags = FlagTable.newestNames(Compat.V3_5);
         for (Group group : Group.values()) {
-            List<Flag> shown = flags.stream().filter(flag -> flag.group() == group && isShown(flag)).toList();
+            List<Flag> shown = flags.stream().filter(flag -> flag.group() == group && isShown(flag) && DeclaredFlags.owner(flag.name()).isEmpty())
+                    .toList();
             if (!shown.isEmpty()) {
                 text.append('\n').append(group.title()).append(":\n");
                 shown.forEach(flag -> row(text, flag));
+            }
+        }
+        for (BundleFlags declared : DeclaredFlags.bundles()) {
+            List<Flag> own = flags.stream().filter(flag -> DeclaredFlags.owner(flag.name()).filter(declared.bundle()::equals).isPresent()).toList();
+            if (!own.isEmpty()) {
+                text.append("\nBundle ").append(declared.bundle()).append(":\n");
+                own.forEach(flag -> row(text, flag));
             }
         }
         refused(text, flags.stream().filter(flag -> flag.standing() == Standing.DEFAULT_ONLY).toList());

@@ -1,5 +1,7 @@
 package io.tenon.launcher.command;
 
+import io.tenon.api.config.BundleFlags.Trait;
+import io.tenon.api.config.DeclaredFlags;
 import io.tenon.api.config.Flag;
 import io.tenon.api.config.FlagKind;
 import io.tenon.api.config.FlagTable;
@@ -22,8 +24,7 @@ final class ProtectionFlags {
     /** Flags of the group for security that relax a check, or only tune one. */
     private static final Set<String> NOT_PROTECTING = Set.of("cors", "host-whitelist", "self-signed-cert-validity", "peer-skip-client-san-verification",
             "tls-max-version");
-    private static final Set<String> IN_OTHER_GROUPS = Set.of(REQUIRE_AUTH, ROOT_PASSWORD_FILE, "auth-token", "tenon-backup-key-file",
-            "tenon-console-cert-file", "tenon-console-key-file");
+    private static final Set<String> IN_OTHER_GROUPS = Set.of(REQUIRE_AUTH, ROOT_PASSWORD_FILE, "auth-token");
     /** Names of Bitnami's image and of etcd 3.3, keys outside of their sections, and names with a word too many or too few. */
     private static final Map<String, String> OTHER_NAMES = Map.ofEntries(Map.entry(ALLOW_NONE, ALLOW_NONE),
             Map.entry("root-password", ROOT_PASSWORD_FILE), Map.entry("root-password-file", ROOT_PASSWORD_FILE),
@@ -35,7 +36,7 @@ final class ProtectionFlags {
             Map.entry("peer-cert-auth", "peer-client-cert-auth"), Map.entry("peer-client-auth", "peer-client-cert-auth"),
             Map.entry("crl-file", "client-crl-file"), Map.entry("allowed-hostname", "client-cert-allowed-hostname"),
             Map.entry("allowed-cn", "peer-cert-allowed-cn"), Map.entry("peer-allowed-cn", "peer-cert-allowed-cn"),
-            Map.entry("peer-allowed-hostname", "peer-cert-allowed-hostname"), Map.entry("backup-key-file", "tenon-backup-key-file"));
+            Map.entry("peer-allowed-hostname", "peer-cert-allowed-hostname"));
     /** Variables of clients that resemble a flag with a path, and may be in the same file. */
     private static final Set<String> OF_CLIENTS = Set.of("client-ca-file");
     /** A name of fewer letters may have one wrong letter, and a longer one two. */
@@ -47,6 +48,8 @@ final class ProtectionFlags {
     ProtectionFlags() {
         Flags.names().forEach(flag -> flags.put(letters(flag), flag));
         OF_CLIENTS.forEach(name -> flags.put(letters(name), name));
+        Flags.names().stream().filter(flag -> DeclaredFlags.has(flag, Trait.PROTECTS))
+                .forEach(flag -> flags.putIfAbsent(letters(flag.replaceFirst("^tenon-", "")), flag));
         OTHER_NAMES.forEach((name, flag) -> flags.put(letters(name), flag));
     }
 
@@ -63,7 +66,7 @@ final class ProtectionFlags {
     }
 
     private static boolean protects(String name) {
-        return name.equals(ALLOW_NONE) || IN_OTHER_GROUPS.contains(name) || !NOT_PROTECTING.contains(name)
+        return name.equals(ALLOW_NONE) || IN_OTHER_GROUPS.contains(name) || DeclaredFlags.has(name, Trait.PROTECTS) || !NOT_PROTECTING.contains(name)
                 && FlagTable.find(name).filter(flag -> flag.group() == Flag.Group.SECURITY && flag.standing() == Flag.Standing.SERVED).isPresent();
     }
 

@@ -8,12 +8,14 @@ import io.tenon.api.config.FlagTable;
 import io.tenon.api.config.Flags;
 import io.tenon.api.config.GivenFlags;
 import io.tenon.api.config.NodeConfig;
+import io.tenon.api.config.Secrets;
 import io.tenon.launcher.compat.CompatChoice;
 import io.tenon.launcher.compat.CompatChoice.CompatException;
 import io.tenon.launcher.compat.StoredVersions.VersionSource;
 import io.tenon.launcher.file.ConfigFile;
 import io.tenon.launcher.file.ConfigFileException;
 import io.tenon.launcher.file.IgnoredSetting;
+import io.tenon.launcher.image.InstalledFlags;
 import io.tenon.launcher.log.LogLine;
 import io.tenon.launcher.log.LogLine.Severity;
 import java.io.IOException;
@@ -60,6 +62,20 @@ public sealed interface StartupAction {
     static StartupAction of(List<String> arguments, Map<String, String> environment, BuildInfo build, VersionSource data) {
         StartupAction asked = ofFlags(arguments, environment, build, data);
         return asked instanceof Start start ? Architecture.ofMachine().admit(start, environment) : asked;
+    }
+
+    /** Lets the bundles check their flags. If a flag is unknown, it names the jars whose flags were not read. */
+    default StartupAction checkedBy(InstalledFlags bundles) {
+        if (this instanceof Start start) {
+            try {
+                bundles.check(start.config());
+            } catch (BadFlagException | IOException e) {
+                return new Refuse(start.notices(), LogLine.unverified(e.getMessage()));
+            }
+        } else if (this instanceof Print print && print.err().startsWith(CommandLine.UNDEFINED)) {
+            return misuse(String.join("\n", Stream.concat(print.err().lines().limit(1), bundles.unusedJars().stream()).toList()));
+        }
+        return this;
     }
 
     private static StartupAction ofFlags(List<String> arguments, Map<String, String> environment, BuildInfo build, VersionSource data) {
@@ -172,7 +188,8 @@ public sealed interface StartupAction {
     /** Java replaces bytes that are invalid in its encoding; a member must not get such a name. */
     private static Optional<StartupAction> refusalOfUnreadable(Map<String, String> flags) {
         return flags.entrySet().stream().filter(flag -> flag.getValue().indexOf('\ufffd') >= 0).findFirst()
-                .map(flag -> refuse("--" + flag.getKey() + "=" + flag.getValue() + " is not text in " + System.getProperty("sun.jnu.encoding")
+                .map(flag -> refuse("--" + flag.getKey() + "=" + Secrets.shown(flag.getKey(), flag.getValue())
+                        + " is not text in " + System.getProperty("sun.jnu.encoding")
                         + ", the encoding of this process's locale (set LC_ALL to an installed locale with UTF-8, such as C.UTF-8)"));
     }
 

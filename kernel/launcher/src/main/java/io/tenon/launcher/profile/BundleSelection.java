@@ -1,8 +1,8 @@
 package io.tenon.launcher.profile;
 
-import io.tenon.api.backup.BackupUrl;
+import io.tenon.api.config.BundleFlags;
+import io.tenon.api.config.DeclaredFlags;
 import io.tenon.api.config.NodeConfig;
-import io.tenon.api.config.PeersChoice;
 import io.tenon.api.deploy.BundleName;
 import io.tenon.launcher.profile.BundleSelection.ProfileException;
 import java.io.IOException;
@@ -16,7 +16,6 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -36,13 +35,6 @@ public final class BundleSelection {
     private static final String LIBRARY_PREFIX = "lib-";
     /** In the name of a bundle it matches any letters. */
     private static final String ANY = "*";
-    /**
-     * Bundles that refuse what etcd accepts, or do nothing without their flags. They run if a flag or a profile names them, or if they are in the folder
-     * {@code deploy}; {@value #ANY} does not match them.
-     */
-    private static final Set<String> ONLY_BY_NAME = Set.of("delete-limit", "tracing", "backup", "backup-directory", "backup-s3", "membership");
-    /** By the scheme of their URLs. */
-    private static final Map<String, String> BACKUP_TARGETS = Map.of("file", "backup-directory", "s3", "backup-s3");
     /** Callers are told so while no bundle provides these. Profiles that were written for an older image do not name the bundles. */
     private static final Set<String> DISPENSABLE = Set.of("the service io.tenon.api.comparison.MemberComparison",
             "the service io.tenon.api.history.KeyRecovery", "the service io.tenon.api.command.OperatorCommands");
@@ -88,29 +80,7 @@ public final class BundleSelection {
     public static Set<String> neededBy(NodeConfig config) {
         Set<String> bundles = new HashSet<>();
         Stream.of(config.text("tenon-bundles").split(",", -1)).map(String::strip).filter(name -> !name.isEmpty()).forEach(bundles::add);
-        if (PeersChoice.of(config.flags()).isPresent()) {
-            bundles.addAll(List.of("membership", "transport-http"));
-        }
-        if (config.isOn("enable-v2")) {
-            bundles.add("api-v2");
-        }
-        if (config.number("tenon-delete-limit") > 0 || !config.text("tenon-protect").isEmpty()) {
-            bundles.add("delete-limit");
-        }
-        if (!config.text("tenon-console-url").isBlank()) {
-            bundles.add("console");
-        }
-        if (config.isOn("enable-distributed-tracing")) {
-            bundles.add("tracing");
-        }
-        if (config.duration("tenon-snapshot-every").isPositive()) {
-            bundles.add("backup");
-        }
-        if (!config.text("tenon-backup-url").isEmpty()) {
-            bundles.add("backup");
-            // The bundle of any other target is in the folder deploy.
-            Optional.ofNullable(BACKUP_TARGETS.get(BackupUrl.parse(config.text("tenon-backup-url")).getScheme())).ifPresent(bundles::add);
-        }
+        bundles.addAll(DeclaredFlags.startedBundles(config).keySet());
         return bundles;
     }
 
@@ -273,7 +243,7 @@ public final class BundleSelection {
             return read;
         }
 
-        /** The jars that match a word of a profile: a name, in which {@code *} matches any letters. File names are tried first. */
+        /** The jars that match a word of a profile: a name, in which {@code *} matches any letters, but no bundle that waits for its flag. */
         Set<Path> called(String word) throws IOException {
             Predicate<String> matches = matching(word);
             Set<Path> jars = files.keySet().stream().filter(jar -> matches.test(files.get(jar))).collect(Collectors.toCollection(LinkedHashSet::new));
@@ -281,7 +251,11 @@ public final class BundleSelection {
                 read().stream().filter(bundle -> bundle.name().spellings().stream().anyMatch(matches)).forEach(bundle -> jars.add(bundle.jar()));
             }
             if (word.contains(ANY)) {
-                jars.removeIf(jar -> ONLY_BY_NAME.contains(files.get(jar)));
+                for (BundleFlags declared : DeclaredFlags.bundles()) {
+                    if (declared.isOnDemand()) {
+                        jars.removeAll(called(declared.bundle()));
+                    }
+                }
             }
             return jars;
         }

@@ -2,12 +2,15 @@ package io.tenon.launcher.command;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.tenon.api.config.BundleFlags;
 import io.tenon.api.config.Compat;
+import io.tenon.api.config.DeclaredFlags;
 import io.tenon.api.config.FileKey;
 import io.tenon.api.config.Flag;
 import io.tenon.api.config.Flag.Group;
 import io.tenon.api.config.Flag.Standing;
 import io.tenon.api.config.FlagTable;
+import io.tenon.launcher.ShippedFlags;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,14 +19,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Compares {@code docs/flags.md} with the table of flags. With {@code -Dtenon.docs.rewrite=true} it writes the page instead. */
+@ExtendWith(ShippedFlags.class)
 class FlagsPageTest {
     private static final Path PAGE = Path.of("../../docs/flags.md");
     private static final String HEAD = """
             # Flags
 
-            Generated from the table of flags, and compared by a test (`distribution/tests/run FlagsPageTest -Dtenon.docs.rewrite=true` updates it).
+            Generated from the table of flags and from those that the bundles [declare](extending.md#flags), and compared by a test (`distribution/tests/run FlagsPageTest -Dtenon.docs.rewrite=true` updates it).
 
             Tenon accepts the flags of etcd 3.5, 3.6 and 3.7, whichever version it follows. A flag that it does not support is refused with a line that names the alternative; a flag without effect is logged.
 
@@ -45,7 +50,7 @@ class FlagsPageTest {
               client-cert-auth: true
             ```
 
-            A key is the flag's name, unless the tables give another one; `a: b` is the key `b` in the section `a`. Unknown keys are logged. The file may have up to 1 MiB. Tenon accepts [more notations of values](differences.md#configuration) than etcd.
+            A key is the flag's name, unless the tables give another one; `a: b` is the key `b` in the section `a`. Unknown keys are logged. The file may have up to 1 MiB. Tenon accepts [more notations of values](differences.md#configuration) than etcd, and its own flags take [units](units.md) such as `7d` and `64MiB`.
 
             The versions after a default are those of etcd that have the flag, or this default.
             """;
@@ -62,13 +67,18 @@ class FlagsPageTest {
         var page = new StringBuilder(HEAD);
         List<Flag> flags = FlagTable.newestNames(Compat.V3_7);
         for (Group group : Group.values()) {
-            List<Flag> rows = flags.stream().filter(flag -> flag.group() == group && flag.standing() != Standing.LEGACY).toList();
-            if (!rows.isEmpty()) {
-                page.append("\n## ").append(group.title()).append("\n\n| flag, variable | key in the file | default | |\n|---|---|---|---|\n");
-                rows.forEach(flag -> page.append(row(flag)));
-            }
+            page.append(section(group.title(), flags.stream()
+                    .filter(flag -> flag.group() == group && flag.standing() != Standing.LEGACY && DeclaredFlags.owner(flag.name()).isEmpty()).toList()));
+        }
+        for (BundleFlags declared : DeclaredFlags.bundles()) {
+            page.append(section("Bundle " + declared.bundle(), declared.flags().stream().map(BundleFlags.Declared::flag).toList()));
         }
         return page.append(olderNames()).append(gone()).toString();
+    }
+
+    private static String section(String title, List<Flag> flags) {
+        return flags.isEmpty() ? "" : "\n## " + title + "\n\n| flag, variable | key in the file | default | |\n|---|---|---|---|\n"
+                + flags.stream().map(FlagsPageTest::row).collect(Collectors.joining());
     }
 
     private static String row(Flag flag) {
@@ -101,7 +111,7 @@ class FlagsPageTest {
         return flag.help().replace("|", "\\|") + switch (flag.standing()) {
             case DEFAULT_ONLY -> ". **Refused** with another value than the default" + (flag.wayOut().isEmpty() ? "" : ": " + flag.wayOut());
             case NO_EFFECT -> ". **No effect**";
-            case SERVED, LEGACY, COMMAND -> "";
+            case SERVED, LEGACY, COMMAND -> DeclaredFlags.has(flag.name(), BundleFlags.Trait.STARTS) ? ". Starts the bundle" : "";
         };
     }
 

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.tenon.api.config.DataVersions;
 import io.tenon.api.config.FileKey;
 import io.tenon.api.config.Flags;
+import io.tenon.launcher.ShippedFlags;
 import io.tenon.launcher.command.StartupAction.Refuse;
 import io.tenon.launcher.command.StartupAction.Start;
 import java.io.IOException;
@@ -18,12 +19,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A case has flags and variables as words, and after the word {@code file} a configuration file in YAML's flow style. */
+@ExtendWith(ShippedFlags.class)
 class ProtectionCheckTest {
     @TempDir
     private Path folder;

@@ -5,7 +5,6 @@ import io.tenon.api.Slot;
 import io.tenon.api.answer.AnswerMemory;
 import io.tenon.api.backup.ChangeFeed;
 import io.tenon.api.cluster.Reconfiguration;
-import io.tenon.api.config.Flags;
 import io.tenon.api.config.LiveFlags;
 import io.tenon.api.config.LogLevels;
 import io.tenon.api.config.NodeConfig;
@@ -45,9 +44,7 @@ import io.tenon.spi.transport.PeerBook;
 import io.tenon.spi.transport.PeerHints;
 import io.tenon.spi.transport.PeerLinks;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.Hashtable;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -68,13 +65,9 @@ public final class Kernel {
     private final PauseMonitor pauses;
     private final SynchronousBundleListener stopListener;
 
-    /**
-     * @param trialVersions bundles on trial, whose failures do not end the node
-     * @throws io.tenon.api.config.BadFlagException the launcher accepted flags that cannot be used
-     */
-    public Kernel(BundleContext bundles, TrialVersions trialVersions) throws Exception {
+    /** @param trialVersions bundles on trial, whose failures do not end the node */
+    public Kernel(BundleContext bundles, NodeConfig config, TrialVersions trialVersions) throws Exception {
         this.bundles = bundles;
-        NodeConfig config = Flags.parse(flags(bundles));
         int cores = Runtime.getRuntime().availableProcessors();
         workers = new ReadWorkers(Math.min(MOST_READ_THREADS, Math.max(2, cores)));
         NodeShutdown shutdown = new NodeShutdown(bundles, config);
@@ -164,15 +157,6 @@ public final class Kernel {
     private static Consumer<Duration> postponeExit(BundleContext bundles) throws InvalidSyntaxException {
         return bundles.getServiceReferences(Consumer.class, "(tenon.stop.postpone=true)").stream().findFirst()
                 .map(reference -> (Consumer<Duration>) bundles.getService(reference)).orElse(delay -> { });
-    }
-
-    /** The launcher hands every flag over as a framework property. */
-    private static Map<String, String> flags(BundleContext bundles) {
-        Map<String, String> flags = new HashMap<>();
-        for (String name : Flags.names()) {
-            Optional.ofNullable(bundles.getProperty(Flags.PROPERTY_PREFIX + name)).ifPresent(value -> flags.put(name, value));
-        }
-        return flags;
     }
 
     /** Health of the node behind its slots. */

@@ -1,6 +1,7 @@
 package io.tenon.runtime.member;
 
 import io.tenon.api.Reply;
+import io.tenon.api.backup.ChangeFeedLimit;
 import io.tenon.api.cluster.ClusterMember;
 import io.tenon.api.cluster.NodeIdentity;
 import io.tenon.api.config.NodeConfig;
@@ -83,7 +84,7 @@ public final class NodeParts {
         NodeConfig.Storage options = config.storage();
         storage = new StorageCoordinator(host, new StorageCoordinator.BatchLimits(options.batchInterval().toNanos(), options.batchLimit(), BATCH_BYTES,
                 environment.maxUnsavedBytes()), this::runOnApplyLoop,
-                new ChangeBuffer(identity, backupBufferBytes(config, heapBytes), environment.wallMillis()));
+                new ChangeBuffer(identity, changeFeedBytes(config, heapBytes), environment.wallMillis()));
         damage = new DamageRecorder(environment.engines(), environment.wallMillis(), onFailure);
         storage.onDamage(damage::recordAndStop);
         messageRouter = new MessageRouter(this::sendSnapshot, this::sendSnapshotInstead, this::peerUnreachable);
@@ -114,16 +115,14 @@ public final class NodeParts {
         return Math.min(Runtime.getRuntime().maxMemory() / TAIL_SHARE_OF_HEAP, MAX_TAIL_BYTES);
     }
 
-    /** 0 without a continuous backup. A flag may give it half of the heap at most. */
-    private static long backupBufferBytes(NodeConfig config, long heapBytes) {
-        if (config.text("tenon-backup-url").isEmpty()) {
-            return 0;
-        }
-        long asked = config.number("tenon-backup-buffer-bytes");
-        if (asked > heapBytes / 2) {
-            LOG.warn("--tenon-backup-buffer-bytes is limited to half of the heap bytes={} hint=\"raise TENON_HEAP\"", heapBytes / 2);
-        }
-        return asked > 0 ? Math.min(asked, heapBytes / 2) : Math.min(heapBytes / TAIL_SHARE_OF_HEAP, MAX_TAIL_BYTES);
+    /** 0 if no bundle reads the feed. A flag may give it half of the heap at most. */
+    private static long changeFeedBytes(NodeConfig config, long heapBytes) {
+        return ChangeFeedLimit.of(config).map(asked -> {
+            if (asked.bytes() > heapBytes / 2) {
+                LOG.warn("--{} is limited to half of the heap bytes={} hint=\"raise TENON_HEAP\"", asked.flag(), heapBytes / 2);
+            }
+            return asked.bytes() > 0 ? Math.min(asked.bytes(), heapBytes / 2) : Math.min(heapBytes / TAIL_SHARE_OF_HEAP, MAX_TAIL_BYTES);
+        }).orElse(0L);
     }
 
     private void runOnApplyLoop(Runnable work) {

@@ -3,6 +3,7 @@ package io.tenon.embedded.host;
 import io.tenon.api.ReplyFuture;
 import io.tenon.api.auth.NodeOwner;
 import io.tenon.api.cluster.Cluster;
+import io.tenon.api.config.DeclaredFlags;
 import io.tenon.api.config.Flags;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.consensus.ConsensusStatus;
@@ -111,6 +112,7 @@ final class HostedCluster implements AutoCloseable {
                 "initial-cluster", cluster, "initial-advertise-peer-urls", peerUrl(number), "listen-client-urls", scheme + "://127.0.0.1:0",
                 "advertise-client-urls", scheme + "://127.0.0.1:" + ports.getLast().number()));
         NodeConfig config = Flags.parse(flags);
+        DeclaredFlags.bundles().forEach(declared -> declared.check(config, HostedCluster.class.getClassLoader()::loadClass));
         if (!List.of("memory", "mvstore").contains(config.storage().engine())) {
             throw new IllegalArgumentException("an embedded server has the storage engines memory and mvstore, not " + config.storage().engine());
         }

@@ -1,5 +1,7 @@
 package io.tenon.runtime.host.deploy;
 
+import io.tenon.api.config.BadFlagException;
+import io.tenon.api.config.BundleFlags;
 import io.tenon.api.deploy.BundleName;
 import java.io.IOException;
 import java.io.InputStream;
@@ -10,7 +12,6 @@ import java.util.Optional;
 import java.util.jar.Attributes;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
-import java.util.jar.Manifest;
 import java.util.zip.CRC32;
 import java.util.zip.CheckedInputStream;
 import org.osgi.framework.Constants;
@@ -23,21 +24,26 @@ import org.osgi.framework.Version;
  * @param digest SHA-256 of its bytes, in hexadecimal
  * @param needs  packages it imports, with their versions
  * @param offers packages it exports
+ * @param flags  that it declares
  */
-record BundleJar(Path copy, String digest, BundleName name, Version version, List<ManifestClause> needs, List<ManifestClause> offers) {
+record BundleJar(Path copy, String digest, BundleName name, Version version, List<ManifestClause> needs, List<ManifestClause> offers,
+                 Optional<BundleFlags> flags) {
 
     /** Reads the manifest, and every entry once with its checksum, so that damage is found here and not when a class is needed. */
     static BundleJar read(Path copy, String digest) throws InvalidJarException {
-        Manifest manifest;
+        Attributes main;
+        Optional<BundleFlags> flags;
         try (JarFile jar = new JarFile(copy.toFile())) {
             for (JarEntry entry : jar.stream().toList()) {
                 readThrough(jar, entry);
             }
-            manifest = jar.getManifest();
+            main = jar.getManifest() == null ? new Attributes() : jar.getManifest().getMainAttributes();
+            flags = BundleFlags.read(BundleName.of(main::getValue, "").text(), jar);
+        } catch (BadFlagException invalid) {
+            throw InvalidJarException.of("has invalid flags: " + invalid.getMessage());
         } catch (IOException | SecurityException damaged) {
             throw InvalidJarException.yet("waits: the jar is incomplete (" + damaged.getMessage() + ")");
         }
-        Attributes main = manifest == null ? new Attributes() : manifest.getMainAttributes();
         if (main.getValue(Constants.FRAGMENT_HOST) != null) {
             throw InvalidJarException.of("is a fragment, which a running node cannot use");
         }
@@ -47,7 +53,7 @@ record BundleJar(Path copy, String digest, BundleName name, Version version, Lis
         try {
             return new BundleJar(copy, digest, BundleName.of(main::getValue, ""), Version.parseVersion(main.getValue(Constants.BUNDLE_VERSION)),
                     ManifestClause.parse(header(main, Constants.IMPORT_PACKAGE).orElse("")),
-                    ManifestClause.parse(header(main, Constants.EXPORT_PACKAGE).orElse("")));
+                    ManifestClause.parse(header(main, Constants.EXPORT_PACKAGE).orElse("")), flags);
         } catch (IllegalArgumentException malformed) {
             throw InvalidJarException.of("is no bundle: " + malformed.getMessage());
         }

@@ -1,8 +1,11 @@
 package io.tenon.runtime.host.deploy;
 
+import io.tenon.api.config.BadFlagException;
+import io.tenon.api.deploy.BundleName;
 import io.tenon.api.deploy.DeployOutcome;
 import io.tenon.runtime.host.deploy.BundleStarter.StuckException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.osgi.framework.Bundle;
@@ -19,6 +22,7 @@ final class BundleUpdater {
     private static final int MOST_ATTEMPTS = 5;
     private static final int MOMENTS_TO_COLLECT = 10;
     private static final String INTERRUPTED = " was interrupted: the node stops";
+    private static final String UNUSABLE_FLAGS = " cannot use its flags: ";
     static final String STILL_LEADS = " has to wait: this member is the leader, and no other member took leadership over; nothing was changed";
 
     private final FrameworkBundles framework;
@@ -27,10 +31,13 @@ final class BundleUpdater {
     private final TrialVersions trialVersions;
     private final BundleStarter starter;
     private final NodeHealth node;
+    private final NodeFlags flags;
     private final DeployClock clock = DeployClock.SYSTEM;
     private Optional<String> restartReason = Optional.empty();
 
-    BundleUpdater(FrameworkBundles framework, BundleContents contents, SelfCheck check, TrialVersions trialVersions, BundleStarter starter, NodeHealth node) {
+    BundleUpdater(FrameworkBundles framework, BundleContents contents, SelfCheck check, TrialVersions trialVersions, BundleStarter starter, NodeHealth node,
+                  NodeFlags flags) {
+        this.flags = flags;
         this.framework = framework;
         this.contents = contents;
         this.check = check;
@@ -55,7 +62,17 @@ final class BundleUpdater {
         if (refusal.isPresent()) {
             return new DeployOutcome.Refused(jar.text() + " " + refusal.get());
         }
-        return bundle.isPresent() ? replace(bundle.get(), next) : install(next);
+        NodeFlags.State before;
+        try {
+            before = flags.declare(jar.flags());
+        } catch (IllegalArgumentException refused) {
+            return new DeployOutcome.Refused(jar.text() + UNUSABLE_FLAGS + OneLine.of(refused.getMessage()));
+        }
+        DeployOutcome outcome = bundle.isPresent() ? replace(bundle.get(), next) : install(next);
+        if (!outcome.isDone()) {
+            flags.restore(before);
+        }
+        return outcome;
     }
 
     private Optional<String> refusal(Optional<Bundle> bundle, BundleJar jar) {
@@ -132,6 +149,7 @@ final class BundleUpdater {
             return refusal;
         }
         try {
+            flags.declare(jar.flags());
             if (bundle.isPresent()) {
                 contents.current(jar.symbolicName());
                 // The framework must not start it: a start that hangs would block all later ones.
@@ -142,6 +160,8 @@ final class BundleUpdater {
             }
         } catch (BundleException failure) {
             return Optional.of("cannot be installed: " + failure.getMessage());
+        } catch (IllegalArgumentException refused) {
+            return Optional.of(UNUSABLE_FLAGS.stripLeading() + OneLine.of(refused.getMessage()));
         }
         contents.loaded(next);
         return Optional.empty();
@@ -154,6 +174,12 @@ final class BundleUpdater {
     }
 
     private DeployOutcome start(Update update) {
+        BundleJar jar = update.next.jar();
+        List<String> awaited = update.previous.isEmpty() && update.next.origin() == BundleContent.Origin.FOLDER
+                ? jar.flags().map(flags::awaitedBy).orElse(List.of()) : List.of();
+        if (!awaited.isEmpty()) {
+            return new DeployOutcome.Done(jar.text() + " is installed, and runs if --" + String.join(" or --", awaited) + " is set", took(update));
+        }
         Optional<BundleException> failure = startAndCheck(update);
         return failure.isPresent() ? failed(update, failure.get()) : passed(update);
     }
@@ -161,12 +187,15 @@ final class BundleUpdater {
     private Optional<BundleException> startAndCheck(Update update) {
         trialVersions.begin(update.bundle.getBundleId());
         try {
+            update.next.jar().flags().ifPresent(declared -> declared.check(flags.config(), update.bundle::loadClass));
             starter.start(update.bundle);
             // Before the check, which may wait for this member to be elected.
             node.stayAfterUpdate();
             return check.complaint(update.bundle, update.before).map(BundleException::new);
         } catch (BundleException failure) {
             return Optional.of(failure);
+        } catch (BadFlagException refused) {
+            return Optional.of(new BundleException(refused.getMessage()));
         } catch (RuntimeException gone) {
             // The bundle was stopped or removed meanwhile.
             return Optional.of(new BundleException("it cannot be checked", gone));
@@ -258,6 +287,15 @@ final class BundleUpdater {
     /** Removes a bundle that came from the folder; the image's version, if there is one, comes back. */
     DeployOutcome withdraw(String symbolicName) {
         Optional<Bundle> bundle = framework.find(symbolicName);
+        Optional<BundleName> name = bundle.map(FrameworkBundles::name);
+        DeployOutcome outcome = withdraw(symbolicName, bundle);
+        if (outcome.isDone()) {
+            name.ifPresent(gone -> flags.withdraw(gone.text()));
+        }
+        return outcome;
+    }
+
+    private DeployOutcome withdraw(String symbolicName, Optional<Bundle> bundle) {
         if (bundle.isEmpty()) {
             return new DeployOutcome.Done(symbolicName + " is gone", Duration.ZERO);
         }

@@ -1,6 +1,7 @@
 package io.tenon.runtime.host.deploy;
 
 import io.tenon.api.deploy.DeployOutcome;
+import io.tenon.api.deploy.DeploySettings;
 import io.tenon.api.deploy.DeployedFile;
 import io.tenon.api.deploy.Deployments;
 import io.tenon.runtime.host.deploy.BundleContent.Origin;
@@ -63,7 +64,7 @@ public final class DeploymentService implements Deployments, AutoCloseable {
     /** Until the image's bundles have started, bundles are only installed. */
     private boolean starting = true;
 
-    public DeploymentService(BundleContext bundles, NodeHealth health, TrialVersions trialVersions) throws IOException {
+    public DeploymentService(BundleContext bundles, NodeHealth health, TrialVersions trialVersions, NodeFlags flags) throws IOException {
         this.bundles = bundles;
         this.health = health;
         this.trialVersions = trialVersions;
@@ -72,7 +73,7 @@ public final class DeploymentService implements Deployments, AutoCloseable {
         jars = new JarStore(bundles.getDataFile("deploy").toPath());
         contents = new BundleContents(framework, jars);
         SelfCheck check = new SelfCheck(new ComponentCheck(bundles), health, trialVersions, DeployClock.SYSTEM, settings.selfCheck());
-        updater = new BundleUpdater(framework, contents, check, trialVersions, new BundleStarter(settings.selfCheck()), health);
+        updater = new BundleUpdater(framework, contents, check, trialVersions, new BundleStarter(settings.selfCheck()), health, flags);
         failedJars = new FailedJars(Path.of(Optional.ofNullable(bundles.getProperty(DATA_PROPERTY)).orElse("."), "member", "tenon", "deploy-failed"));
         failedBefore = failedJars.read();
         String self = jars.self();

@@ -3,6 +3,8 @@ package io.tenon.runtime.host.deploy;
 import io.tenon.api.deploy.DeployOutcome;
 import io.tenon.api.deploy.DeployedFile;
 import io.tenon.api.deploy.DeployedFile.State;
+import io.tenon.api.deploy.FileMetadata;
+import io.tenon.api.deploy.TrustPolicy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;

@@ -1,5 +1,6 @@
 package io.tenon.runtime.host.deploy;
 
+import io.tenon.api.deploy.FileMetadata;
 import io.tenon.api.disk.DurableFiles;
 import java.io.IOException;
 import java.io.InputStream;

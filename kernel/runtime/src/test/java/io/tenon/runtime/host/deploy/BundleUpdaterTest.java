@@ -105,7 +105,8 @@ class BundleUpdaterTest {
         SelfCheck check = new SelfCheck(new ComponentCheck(bundles), node, trialVersions, DeployClock.SYSTEM, LIMIT);
         framework = new FrameworkBundles(bundles);
         contents = new BundleContents(framework, new JarStore(temp.resolve("copies")));
-        return new BundleUpdater(framework, contents, check, trialVersions, new BundleStarter(startLimit), node);
+        return new BundleUpdater(framework, contents, check, trialVersions, new BundleStarter(startLimit), node,
+                new NodeFlags(_ -> Optional.empty(), _ -> Map.of()));
     }
 
     @AfterEach

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.tenon.api.deploy.DeployOutcome;
 import io.tenon.api.deploy.DeployedFile;
 import io.tenon.api.deploy.DeployedFile.State;
+import io.tenon.api.deploy.TrustPolicy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

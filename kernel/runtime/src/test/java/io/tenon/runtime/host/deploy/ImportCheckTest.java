@@ -21,7 +21,8 @@ class ImportCheckTest {
 
     private static Optional<String> complaint(String imports, String exports) {
         BundleName name = new BundleName("org.x", "org.x", "");
-        return ImportCheck.complaint(new BundleJar(Path.of("x"), "", name, Version.emptyVersion, ManifestClause.parse(imports), ManifestClause.parse(exports)),
+        return ImportCheck.complaint(new BundleJar(Path.of("x"), "", name, Version.emptyVersion, ManifestClause.parse(imports), ManifestClause.parse(exports),
+                Optional.empty()),
                 OFFERED);
     }
 

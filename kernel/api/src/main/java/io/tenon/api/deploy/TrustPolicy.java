@@ -1,4 +1,4 @@
-package io.tenon.runtime.host.deploy;
+package io.tenon.api.deploy;
 
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.Optional;
@@ -10,11 +10,11 @@ import java.util.Set;
  *
  * @param owners users whose files and folder are accepted
  */
-record TrustPolicy(Set<String> owners) {
+public record TrustPolicy(Set<String> owners) {
     private static final Set<PosixFilePermission> OTHERS = Set.of(PosixFilePermission.GROUP_WRITE, PosixFilePermission.OTHERS_WRITE);
 
     /** Why this folder is refused; empty if it is accepted. */
-    Optional<String> complaintAboutFolder(FileMetadata folder) {
+    public Optional<String> complaintAboutFolder(FileMetadata folder) {
         if (folder.kind() != FileMetadata.Kind.FOLDER) {
             return Optional.of("is not a folder");
         }
@@ -22,7 +22,7 @@ record TrustPolicy(Set<String> owners) {
     }
 
     /** Why this file is refused; empty if it is accepted. */
-    Optional<String> complaintAboutFile(FileMetadata file) {
+    public Optional<String> complaintAboutFile(FileMetadata file) {
         return switch (file.kind()) {
             case LINK -> Optional.of("is a symbolic link; copy the jar itself");
             case FOLDER, OTHER -> Optional.of("is not a file");

@@ -1,4 +1,4 @@
-package io.tenon.runtime.host.deploy;
+package io.tenon.api.deploy;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,12 +15,13 @@ import java.util.Set;
  *
  * @param key of device and inode
  */
-record FileMetadata(Object key, Kind kind, long sizeBytes, FileTime modified, FileTime changed, String owner, Set<PosixFilePermission> permissions) {
+public record FileMetadata(Object key, Kind kind, long sizeBytes, FileTime modified, FileTime changed, String owner, Set<PosixFilePermission> permissions) {
 
     /** Type of the file. */
-    enum Kind { FILE, FOLDER, LINK, OTHER }
+    public enum Kind { FILE, FOLDER, LINK, OTHER }
 
-    static FileMetadata of(Path path) throws IOException {
+    /** Reads the metadata from the disk. */
+    public static FileMetadata of(Path path) throws IOException {
         PosixFileAttributes read = Files.readAttributes(path, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
         FileTime changed = (FileTime) Files.getAttribute(path, "unix:ctime", LinkOption.NOFOLLOW_LINKS);
         Object key = read.fileKey();

@@ -1,5 +1,6 @@
-package io.tenon.runtime.host.deploy;
+package io.tenon.api.deploy;
 
+import io.tenon.api.text.Durations;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -8,8 +9,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -21,14 +20,14 @@ import java.util.stream.Stream;
  * @param poll      interval between two looks
  * @param selfCheck time limit for a new version to start completely
  */
-record DeploySettings(Set<String> owners, boolean watches, Duration poll, Duration selfCheck) {
-    static final DeploySettings DEFAULT = new DeploySettings(Set.of("self"), true, Duration.ofMillis(500), Duration.ofSeconds(3));
+public record DeploySettings(Set<String> owners, boolean watches, Duration poll, Duration selfCheck) {
+    /** The settings without a file. */
+    public static final DeploySettings DEFAULT = new DeploySettings(Set.of("self"), true, Duration.ofMillis(500), Duration.ofSeconds(3));
     private static final String SELF = "self";
     private static final Set<String> NAMES = Set.of("owners", "folder", "poll", "self-check");
-    private static final Pattern DURATION = Pattern.compile("([0-9]{1,6})(ms|s)");
 
     /** @throws IOException the file cannot be read or understood; the message names it and the line */
-    static DeploySettings read(Path file) throws IOException {
+    public static DeploySettings read(Path file) throws IOException {
         List<String> lines = Files.readAllLines(file);
         Map<String, String> values = new HashMap<>();
         for (int number = 1; number <= lines.size(); number++) {
@@ -64,21 +63,17 @@ record DeploySettings(Set<String> owners, boolean watches, Duration poll, Durati
         if (text == null) {
             return fallback;
         }
-        Matcher matcher = DURATION.matcher(text);
-        if (!matcher.matches() || Long.parseLong(matcher.group(1)) == 0) {
-            throw new IllegalArgumentException(name + " is a time such as 500ms or 2s, not " + text);
-        }
-        long count = Long.parseLong(matcher.group(1));
-        return matcher.group(2).equals("ms") ? Duration.ofMillis(count) : Duration.ofSeconds(count);
+        return Durations.parse(text).filter(duration -> duration.toMillis() > 0)
+                .orElseThrow(() -> new IllegalArgumentException(name + " is a time such as 500ms or 2s, not " + text));
     }
 
     /** @param self the user that runs the server */
-    TrustPolicy policy(String self) {
+    public TrustPolicy policy(String self) {
         return new TrustPolicy(owners.stream().map(owner -> owner.equals(SELF) ? self : owner).collect(Collectors.toUnmodifiableSet()));
     }
 
     /** Without readable settings, no file of the folder is trusted. */
-    DeploySettings withoutFolder() {
+    public DeploySettings withoutFolder() {
         return new DeploySettings(owners, false, poll, selfCheck);
     }
 }

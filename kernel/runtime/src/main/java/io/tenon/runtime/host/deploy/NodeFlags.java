@@ -1,0 +1,154 @@
+package io.tenon.runtime.host.deploy;
+
+import io.tenon.api.config.BundleFlags;
+import io.tenon.api.config.DeclaredFlags;
+import io.tenon.api.config.Flags;
+import io.tenon.api.config.NodeConfig;
+import java.util.AbstractMap;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The node's configuration, whose flags come and go with the bundles that declare them (ADR 59). A flag keeps its value as long as it exists. Changed by
+ * the deploy thread; any thread reads the configuration.
+ */
+public final class NodeFlags {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeFlags.class);
+
+    private final Function<String, Optional<String>> properties;
+    private final Function<String, Map<String, String>> lateValues;
+    private final List<BundleFlags> shipped;
+    private final NodeConfig config;
+    private volatile State state;
+
+    /**
+     * The flags at one moment.
+     *
+     * @param deployed declarations that did not come with the installation, oldest first
+     */
+    record State(List<BundleFlags> deployed, Map<String, String> values) {
+    }
+
+    /**
+     * @param properties of the framework, in which the launcher hands over the flags and their declarations
+     * @param lateValues the launcher's function that finds values for new declarations
+     */
+    public NodeFlags(Function<String, Optional<String>> properties, Function<String, Map<String, String>> lateValues) {
+        this.properties = properties;
+        this.lateValues = lateValues;
+        // An embedded server has the declarations of its class path.
+        shipped = properties.apply("tenon.flags.shipped").map(DeclaredFlags::parse).orElseGet(() -> List.copyOf(DeclaredFlags.bundles()));
+        List<BundleFlags> deployed = properties.apply("tenon.flags.deployed").map(DeclaredFlags::parse).orElse(List.of());
+        DeclaredFlags.replace(withShipped(deployed));
+        Map<String, String> given = new HashMap<>();
+        Flags.names().forEach(name -> atStart(name).ifPresent(value -> given.put(name, value)));
+        NodeConfig start = Flags.parse(given);
+        state = new State(deployed, start.flags());
+        config = new NodeConfig(start.name(), start.dataDirectory(), start.walDirectory(), start.urls(), start.bootstrap(), start.timing(), start.limits(),
+                start.storage(), start.compaction(), start.leases(), start.watches(), start.compat(), new CurrentValues());
+    }
+
+    public NodeConfig config() {
+        return config;
+    }
+
+    private Optional<String> atStart(String name) {
+        return properties.apply(Flags.PROPERTY_PREFIX + name);
+    }
+
+    private List<BundleFlags> withShipped(List<BundleFlags> deployed) {
+        return Stream.concat(shipped.stream(), deployed.stream()).toList();
+    }
+
+    /**
+     * Adds the flags of a version that is about to be installed.
+     *
+     * @return the state to {@link #restore} if the version fails
+     * @throws IllegalArgumentException a flag belongs to another bundle, or its value does not fit; nothing was changed
+     */
+    State declare(Optional<BundleFlags> version) {
+        State before = state;
+        if (version.isEmpty()) {
+            return before;
+        }
+        List<BundleFlags> deployed = Stream.concat(before.deployed.stream().filter(other -> !other.equals(version.get())), version.stream()).toList();
+        DeclaredFlags.replace(withShipped(deployed));
+        try {
+            state = new State(deployed, withValues(before.values, version.get(), deployed));
+        } catch (IllegalArgumentException refused) {
+            restore(before);
+            throw refused;
+        }
+        warnOfDropped(before.deployed, version.get().bundle(), version.get().flags().stream().map(declared -> declared.flag().name()).toList());
+        return before;
+    }
+
+    private Map<String, String> withValues(Map<String, String> before, BundleFlags version, List<BundleFlags> deployed) {
+        Map<String, String> values = new LinkedHashMap<>(before);
+        List<String> added = version.flags().stream().map(declared -> declared.flag().name()).filter(name -> !before.containsKey(name)).toList();
+        Map<String, String> late = added.isEmpty() ? Map.of() : lateValues.apply(DeclaredFlags.format(withShipped(deployed)));
+        added.forEach(name -> atStart(name).or(() -> Optional.ofNullable(late.get(name))).ifPresent(value -> values.put(name, value)));
+        return Flags.parse(values).flags();
+    }
+
+    /** Removes the flags that only deployed versions of a bundle had. */
+    void withdraw(String bundle) {
+        List<BundleFlags> deployed = state.deployed.stream().filter(version -> !version.bundle().equals(bundle)).toList();
+        warnOfDropped(state.deployed, bundle, List.of());
+        Map<String, String> values = new LinkedHashMap<>(state.values);
+        values.keySet().removeIf(name -> DeclaredFlags.owner(name).filter(bundle::equals).isPresent() && !isShipped(name));
+        restore(new State(deployed, Collections.unmodifiableMap(values)));
+    }
+
+    void restore(State earlier) {
+        state = earlier;
+        DeclaredFlags.replace(withShipped(earlier.deployed));
+    }
+
+    /** The next start cannot name the bundle of such a flag any more. */
+    private void warnOfDropped(List<BundleFlags> deployed, String bundle, List<String> kept) {
+        deployed.stream().filter(version -> version.bundle().equals(bundle)).flatMap(version -> version.changed(config).stream()).distinct()
+                .filter(name -> !kept.contains(name) && !isShipped(name))
+                .forEach(name -> LOG.warn("a flag that is set has lost its bundle flag={} bundle={} hint=\"{}\"", name, bundle,
+                        "remove the flag: on the command line it would end the next start"));
+    }
+
+    private boolean isShipped(String flag) {
+        return shipped.stream().flatMap(version -> version.flags().stream()).anyMatch(declared -> declared.flag().name().equals(flag));
+    }
+
+    /** The flags for which a deployed bundle waits; empty if it runs. Copying a jar of the installation to the folder starts it without its flag. */
+    List<String> awaitedBy(BundleFlags version) {
+        boolean runs = !version.isOnDemand() || version.startedBy(config).isPresent()
+                || shipped.stream().anyMatch(other -> other.bundle().equals(version.bundle()));
+        return runs ? List.of() : version.startingFlags();
+    }
+
+    /** The values of the current state. */
+    private final class CurrentValues extends AbstractMap<String, String> {
+
+        @Override
+        public Set<Entry<String, String>> entrySet() {
+            return state.values.entrySet();
+        }
+
+        @Override
+        public boolean containsKey(Object name) {
+            return state.values.containsKey(name);
+        }
+
+        @Override
+        public String get(Object name) {
+            return state.values.get(name);
+        }
+    }
+}

@@ -1,0 +1,79 @@
+package io.tenon.runtime.host.deploy;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.tenon.api.config.BundleFlags;
+import io.tenon.api.config.DeclaredFlags;
+import io.tenon.api.config.Flags;
+import io.tenon.api.config.NodeConfig;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class NodeFlagsTest {
+    private static final String FIRST = "[mail-server]\nhelp = x\nstarts = true\n";
+    private static final String SECOND = FIRST + "[mail-port]\ntype = count\ndefault = 25\nhelp = x\n";
+
+    private final Map<String, String> late = new HashMap<>();
+    private final NodeFlags flags = new NodeFlags(name -> Optional.ofNullable(Map.of("tenon.flags.shipped", "", "tenon.flag.mail-server", "a",
+            "tenon.flags.deployed", DeclaredFlags.format(List.of(BundleFlags.parse("mail", FIRST)))).get(name)), _ -> late);
+    private final NodeConfig config = flags.config();
+
+    @AfterEach
+    void forget() {
+        DeclaredFlags.replace(List.of());
+    }
+
+    private NodeFlags.State declare(String text) {
+        return flags.declare(Optional.of(BundleFlags.parse("mail", text)));
+    }
+
+    @Test
+    void updateAddsAFlagAndKeepsTheOthers() {
+        late.put("mail-server", "edited");
+        declare(SECOND);
+        assertEquals(25, config.number("mail-port"));
+        assertEquals("a", config.text("mail-server"));
+        assertEquals(config.flags(), Flags.parse(config.flags()).flags());
+    }
+
+    @Test
+    void addedFlagTakesAGivenValue() {
+        late.put("mail-port", "587");
+        declare(SECOND);
+        assertEquals(587, config.number("mail-port"));
+    }
+
+    @Test
+    void rollbackRemovesTheAddedFlag() {
+        flags.restore(declare(SECOND));
+        assertFalse(config.flags().containsKey("mail-port") || Flags.names().contains("mail-port"));
+    }
+
+    @Test
+    void typeThatRejectsTheValueRefusesTheUpdate() {
+        assertThrows(IllegalArgumentException.class, () -> declare("[mail-server]\ntype = count\nhelp = x"));
+        assertEquals("a", Flags.parse(config.flags()).text("mail-server"));
+    }
+
+    @Test
+    void bundleThatComesBackHasItsValueAgain() {
+        flags.withdraw("mail");
+        assertFalse(Flags.parse(config.flags()).flags().containsKey("mail-server"));
+        declare(FIRST);
+        assertEquals("a", config.text("mail-server"));
+    }
+
+    @Test
+    void bundleWaitsUntilAStartingFlagIsSet() {
+        BundleFlags other = BundleFlags.parse("post", "[post-office]\nhelp = x\nstarts = true");
+        flags.declare(Optional.of(other));
+        assertEquals(List.of("post-office"), flags.awaitedBy(other));
+        assertEquals(List.of(), flags.awaitedBy(BundleFlags.parse("mail", FIRST)));
+    }
+}
