@@ -32,7 +32,7 @@ public final class PendingConfChanges {
     private final long timeoutNanos;
     private final LongSupplier clockNanos;
     private final ConcurrentHashMap<Long, Waiting> waiting = new ConcurrentHashMap<>();
-    /** Dropped by consensus, to be proposed again at the next tick. */
+    /** Dropped by consensus, to be proposed again or refused at the next tick. */
     private final Queue<Waiting> dropped = new ConcurrentLinkedQueue<>();
     private final CurrentConsensus consensus;
     private final Runnable onDropped;
@@ -124,7 +124,9 @@ public final class PendingConfChanges {
             again.add(change);
         }
         for (Waiting change : again) {
-            if (nowNanos - change.deadlineNanos < 0) {
+            if (change.overLimit) {
+                refuse(change, Refusals.TOO_MANY_REQUESTS);
+            } else if (nowNanos - change.deadlineNanos < 0) {
                 change.attempt(change.precondition, consensus.forProposals());
             } else {
                 refuse(change, NO_LEADER_IN_TIME);
@@ -151,6 +153,8 @@ public final class PendingConfChanges {
         private final Precondition precondition;
         private final long deadlineNanos = clockNanos.getAsLong() + timeoutNanos;
         private final ProposalPlace place = new ProposalPlace();
+        /** Set by the raft loop, which must not call the reply: the reply may use the state of the apply loop. */
+        private volatile boolean overLimit;
 
         Waiting(long id, ByteString data, Precondition precondition, Reply<List<ClusterMember>> reply) {
             this.id = id;
@@ -206,7 +210,12 @@ public final class PendingConfChanges {
         public void dropped(DropReason reason) {
             switch (reason) {
                 case NO_LEADER, TRANSFERRING, DEPOSED, CLOSED, ABANDONED -> park();
-                case BUSY, TOO_MUCH_UNCOMMITTED -> refuse(this, stopped ? Refusals.SERVER_STOPPED : Refusals.TOO_MANY_REQUESTS);
+                case TOO_MUCH_UNCOMMITTED -> {
+                    overLimit = true;
+                    park();
+                }
+                // Reported within the call that proposes, so on the caller's thread or on the apply loop.
+                case BUSY -> refuse(this, stopped ? Refusals.SERVER_STOPPED : Refusals.TOO_MANY_REQUESTS);
             }
         }
     }

@@ -137,6 +137,19 @@ class PendingConfChangesTest {
         assertEquals(Refusals.SERVER_STOPPED, propose(Kind.REMOVE, "").refusal());
     }
 
+    /** The raft loop reports this drop, and the reply may touch the state of the apply loop. */
+    @Test
+    void changeBeyondUncommittedLimitIsRefusedByTheNextTick() {
+        current.started(consensus());
+        RecordedReply<List<ClusterMember>> reply = propose(Kind.REMOVE, "");
+        proposed.remove().dropped(DropReason.TOO_MUCH_UNCOMMITTED);
+        assertFalse(reply.done());
+        tick(1);
+        assertEquals(Refusals.TOO_MANY_REQUESTS, reply.refusal());
+        assertTrue(proposed.isEmpty());
+        assertTrue(changes.isIdle());
+    }
+
     @Test
     void changesBeyondLimitAreRefused() {
         for (int at = 0; at < PendingConfChanges.MOST_WAITING; at++) {
