@@ -160,8 +160,11 @@ public final class Util extends CommandGroup {
         return commandError.exitCode();
     }
 
-    /** Prints warnings of the node's code; its other log lines are for a running node. */
-    private static void logWarnings() {
+    /**
+     * Prints warnings of the node's code; its other log lines are for a running node. Netty and gRPC also warn of a failed connection, on their own threads and
+     * at any time. The call fails with the same cause and the command reports that, so only their errors are printed.
+     */
+    static void logWarnings() {
         LoggerContext logback = (LoggerContext) LoggerFactory.getILoggerFactory();
         logback.reset();
         PatternLayoutEncoder encoder = new PatternLayoutEncoder();
@@ -176,6 +179,13 @@ public final class Util extends CommandGroup {
         Logger root = logback.getLogger(Logger.ROOT_LOGGER_NAME);
         root.setLevel(Level.WARN);
         root.addAppender(errors);
+        logback.getLogger("io.netty").setLevel(Level.ERROR);
+        GrpcLog.LOGGER.setLevel(java.util.logging.Level.SEVERE);
+    }
+
+    /** Keeps gRPC's logger, because the JDK forgets the level of a logger without a reference. It is not made before a tool has set up its own log. */
+    private static final class GrpcLog {
+        private static final java.util.logging.Logger LOGGER = java.util.logging.Logger.getLogger("io.grpc");
     }
 
     @Command(name = "version", description = "Prints the version of etcdutl that this tool follows, and its own.")
