@@ -27,6 +27,8 @@ record Trial(ServerKind kind, Path folder) {
     private static final long WINDOW_MILLIS = 300;
     /** A busy loop takes all of a processor, and a heartbeat in each millisecond a few percent. */
     private static final double MAX_IDLE_LOAD = 0.25;
+    private static final int LINES_BEFORE_CRASH = 5;
+    private static final int MAX_CRASH_LINES = 300;
     /** A stack trace of Java or a panic of Go. */
     private static final Pattern CRASH = Pattern.compile("java\\.[a-z.]+[A-Za-z]*(Exception|Error)|\\\\tat |^panic: |\"level\":\"panic\"", Pattern.MULTILINE);
 
@@ -61,10 +63,17 @@ record Trial(ServerKind kind, Path folder) {
         flags.forEach((name, value) -> command.add("--" + name + "=" + value));
         try (var server = new ServerProcess(command, Map.of(), place.resolve("log"))) {
             Outcome outcome = run(server, addresses, expected);
-            return server.log().lines().filter(CRASH.asPredicate()).findFirst().map(Outcome::fault).orElse(outcome);
+            return crashIn(server.log()).map(Outcome::fault).orElse(outcome);
         } finally {
             FileTree.remove(place);
         }
+    }
+
+    /** The first stack trace, with the lines before it. A trace on the standard error has one line of the log for each frame. */
+    private static Optional<String> crashIn(String log) {
+        List<String> lines = log.lines().toList();
+        return lines.stream().filter(CRASH.asPredicate()).findFirst().map(lines::indexOf)
+                .map(first -> String.join("\n", lines.subList(Math.max(0, first - LINES_BEFORE_CRASH), Math.min(lines.size(), first + MAX_CRASH_LINES))));
     }
 
     private Outcome run(ServerProcess server, ServerAddresses addresses, Set<Effect> expected) throws InterruptedException {
