@@ -4,7 +4,7 @@ import io.tenon.offline.command.ProgressLine;
 import io.tenon.offline.snapshot.Restoration;
 import io.tenon.offline.store.MemberFolder;
 import io.tenon.offline.store.PrivateFiles;
-import io.tenon.runtime.member.folder.OfflineStore;
+import io.tenon.runtime.member.folder.DataDirectory;
 import io.tenon.spi.command.CommandException;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -88,7 +88,7 @@ public final class RescueCommand implements Callable<Integer> {
                 "initial-cluster-token", "etcd-cluster", "initial-advertise-peer-urls", peerUrl), progress);
         Rescue rescue = new Rescue(damaged, Stream.concat(snapshots.stream(), Stream.of(directory.resolve("snapshots"))).toList(), progress);
         // The restore removes this folder, also after a failure.
-        Path scratch = target.resolve(OfflineStore.UNFINISHED_RESTORE).resolve("rescue");
+        Path scratch = target.resolve(DataDirectory.UNFINISHED_RESTORE).resolve("rescue");
         long revision = restoration.run(new Restoration.Content(directory.toString(), database -> {
             PrivateFiles.create(scratch);
             rescue.writeTo(database, scratch);

@@ -3,7 +3,7 @@ package io.tenon.offline.snapshot;
 import io.tenon.api.disk.DurableFiles;
 import io.tenon.offline.store.MemberFolder;
 import io.tenon.offline.store.PrivateFiles;
-import io.tenon.runtime.member.folder.OfflineStore;
+import io.tenon.runtime.member.folder.DataDirectory;
 import io.tenon.spi.command.CommandException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * absent. A lock in that folder tells a restore that runs from one that was killed, whose files the next one removes. One thread.
  */
 final class RestoreTarget implements AutoCloseable {
-    private static final String UNFINISHED = OfflineStore.UNFINISHED_RESTORE;
+    private static final String UNFINISHED = DataDirectory.UNFINISHED_RESTORE;
     /** A new ext4 volume has this folder, and only root can read it. */
     private static final String LOST_AND_FOUND = "lost+found";
     /** Scheduled snapshots may be what is restored, and an operator who is told to empty the directory would remove them. */

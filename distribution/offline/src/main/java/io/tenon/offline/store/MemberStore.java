@@ -4,7 +4,6 @@ import io.tenon.api.config.Flags;
 import io.tenon.api.disk.DurableFiles;
 import io.tenon.cluster.EtcdDatabase;
 import io.tenon.runtime.member.bootstrap.StartRefusedException;
-import io.tenon.runtime.member.folder.OfflineStore;
 import io.tenon.runtime.member.snapshot.EtcdDatabaseFiles;
 import io.tenon.runtime.member.storage.Manifest;
 import io.tenon.spi.command.CommandException;

@@ -26,7 +26,7 @@ import io.tenon.offline.store.MemberStore;
 import io.tenon.offline.store.OfflineLog;
 import io.tenon.offline.store.RowChanges;
 import io.tenon.offline.store.StoreCopy;
-import io.tenon.runtime.member.folder.OfflineStore;
+import io.tenon.runtime.member.folder.DataDirectory;
 import io.tenon.runtime.member.proposal.RequestCodec;
 import io.tenon.runtime.member.storage.Manifest;
 import io.tenon.spi.command.CommandException;
@@ -124,7 +124,7 @@ class RescueTest {
         UtilResult result = UtilResult.of("rescue", damaged, "--to", rescued);
         assertEquals(before, hashes(damaged), "the damaged directory has changed");
         assertEquals(result.exit() != 1, Files.exists(rescued), result.toString());
-        assertFalse(Files.exists(rescued.resolve(OfflineStore.UNFINISHED_RESTORE)));
+        assertFalse(Files.exists(rescued.resolve(DataDirectory.UNFINISHED_RESTORE)));
         return result;
     }
 

@@ -10,7 +10,7 @@ import io.tenon.offline.UtilResult;
 import io.tenon.offline.store.MemberFolder;
 import io.tenon.offline.store.MemberStore;
 import io.tenon.offline.store.StoredVersion;
-import io.tenon.runtime.member.folder.OfflineStore;
+import io.tenon.runtime.member.folder.DataDirectory;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineView;
 import java.io.IOException;
@@ -65,7 +65,7 @@ class RestorationTest {
         (engine.isEmpty() ? restore() : restore("--engine", engine)).ok();
         assertEquals(List.of("1ae846329d709b71", "78d3e013db408e51", "d7cd320dba482fdb"), keys(Bucket.MEMBERS));
         assertEquals(List.of(), keys(Bucket.MEMBERS_REMOVED));
-        assertFalse(Files.exists(data.resolve(OfflineStore.UNFINISHED_RESTORE)));
+        assertFalse(Files.exists(data.resolve(DataDirectory.UNFINISHED_RESTORE)));
     }
 
     @Test

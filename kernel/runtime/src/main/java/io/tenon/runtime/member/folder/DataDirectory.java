@@ -23,6 +23,8 @@ import org.slf4j.LoggerFactory;
  * @param engines MANIFEST and the engines' folders
  */
 public record DataDirectory(Path root, Path wal, Path snap, Path engines) {
+    /** Present in a data directory while a snapshot is being restored: the node must not start on it. */
+    public static final String UNFINISHED_RESTORE = "restore.unfinished";
     private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
     private static final FileAttribute<Set<PosixFilePermission>> OWNER_ONLY =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
@@ -39,8 +41,8 @@ public record DataDirectory(Path root, Path wal, Path snap, Path engines) {
      * Makes missing folders, for the owner alone. On return all names in the directory are durable, also those that another process has just
      * made or renamed: later steps, such as removing an engine's old folder, rely on them.
      */
-    void create() throws IOException {
-        Path unfinished = root.resolve(OfflineStore.UNFINISHED_RESTORE);
+    public void create() throws IOException {
+        Path unfinished = root.resolve(UNFINISHED_RESTORE);
         if (Files.exists(unfinished)) {
             // An empty start would hide that the data is missing.
             throw new IOException("data directory " + root + " has a restore that was interrupted or still runs; remove " + unfinished

@@ -21,7 +21,7 @@ class DataDirectoryTest {
     @Test
     void interruptedRestoreIsRefused() throws IOException {
         DataDirectory data = DataDirectory.of(Flags.parse(Map.of("data-dir", folder.toString())));
-        Path unfinished = Files.createDirectory(folder.resolve(OfflineStore.UNFINISHED_RESTORE));
+        Path unfinished = Files.createDirectory(folder.resolve(DataDirectory.UNFINISHED_RESTORE));
         IOException refused = assertThrows(IOException.class, data::create);
         assertEquals("data directory " + folder + " has a restore that was interrupted or still runs; remove " + unfinished + " and restore the snapshot again",
                 refused.getMessage());

@@ -1,8 +1,11 @@
-package io.tenon.runtime.member.folder;
+package io.tenon.offline.store;
 
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.runtime.member.bootstrap.StartRefusedException;
+import io.tenon.runtime.member.folder.DataDirectory;
+import io.tenon.runtime.member.folder.EngineOpener;
+import io.tenon.runtime.member.folder.LocalEngineDirectory;
 import io.tenon.runtime.member.snapshot.EtcdDatabaseFiles;
 import io.tenon.runtime.member.storage.EngineGenerations;
 import io.tenon.runtime.member.storage.ImportBatch;
@@ -19,9 +22,6 @@ import java.util.Optional;
 
 /** The store of a data directory, opened as at a start, while no node runs. For tools: one thread, and calls block on the disk. */
 public final class OfflineStore implements AutoCloseable {
-    /** Present in a data directory while a snapshot is being restored: the node must not start on it. */
-    public static final String UNFINISHED_RESTORE = "restore.unfinished";
-
     private final EngineOpener folder;
     private EngineSession session;
 
