@@ -6,6 +6,7 @@ import io.tenon.api.StatusCode;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.history.PurgeRequest;
 import io.tenon.api.loop.LoopHost;
+import io.tenon.spi.history.HistoryKeeper;
 import io.tenon.spi.history.HistoryKeeper.News;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -81,7 +82,7 @@ final class RecorderThread {
     }
 
     static Path folder(NodeConfig config) {
-        return config.dataDirectory().resolve("member/tenon/history");
+        return config.dataDirectory().resolve(HistoryKeeper.FOLDER);
     }
 
     static Opened open(Interpretation interpretation, NodeRequests node, NodeConfig config) throws IOException {

@@ -85,7 +85,7 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
         super(proposals, successor, new LongRead.Tools(new Reads(workers, node::fail), memory), config);
         this.workers = workers;
         this.config = config;
-        historyKeepers = new HistoryKeepers(config.dataDirectory().resolve("member/tenon/history"), proposals);
+        historyKeepers = new HistoryKeepers(config.dataDirectory().resolve(HistoryKeeper.FOLDER), proposals);
         autoCompaction = new AutoCompaction(config.compaction(), proposals, clock.orElse(ExpiryClock.REAL));
         compaction = newCompaction();
     }

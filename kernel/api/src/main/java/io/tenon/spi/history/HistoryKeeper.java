@@ -12,6 +12,11 @@ import org.osgi.annotation.versioning.ConsumerType;
  */
 @ConsumerType
 public interface HistoryKeeper {
+    /**
+     * The folder for the files of keepers, relative to the data directory. They describe revisions of the member's store, so a start that sets the store
+     * aside moves this folder with it, also if no keeper is installed.
+     */
+    String FOLDER = "member/tenon/history";
 
     /** Revisions were made, or the member has caught up. Called at most once a second for each {@link Timing}, and never while nothing changes. */
     void advanced(News news);

@@ -6,6 +6,7 @@ import io.tenon.runtime.member.storage.EngineDirectory;
 import io.tenon.runtime.member.storage.GradualDeletion;
 import io.tenon.runtime.member.storage.LogFingerprint;
 import io.tenon.runtime.member.storage.Manifest;
+import io.tenon.spi.history.HistoryKeeper;
 import io.tenon.spi.storage.session.DiskSpace;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -56,8 +57,7 @@ public final class LocalEngineDirectory implements EngineDirectory {
                 .findFirst().orElseThrow();
         create(kept);
         List<Path> moved = new ArrayList<>(others);
-        // The records of deletions and the recycle bin have revisions of the old store.
-        moved.add(data.engines().resolve("history"));
+        moved.add(data.root().resolve(HistoryKeeper.FOLDER));
         moved.addAll(folders());
         moved.add(data.engines().resolve(CheckRecord.DAMAGE_FILE));
         moved.add(data.engines().resolve(CheckRecord.PROGRESS_FILE));
