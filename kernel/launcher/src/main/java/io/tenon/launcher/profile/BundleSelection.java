@@ -3,6 +3,7 @@ package io.tenon.launcher.profile;
 import io.tenon.api.config.BundleFlags;
 import io.tenon.api.config.DeclaredFlags;
 import io.tenon.api.config.NodeConfig;
+import io.tenon.api.contract.Contracts;
 import io.tenon.api.deploy.BundleName;
 import io.tenon.launcher.profile.BundleSelection.ProfileException;
 import java.io.IOException;
@@ -35,9 +36,6 @@ public final class BundleSelection {
     private static final String LIBRARY_PREFIX = "lib-";
     /** In the name of a bundle it matches any letters. */
     private static final String ANY = "*";
-    /** Callers are told so while no bundle provides these. Profiles that were written for an older image do not name the bundles. */
-    private static final Set<String> DISPENSABLE = Set.of("the service io.tenon.api.comparison.MemberComparison",
-            "the service io.tenon.api.history.KeyRecovery", "the service io.tenon.api.command.OperatorCommands");
 
     private BundleSelection() {
     }
@@ -118,11 +116,13 @@ public final class BundleSelection {
     /** One line for each bundle that is missing, with the first that needs it. */
     static List<String> complaints(List<ImageBundle> bundles, Set<Path> chosen) {
         Set<String> offered = bundles.stream().filter(bundle -> chosen.contains(bundle.jar())).flatMap(bundle -> bundle.offers().stream())
-                .collect(Collectors.toSet());
+                .collect(Collectors.toCollection(HashSet::new));
+        // The kernel offers these slots without a provider, so a profile of an older image need not name its bundle.
+        Contracts.REGISTERED.forEach(contract -> offered.add("the service " + contract));
         Map<String, String> missing = new LinkedHashMap<>();
         for (ImageBundle bundle : bundles) {
             if (chosen.contains(bundle.jar())) {
-                bundle.needs().stream().filter(need -> !offered.contains(need) && !DISPENSABLE.contains(need)).forEach(need -> bundles.stream()
+                bundle.needs().stream().filter(need -> !offered.contains(need)).forEach(need -> bundles.stream()
                         .filter(other -> other.offers().contains(need)).findFirst()
                         .ifPresent(other -> missing.putIfAbsent(other.name().text(),
                                 other.name().text() + " is missing: " + bundle.name().text() + " needs " + need + " from it")));
