@@ -16,7 +16,7 @@
 
   <dependencies>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-api</artifactId></dependency>
-    <dependency><groupId>io.tenon</groupId><artifactId>tenon-launcher</artifactId></dependency>
+    <dependency><groupId>io.tenon</groupId><artifactId>tenon-cli</artifactId></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-tls</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><scope>test</scope></dependency>

@@ -18,7 +18,7 @@
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-api</artifactId></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-wire</artifactId></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-runtime</artifactId></dependency>
-    <dependency><groupId>io.tenon</groupId><artifactId>tenon-launcher</artifactId></dependency>
+    <dependency><groupId>io.tenon</groupId><artifactId>tenon-cli</artifactId></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-bolt</artifactId></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-grpc</artifactId></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-tls</artifactId></dependency>

@@ -16,7 +16,7 @@
 
   <dependencies>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-api</artifactId></dependency>
-    <dependency><groupId>io.tenon</groupId><artifactId>tenon-launcher</artifactId></dependency>
+    <dependency><groupId>io.tenon</groupId><artifactId>tenon-cli</artifactId></dependency>
     <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.annotation.bundle</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.annotation.versioning</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-testkit</artifactId><scope>test</scope></dependency>

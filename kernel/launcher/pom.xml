@@ -12,11 +12,9 @@
 
   <artifactId>tenon-launcher</artifactId>
   <name>Tenon kernel: launcher</name>
-  <description>A plain jar with main: reads the command line, sets up logging, embeds Felix and starts the image's bundles.</description>
+  <description>A plain jar that embeds Felix: the framework of a node, its class path, and the choice of its bundles.</description>
 
   <properties>
-    <!-- Whoever builds a release sets this property from git. -->
-    <git.sha>not provided</git.sha>
     <bnd.skip>true</bnd.skip>
   </properties>
 
@@ -33,14 +31,6 @@
       </exclusions>
     </dependency>
     <dependency>
-      <groupId>io.tenon</groupId>
-      <artifactId>tenon-lib-bolt</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.tenon</groupId>
-      <artifactId>tenon-lib-tls</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.apache.felix</groupId>
       <artifactId>org.apache.felix.framework</artifactId>
     </dependency>
@@ -49,47 +39,29 @@
       <artifactId>slf4j-api</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>jul-to-slf4j</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>ch.qos.logback</groupId>
-      <artifactId>logback-classic</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.snakeyaml</groupId>
-      <artifactId>snakeyaml-engine</artifactId>
-    </dependency>
-    <dependency>
       <groupId>io.tenon</groupId>
       <artifactId>tenon-testkit</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.google.code.gson</groupId>
-      <artifactId>gson</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>
 
   <build>
-    <resources>
-      <resource>
-        <directory>src/main/resources</directory>
-        <filtering>true</filtering>
-      </resource>
-    </resources>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
-          <archive combine.self="override">
-            <manifest>
-              <mainClass>io.tenon.launcher.Main</mainClass>
-            </manifest>
-          </archive>
+          <archive combine.self="override"/>
         </configuration>
+        <executions>
+          <execution>
+            <id>test-flags</id>
+            <goals><goal>test-jar</goal></goals>
+            <configuration>
+              <includes><include>io/tenon/launcher/ShippedFlags*</include></includes>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Content of the server image. The folders of bundles begin with their start level (see FrameworkLauncher in kernel/launcher):
+<!-- Content of the server image. The folders of bundles begin with their start level (see FrameworkLauncher in distribution/cli):
 
      1-libraries  contracts, messages and libraries, and what runs Declarative Services
      2-runtime    the slots, before anybody asks for them
@@ -84,6 +84,7 @@
       <directoryMode>0755</directoryMode>
       <includes>
         <include>io.tenon:tenon-launcher</include>
+        <include>io.tenon:tenon-cli</include>
         <include>org.apache.felix:org.apache.felix.framework</include>
         <include>org.slf4j:slf4j-api</include>
         <include>org.slf4j:jul-to-slf4j</include>
@@ -115,6 +116,7 @@
       </includes>
       <excludes>
         <exclude>io.tenon:tenon-launcher</exclude>
+        <exclude>io.tenon:tenon-cli</exclude>
       </excludes>
     </dependencySet>
     <!-- A copy of the flags that each bundle declares, so that a flag can name its bundle after the jar was removed. -->

@@ -1,12 +1,12 @@
 package io.tenon.gateway;
 
 import io.tenon.api.config.UrlAddress;
-import io.tenon.launcher.SrvDiscovery;
-import io.tenon.launcher.log.LogLine;
-import io.tenon.launcher.log.LogLine.Severity;
-import io.tenon.launcher.log.LoggingSetup;
-import io.tenon.launcher.process.Signals;
-import io.tenon.launcher.process.SystemdNotifier;
+import io.tenon.cli.SrvDiscovery;
+import io.tenon.cli.log.LogLine;
+import io.tenon.cli.log.LogLine.Severity;
+import io.tenon.cli.log.LoggingSetup;
+import io.tenon.cli.process.Signals;
+import io.tenon.cli.process.SystemdNotifier;
 import io.tenon.spi.command.CommandCall;
 import io.tenon.spi.command.OfflineCommand;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.tenon.gateway;
 
 import io.tenon.api.config.UrlAddress;
-import io.tenon.launcher.log.LogLine;
-import io.tenon.launcher.log.LogLine.Severity;
+import io.tenon.cli.log.LogLine;
+import io.tenon.cli.log.LogLine.Severity;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

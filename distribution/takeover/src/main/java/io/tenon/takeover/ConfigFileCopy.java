@@ -1,9 +1,9 @@
 package io.tenon.takeover;
 
 import io.tenon.api.config.FileKey;
-import io.tenon.launcher.file.ConfigFile;
-import io.tenon.launcher.file.ConfigFileException;
-import io.tenon.launcher.file.FileText;
+import io.tenon.cli.file.ConfigFile;
+import io.tenon.cli.file.ConfigFileException;
+import io.tenon.cli.file.FileText;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;

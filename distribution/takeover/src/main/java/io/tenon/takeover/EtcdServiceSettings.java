@@ -2,11 +2,11 @@ package io.tenon.takeover;
 
 import io.tenon.api.config.Compat;
 import io.tenon.api.config.FlagTable;
-import io.tenon.launcher.command.CommandLine;
-import io.tenon.launcher.command.CommandLine.UsageException;
-import io.tenon.launcher.command.EnvironmentFlags;
-import io.tenon.launcher.command.StartupAction;
-import io.tenon.launcher.file.ConfigFileException;
+import io.tenon.cli.command.CommandLine;
+import io.tenon.cli.command.CommandLine.UsageException;
+import io.tenon.cli.command.EnvironmentFlags;
+import io.tenon.cli.command.StartupAction;
+import io.tenon.cli.file.ConfigFileException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

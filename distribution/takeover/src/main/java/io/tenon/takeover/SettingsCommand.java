@@ -1,7 +1,7 @@
 package io.tenon.takeover;
 
-import io.tenon.launcher.command.CommandLine.UsageException;
-import io.tenon.launcher.file.ConfigFileException;
+import io.tenon.cli.command.CommandLine.UsageException;
+import io.tenon.cli.file.ConfigFileException;
 import io.tenon.spi.command.CommandCall;
 import io.tenon.spi.command.OfflineCommand;
 import io.tenon.takeover.EtcdServiceSettings.TakeOver;

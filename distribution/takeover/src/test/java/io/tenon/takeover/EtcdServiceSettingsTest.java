@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.tenon.launcher.command.CommandLine.UsageException;
+import io.tenon.cli.command.CommandLine.UsageException;
+import io.tenon.cli.file.ConfigFileException;
 import io.tenon.takeover.EtcdServiceSettings.TakeOver;
-import io.tenon.launcher.file.ConfigFileException;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

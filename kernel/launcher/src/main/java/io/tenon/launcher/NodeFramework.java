@@ -3,11 +3,11 @@ package io.tenon.launcher;
 import io.tenon.api.config.Flags;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.launcher.classpath.ClassPathConnector;
-import io.tenon.launcher.process.Signals;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.apache.felix.framework.FrameworkFactory;
 import org.apache.felix.framework.Logger;
@@ -29,7 +29,13 @@ public final class NodeFramework {
     /** Jetty imports these for classes that a node never loads. The runtime of the packages does without their module, a quarter of its size. */
     private static final String UNUSED_BY_JETTY = "java.awt,javax.imageio";
 
-    private NodeFramework() {
+    private final ClassPathConnector connector;
+    private final BooleanSupplier isEnding;
+
+    /** @param isEnding true once the process has been told to end */
+    public NodeFramework(ClassPathConnector connector, BooleanSupplier isEnding) {
+        this.connector = connector;
+        this.isEnding = isEnding;
     }
 
     /**
@@ -38,7 +44,7 @@ public final class NodeFramework {
      * @param more  properties besides the flags and those that every node needs
      * @param cache an empty folder that no other framework uses
      */
-    public static Framework create(NodeConfig config, Map<String, String> more, Path cache, ClassPathConnector connector) throws BundleException {
+    public Framework create(NodeConfig config, Map<String, String> more, Path cache) throws BundleException {
         var properties = new HashMap<>(more);
         config.flags().forEach((name, value) -> properties.put(Flags.PROPERTY_PREFIX + name, value));
         properties.putAll(frameworkProperties(cache));
@@ -66,7 +72,7 @@ public final class NodeFramework {
 
     /** Felix takes its logger and its storage as objects in this map of strings. */
     @SuppressWarnings({"unchecked", "rawtypes"})
-    private static Map<String, String> withObjects(Map<String, String> properties) throws BundleException {
+    private Map<String, String> withObjects(Map<String, String> properties) throws BundleException {
         var all = new HashMap<String, Object>(properties);
         var logger = new FelixLogger();
         all.put(FelixConstants.LOG_LOGGER_PROP, logger);
@@ -79,7 +85,7 @@ public final class NodeFramework {
     }
 
     /** Writes the framework's messages to the log. */
-    private static final class FelixLogger extends Logger {
+    private final class FelixLogger extends Logger {
         private static final String NOT_STARTED = "Error starting";
         private static final org.slf4j.Logger LOG = LoggerFactory.getLogger("felix");
 
@@ -92,7 +98,7 @@ public final class NodeFramework {
 
         @Override
         protected void doLog(int level, String text, Throwable failure) {
-            if (text.startsWith(NOT_STARTED) && Signals.isEnding()) {
+            if (text.startsWith(NOT_STARTED) && isEnding.getAsBoolean()) {
                 // Bundles that are still starting while the others stop miss their dependencies.
                 LOG.debug(text, failure);
                 return;

@@ -1,2 +1,2 @@
-/** From a command line to a running framework, and to the process's end with the right exit code. */
+/** The framework of a node, for a server and for the host of embedded members. */
 package io.tenon.launcher;

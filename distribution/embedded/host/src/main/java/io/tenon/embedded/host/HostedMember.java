@@ -194,7 +194,8 @@ final class HostedMember {
             var connector = new ClassPathConnector(new HashSet<>(jars.stream().filter(jar -> level(jar) <= NodeFramework.NODE_LEVEL).toList()));
             Path cache = around.scratch.resolve("felix-" + number);
             DurableFiles.deleteTree(cache);
-            Framework made = NodeFramework.create(config, Map.of("tenon.listener.threads", "1", "gosh.args", "--nointeractive --noshutdown"), cache, connector);
+            Framework made = new NodeFramework(connector, () -> false)
+                    .create(config, Map.of("tenon.listener.threads", "1", "gosh.args", "--nointeractive --noshutdown"), cache);
             framework = Optional.of(made);
             running = true;
             register(made.getBundleContext(), around);

@@ -1,0 +1,94 @@
+package io.tenon.cli;
+
+import io.tenon.api.disk.DurableFiles;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.stream.Stream;
+
+/** Creates the data directory, and the folder in it that the framework uses. */
+record DataDirectorySetup(Path path) {
+
+    /** Limit of processes that use one data directory. */
+    private static final int CACHES_MAX = 16;
+
+    /** Whether a member was started here before. The bootstrap flags are then ignored. */
+    boolean hasLog(Path walFolder) throws IOException {
+        if (!Files.isDirectory(walFolder)) {
+            return false;
+        }
+        try (Stream<Path> files = Files.list(walFolder)) {
+            return files.anyMatch(file -> file.getFileName().toString().endsWith(".wal"));
+        }
+    }
+
+    Path walFolder() {
+        return path.resolve("member").resolve("wal");
+    }
+
+    /** Creates the directory for its owner alone, as etcd does. */
+    void create() throws IOException {
+        try {
+            Files.createDirectories(path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        } catch (IOException e) {
+            throw new IOException("cannot create data directory " + path + ": " + reason(e), e);
+        }
+    }
+
+    /**
+     * Claims an empty folder for the framework's bundle cache, {@code member/tenon/felix-<n>}. The lock beside it keeps other processes on
+     * the same data directory out; files of a killed process are deleted.
+     */
+    FrameworkCache claimCache() throws IOException {
+        Path folder = path.resolve("member").resolve("tenon");
+        try {
+            Files.createDirectories(folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+            for (int number = 0; number < CACHES_MAX; number++) {
+                FileChannel channel = FileChannel.open(folder.resolve("felix-" + number + ".lock"), StandardOpenOption.CREATE,
+                        StandardOpenOption.WRITE);
+                FileLock lock = channel.tryLock();
+                if (lock != null) {
+                    var cache = new FrameworkCache(folder.resolve("felix-" + number), channel);
+                    DurableFiles.deleteTree(cache.folder());
+                    return cache;
+                }
+                channel.close();
+            }
+        } catch (IOException e) {
+            throw new IOException("cannot write to data directory " + path + ": " + reason(e), e);
+        }
+        throw new IOException("cannot use data directory " + path + ": " + CACHES_MAX + " other processes use it already");
+    }
+
+    /** The operating system's error text, where the JDK's exception has only a path. */
+    private static String reason(IOException failure) {
+        return switch (failure) {
+            case AccessDeniedException denied -> denied.getFile() + ": permission denied";
+            case FileAlreadyExistsException file -> file.getFile() + ": not a directory";
+            case NotDirectoryException file -> file.getFile() + ": not a directory";
+            case NoSuchFileException missing -> missing.getFile() + ": no such file or directory";
+            case FileSystemException other when other.getReason() != null -> other.getFile() + ": " + other.getReason();
+            default -> String.valueOf(failure.getMessage());
+        };
+    }
+
+    /** The framework's folder; the lock is held until {@link #close}. */
+    record FrameworkCache(Path folder, FileChannel lock) implements AutoCloseable {
+
+        /** Removes the folder and releases the lock. */
+        @Override
+        public void close() throws IOException {
+            DurableFiles.deleteTree(folder);
+            lock.close();
+        }
+    }
+}

@@ -1,0 +1,266 @@
+package io.tenon.cli;
+
+import io.tenon.api.config.Flags;
+import io.tenon.api.config.NodeConfig;
+import io.tenon.cli.log.RuntimeLogLevels;
+import io.tenon.cli.process.Signals;
+import io.tenon.cli.process.SystemdNotifier;
+import io.tenon.launcher.NodeFramework;
+import io.tenon.launcher.classpath.BundlePackages;
+import io.tenon.launcher.classpath.ClassPathConnector;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Hashtable;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.osgi.framework.AllServiceListener;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.BundleEvent;
+import org.osgi.framework.BundleException;
+import org.osgi.framework.Constants;
+import org.osgi.framework.FrameworkEvent;
+import org.osgi.framework.InvalidSyntaxException;
+import org.osgi.framework.ServiceEvent;
+import org.osgi.framework.ServiceReference;
+import org.osgi.framework.SynchronousBundleListener;
+import org.osgi.framework.launch.Framework;
+import org.osgi.framework.startlevel.BundleStartLevel;
+import org.osgi.framework.startlevel.FrameworkStartLevel;
+
+/**
+ * The framework with the image's bundles. Levels 1 to 4 are the node and must all start; level 5 are tools, which start after the
+ * node has begun to serve, so that they cost it no start time. Owned by the main thread; {@link #stop} may come from the shutdown hook.
+ */
+final class FrameworkLauncher {
+
+    /** The service that exists while clients are served; by name, since bundles have their own class of that name. */
+    private static final String SERVING = "io.tenon.api.ClientAddresses";
+    /** The first requests and the compilation of their code need the processor more. {@code tenon shell} waits for its node. */
+    private static final Duration TOOLS_PAUSE = Duration.ofSeconds(2);
+    /** A node without a quorum serves late, and its operator needs the tools. */
+    private static final Duration TOOLS_WAIT_MAX = Duration.ofSeconds(10);
+    /** A bundle with this header is installed, and started if the flag that it names is on. */
+    private static final String STARTS_WITH = "Tenon-Starts-With";
+    private static final String DEPLOY_FOLDER = "tenon.deploy.folder";
+    private static final long STOP_POLL_MILLIS = 50;
+
+    private final Framework framework;
+    private final ClassPathConnector connector;
+    private final StopTimer stopTimer;
+
+    private FrameworkLauncher(Framework framework, ClassPathConnector connector, StopTimer stopTimer) {
+        this.stopTimer = stopTimer;
+        this.framework = framework;
+        this.connector = connector;
+    }
+
+    /**
+     * Creates the framework without bundles.
+     *
+     * @param more     further properties of the framework
+     * @param cache    an empty folder that no other process uses
+     * @param notifier learns of progress of a long start, and of the stop
+     */
+    static FrameworkLauncher create(NodeConfig config, Map<String, String> more, Path cache, SystemdNotifier notifier) throws BundleException {
+        Image image = Image.current();
+        var properties = new HashMap<>(more);
+        properties.putAll(toolProperties(image, cache));
+        properties.putAll(deployProperties(image));
+        ClassPathConnector connector = ClassPathConnector.ofThisProcess();
+        Framework framework = new NodeFramework(connector, Signals::isEnding).create(config, properties, cache);
+        BundleContext context = framework.getBundleContext();
+        // Functions of JDK types, because bundles do not share the launcher's classes.
+        context.registerService(BiFunction.class, new RuntimeLogLevels(), new Hashtable<>(Map.of("tenon.log.levels", true)));
+        context.registerService(Runnable.class, notifier::starting, new Hashtable<>(Map.of("tenon.start.progress", true)));
+        var stopTimer = new StopTimer(System::nanoTime);
+        context.registerService(Consumer.class, (Consumer<Duration>) stopTimer::postpone, new Hashtable<>(Map.of("tenon.stop.postpone", true)));
+        context.addBundleListener((SynchronousBundleListener) event -> {
+            if (event.getBundle().getBundleId() == 0 && event.getType() == BundleEvent.STOPPING) {
+                // systemd never takes back the state "stopping", and would kill the restarted process when its timeout ends.
+                if (!ServerMain.isRestarting()) {
+                    notifier.stopping();
+                }
+                watchStop(stopTimer);
+            }
+        });
+        return new FrameworkLauncher(framework, connector, stopTimer);
+    }
+
+    /**
+     * Lets the cluster's bundle restart the node with the version of its peers. Called before {@link #start}.
+     *
+     * @param obstacle why the node cannot do that
+     * @param restart  gets the version, and returns at once
+     */
+    void offerRestart(Supplier<Optional<String>> obstacle, Consumer<String> restart) {
+        BundleContext context = framework.getBundleContext();
+        context.registerService(Supplier.class, obstacle, new Hashtable<>(Map.of("tenon.version.restart", true)));
+        context.registerService(Consumer.class, restart, new Hashtable<>(Map.of("tenon.version.restart", true)));
+    }
+
+    /** Why the replicated state forbids that the node restarts itself. The kernel offers the answer once the node has booted. */
+    Optional<String> restartRefusal() {
+        BundleContext context = framework.getBundleContext();
+        try {
+            for (ServiceReference<?> reference : context.getServiceReferences(Supplier.class, "(tenon.restart.refusal=true)")) {
+                if (context.getService(reference) instanceof Supplier<?> refusal && refusal.get() instanceof Optional<?> reason && reason.isPresent()) {
+                    return reason.map(String::valueOf);
+                }
+            }
+            return Optional.empty();
+        } catch (InvalidSyntaxException impossible) {
+            throw new IllegalStateException(impossible);
+        }
+    }
+
+    /** Lets the kernel find the values of flags that a deployed bundle adds. Called before {@link #start}. */
+    void offerLateFlags(Function<String, Map<String, String>> values) {
+        framework.getBundleContext().registerService(Function.class, values, new Hashtable<>(Map.of("tenon.flags.late", true)));
+    }
+
+    private static Map<String, String> toolProperties(Image image, Path cache) {
+        // The kernel itself watches the folder deploy for bundles; Felix File Install only reads the configuration of components.
+        return Map.of("felix.fileinstall.dir", image.configuration("").toString(),
+                "felix.fileinstall.filter", ".*\\.cfg",
+                "felix.fileinstall.enableConfigSave", "false",
+                "felix.fileinstall.tmpdir", cache.resolve("fileinstall").toString(),
+                "felix.fileinstall.poll", "1000",
+                "felix.fileinstall.noInitialDelay", "true",
+                "felix.fileinstall.log.level", "2",
+                "felix.cm.loglevel", "2",
+                "gosh.args", "--nointeractive --noshutdown");
+    }
+
+    /** For the kernel. A system property of the same name takes precedence, so that nodes of one image may have folders of their own. */
+    private static Map<String, String> deployProperties(Image image) {
+        return Map.of(DEPLOY_FOLDER, System.getProperty(DEPLOY_FOLDER, image.deployFolder().toString()),
+                "tenon.deploy.conf", image.configuration("deploy.conf").toString());
+    }
+
+    /**
+     * Installs all bundles and starts the node's.
+     *
+     * @return a line for each part that did not start; if there is one, the node must be stopped
+     */
+    List<String> start(List<Image.StartLevel> levels) throws BundleException {
+        var failures = Collections.synchronizedList(new ArrayList<String>());
+        framework.getBundleContext().addFrameworkListener(event -> {
+            if (event.getType() == FrameworkEvent.ERROR && isOfNode(event.getBundle())) {
+                failures.add("bundle " + BundlePackages.name(event.getBundle()) + ": " + event.getThrowable().getMessage());
+            }
+        });
+        for (Image.StartLevel level : levels) {
+            framework.adapt(FrameworkStartLevel.class).setInitialBundleStartLevel(level.number());
+            for (Path jar : level.bundles()) {
+                install(jar);
+            }
+        }
+        // The runtime installs deployed bundles before those that may need them.
+        Set<String> deployed = BundlePackages.exportedIn(Path.of(framework.getBundleContext().getProperty(DEPLOY_FOLDER)));
+        List<String> missing = BundlePackages.missing(framework.getBundleContext().getBundles(), deployed, FrameworkLauncher::isOfNode);
+        if (!missing.isEmpty()) {
+            return missing;
+        }
+        connector.settle(framework.getBundleContext().getBundles(), deployed);
+        framework.start();
+        return List.copyOf(failures);
+    }
+
+    private void install(Path jar) throws BundleException {
+        Bundle bundle = framework.getBundleContext().installBundle(connector.location(jar));
+        if (bundle.getHeaders().get(Constants.FRAGMENT_HOST) == null && isWanted(bundle)) {
+            // Not yet: the framework is at level 0 and only notes it.
+            bundle.start();
+        }
+    }
+
+    private boolean isWanted(Bundle bundle) {
+        String flag = bundle.getHeaders().get(STARTS_WITH);
+        return flag == null || Flags.isOn(Map.of(flag, framework.getBundleContext().getProperty(Flags.PROPERTY_PREFIX + flag)), flag);
+    }
+
+    private static boolean isOfNode(Bundle bundle) {
+        return bundle.getBundleId() > 0 && bundle.adapt(BundleStartLevel.class).getStartLevel() <= NodeFramework.NODE_LEVEL;
+    }
+
+    /** Completes when the node has begun to serve clients. */
+    CompletableFuture<Void> serving() {
+        var serving = new CompletableFuture<Void>();
+        BundleContext context = framework.getBundleContext();
+        try {
+            // Listens to all services: by default the framework hides a service whose class is not that of the class path.
+            context.addServiceListener((AllServiceListener) event -> {
+                if (event.getType() == ServiceEvent.REGISTERED) {
+                    serving.complete(null);
+                }
+            }, "(" + Constants.OBJECTCLASS + "=" + SERVING + ")");
+            if (context.getAllServiceReferences(SERVING, null) != null) {
+                serving.complete(null);
+            }
+        } catch (InvalidSyntaxException e) {
+            throw new IllegalStateException(e);
+        }
+        return serving;
+    }
+
+    /** Starts the tools soon after the node has begun to serve, so that they cost it no start time. Returns at once. */
+    void startToolsAfter(CompletableFuture<Void> serving) {
+        serving.thenRunAsync(() -> { }, CompletableFuture.delayedExecutor(TOOLS_PAUSE.toMillis(), TimeUnit.MILLISECONDS))
+                .completeOnTimeout(null, TOOLS_WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS)
+                .thenRunAsync(this::startTools);
+    }
+
+    /** Not while the framework stops: it would take up the new level after that, and start all bundles again. */
+    private void startTools() {
+        if (framework.getState() == Bundle.ACTIVE) {
+            framework.adapt(FrameworkStartLevel.class).setStartLevel(NodeFramework.TOOLS_LEVEL);
+        }
+    }
+
+    /** Ends the process if its stop hangs, so that a failed node does not stay half alive. */
+    private static void watchStop(StopTimer timer) {
+        long begunNanos = System.nanoTime();
+        Thread.ofPlatform().daemon().name("tenon-watchdog").start(() -> {
+            try {
+                while (!timer.isExpired(begunNanos, ServerMain.STOP_MAX)) {
+                    Thread.sleep(STOP_POLL_MILLIS);
+                }
+                Signals.halt(Integer.getInteger(ServerMain.EXIT_CODE, 0));
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        });
+    }
+
+    /** Waits until the framework has stopped, for any reason. */
+    void awaitEnd() throws InterruptedException {
+        framework.waitForStop(0);
+    }
+
+    /**
+     * Stops all bundles in reverse order and waits up to the limit, as {@link StopTimer} counts it.
+     *
+     * @return false when the stop has not even begun: the framework finishes its start first
+     */
+    boolean stop(Duration limit) throws BundleException, InterruptedException {
+        long begunNanos = System.nanoTime();
+        framework.stop();
+        boolean stopped = false;
+        while (!stopped && !stopTimer.isExpired(begunNanos, limit)) {
+            stopped = framework.waitForStop(STOP_POLL_MILLIS).getType() != FrameworkEvent.WAIT_TIMEDOUT;
+        }
+        return framework.getState() != Bundle.STARTING;
+    }
+}

@@ -1,0 +1,154 @@
+package io.tenon.cli;
+
+import io.tenon.api.config.BadFlagException;
+import io.tenon.api.config.BundleFlags.Trait;
+import io.tenon.api.config.DataVersions;
+import io.tenon.api.config.DeclaredFlags;
+import io.tenon.api.config.LogChoice;
+import io.tenon.api.config.NodeConfig;
+import io.tenon.api.deploy.BundleName;
+import io.tenon.cli.command.BuildInfo;
+import io.tenon.cli.command.StartupAction;
+import io.tenon.cli.compat.CompatChoice;
+import io.tenon.cli.process.FileStamps;
+import io.tenon.cli.process.ProcessRestart;
+import io.tenon.launcher.profile.BundleSelection;
+import io.tenon.launcher.profile.BundleSelection.ProfileException;
+import io.tenon.tls.TlsFileCheck;
+import io.tenon.tls.TlsFlags;
+import io.tenon.tls.TlsSettings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Decides whether a running member may restart itself with another version of etcd (ADR 53). No operator watches that restart, so it has to succeed, and must
+ * change nothing but the version. The check changes no file, and does not read the data, which the running node has open. Thread-safe.
+ */
+final class RestartCheck {
+    private final List<String> arguments;
+    private final Map<String, String> environment;
+    private final NodeConfig running;
+    private final Image image;
+    private final FileStamps files;
+
+    /**
+     * Called at the start, because it remembers the files as they are now.
+     *
+     * @param running the settings that the arguments and the environment gave at the start
+     */
+    RestartCheck(List<String> arguments, Map<String, String> environment, NodeConfig running, Image image) {
+        this.arguments = arguments;
+        this.environment = environment;
+        this.running = running;
+        this.image = image;
+        files = new FileStamps(filesOfStart(running, image));
+    }
+
+    /** The restart repeats the command line of the JVM, which names the jars of this release and has options for this Java. Keys are read only at a start. */
+    private static List<Path> filesOfStart(NodeConfig config, Image image) {
+        var files = new ArrayList<>(ProcessRestart.filesOfJvm());
+        files.addAll(List.of(image.home().resolve("lib"), image.home().resolve("bundles"), image.configuration("deploy.conf")));
+        // The bundle auth reports an invalid --auth-token, so this must not parse it strictly.
+        Stream<String> jwtKeys = Stream.of(config.text("auth-token").split(",", -1))
+                .filter(option -> option.startsWith("priv-key=") || option.startsWith("pub-key=")).map(option -> option.substring(option.indexOf('=') + 1));
+        Stream<String> ofBundles = config.flags().keySet().stream().filter(flag -> flag.endsWith("-file") && DeclaredFlags.has(flag, Trait.PROTECTS))
+                .map(config::text);
+        Stream.concat(jwtKeys, ofBundles).filter(file -> !file.isEmpty()).map(Path::of).forEach(files::add);
+        return files;
+    }
+
+    /** The environment of a start with this version of the cluster. */
+    static Map<String, String> environmentFor(Map<String, String> environment, String clusterVersion) {
+        var changed = new HashMap<>(environment);
+        changed.put(CompatChoice.CLUSTER_VERSION, clusterVersion);
+        return changed;
+    }
+
+    /** Why the member must not restart with this version. Blocks on the disk. */
+    Optional<String> refusal(String clusterVersion) {
+        if (running.isOn("force-new-cluster")) {
+            return Optional.of("--force-new-cluster would remove all other members");
+        }
+        try {
+            Optional<Path> changed = files.changed();
+            if (changed.isPresent()) {
+                return Optional.of(changed.get() + " has changed since the start");
+            }
+            requireSameSettings(settingsFor(running.compat().clusterVersion()));
+            NodeConfig next = settingsFor(clusterVersion);
+            image.startLevels(next.text("profile"), shipped(BundleSelection.neededBy(next)));
+            requireLogFiles(next);
+            requireTlsFiles(next);
+            return Optional.empty();
+        } catch (IOException | ProfileException | BadFlagException refused) {
+            return Optional.of(String.valueOf(refused.getMessage()));
+        }
+    }
+
+    /** The start has found the other bundles in the folder deploy. */
+    private Set<String> shipped(Set<String> bundles) throws IOException {
+        return image.startLevels().stream().flatMap(level -> level.bundles().stream()).map(jar -> BundleName.ofFile(jar.getFileName().toString()))
+                .filter(bundles::contains).collect(Collectors.toSet());
+    }
+
+    private NodeConfig settingsFor(String clusterVersion) {
+        return switch (StartupAction.of(arguments, environmentFor(environment, clusterVersion), BuildInfo.current(), _ -> DataVersions.NONE)) {
+            case StartupAction.Start start when start.versionFixedBy().isEmpty() -> start.config();
+            case StartupAction.Start start -> throw BadFlagException.refused(start.versionFixedBy().get() + " has been set meanwhile");
+            case StartupAction.Refuse refuse -> throw BadFlagException.refused(refuse.reason().fields().getOrDefault("error", refuse.reason().text()));
+            case StartupAction.Print print -> throw BadFlagException.refused(print.err().lines().findFirst().orElse(""));
+        };
+    }
+
+    /**
+     * Only a start shows whether an edited configuration file works: it may name a port that is in use, or an empty data directory. Flags
+     * that came or went with a deployed bundle do not count.
+     */
+    private void requireSameSettings(NodeConfig now) {
+        List<String> changed = running.flags().keySet().stream().filter(now.flags()::containsKey)
+                .filter(flag -> !Objects.equals(running.flags().get(flag), now.flags().get(flag))).sorted().toList();
+        if (!changed.isEmpty()) {
+            throw BadFlagException.refused("settings have changed since the start: " + String.join(", ", changed));
+        }
+    }
+
+    private static void requireLogFiles(NodeConfig config) throws IOException {
+        for (String output : LogChoice.of(config.flags()).outputs().stream().filter(LogChoice::isFile).toList()) {
+            Path file = Path.of(output).toAbsolutePath();
+            if (!Files.isWritable(Files.exists(file) ? file : file.getParent())) {
+                throw new IOException("the log file " + file + " cannot be opened");
+            }
+        }
+    }
+
+    /** A start always reads the files for peers, and those for clients only if a port needs them. */
+    private static void requireTlsFiles(NodeConfig config) throws IOException {
+        var flags = new TlsFlags(config.flags(), config.dataDirectory());
+        TlsSettings peers = flags.ofPeers(List.of());
+        TlsFileCheck.requireReadable(peers);
+        if (hasTls(config, "listen-peer-urls")) {
+            TlsFileCheck.requireCurrent(peers, Instant.now());
+        }
+        if (hasTls(config, "listen-client-urls", "listen-client-http-urls", "listen-metrics-urls")) {
+            TlsSettings clients = flags.ofClients(List.of());
+            TlsFileCheck.requireReadable(clients);
+            TlsFileCheck.requireCurrent(clients, Instant.now());
+        }
+    }
+
+    private static boolean hasTls(NodeConfig config, String... urlFlags) {
+        return Stream.of(urlFlags).map(flag -> config.text(flag).toLowerCase(Locale.ROOT)).anyMatch(urls -> urls.contains("https:") || urls.contains("unixs:"));
+    }
+}

@@ -1,0 +1,303 @@
+package io.tenon.cli;
+
+import io.tenon.api.config.BadFlagException;
+import io.tenon.api.config.BootstrapCheck;
+import io.tenon.api.config.LogChoice;
+import io.tenon.api.config.NodeConfig;
+import io.tenon.api.config.PeersChoice;
+import io.tenon.cli.command.BuildInfo;
+import io.tenon.cli.command.LateFlags;
+import io.tenon.cli.command.StartupAction;
+import io.tenon.cli.compat.CompatChoice;
+import io.tenon.cli.compat.CompatRestart;
+import io.tenon.cli.compat.StoredVersions;
+import io.tenon.cli.image.InstalledFlags;
+import io.tenon.cli.log.LogLine;
+import io.tenon.cli.log.LogLine.Severity;
+import io.tenon.cli.log.LoggingSetup;
+import io.tenon.cli.process.CompilerPriority;
+import io.tenon.cli.process.MemoryLock;
+import io.tenon.cli.process.ProcessRestart;
+import io.tenon.cli.process.Signals;
+import io.tenon.cli.process.SystemdNotifier;
+import io.tenon.launcher.profile.BundleSelection.ProfileException;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.ToIntFunction;
+import org.osgi.framework.BundleException;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the process. Flags are checked before anything is changed; then the framework runs until it is stopped by a signal, by a bundle
+ * ({@code NodeControl.fail} leaves the exit code in the system property {@value #EXIT_CODE}) or by the shell.
+ */
+public final class ServerMain {
+
+    /** Set by the bundle that ends the node. */
+    static final String EXIT_CODE = "tenon.exit.code";
+    /** Set by the kernel when a bundle of the folder {@code deploy} has stopped the node; the next start leaves it out. */
+    private static final String AGAIN = "tenon.deploy.again";
+    /** Set when the node has stopped because its cluster or its peers have this version, and not the one that the node followed. */
+    private static final String CLUSTER_VERSION = "tenon.cluster.version";
+    /** Set by the kernel when a member with {@code --tenon-peers} was removed from the cluster with this id. */
+    private static final String REMOVED_FROM = "tenon.removed.from";
+    /** Time limit for the stop after a signal, once clients are answered. The process then exits at once, without losing data. */
+    private static final Duration SIGNAL_STOP_MAX = Duration.ofMillis(1_800);
+    private static final Duration CLEANUP_MAX = Duration.ofMillis(1000);
+    /** The same for a stop without a signal. */
+    static final Duration STOP_MAX = Duration.ofSeconds(5);
+    /** Counted down when the main thread has cleaned up and is about to exit. */
+    private static final CountDownLatch DONE = new CountDownLatch(1);
+
+    /** The bundles of this start, and their flags. */
+    private record Bundles(List<Image.StartLevel> levels, InstalledFlags flags, LateFlags lateFlags) {
+    }
+
+    private ServerMain() {
+    }
+
+    public static void main(String[] arguments) {
+        Optional<String> noHandlers = Signals.install();
+        LoggingSetup.install();
+        noHandlers.ifPresent(reason -> log(new LogLine(Severity.INFO, "signals will end the process with an exit code, as in any JVM").with("reason", reason)));
+        int exitCode = serve(List.of(arguments));
+        Optional<String> clusterVersion = Optional.ofNullable(System.getProperty(CLUSTER_VERSION));
+        if (exitCode != 0 && clusterVersion.isPresent() && !Signals.isEnding()) {
+            exitCode = follow(List.of(arguments), clusterVersion.get());
+        }
+        DONE.countDown();
+        Signals.exit(exitCode);
+    }
+
+    private static SystemdNotifier notifier() {
+        return SystemdNotifier.at(Optional.ofNullable(System.getenv("NOTIFY_SOCKET")));
+    }
+
+    /** @return the exit code */
+    private static int serve(List<String> arguments) {
+        InstalledFlags bundles;
+        try {
+            bundles = InstalledFlags.declare(Image.current().home());
+        } catch (IOException e) {
+            log(new LogLine(Severity.FATAL, "cannot start").with("error", e.getMessage()));
+            return 1;
+        }
+        return answer(invocation(arguments, System.getenv()).checkedBy(bundles), start -> run(start, arguments, bundles));
+    }
+
+    private static StartupAction invocation(List<String> arguments, Map<String, String> environment) {
+        return StartupAction.of(arguments, environment, BuildInfo.current(), StoredVersions::of);
+    }
+
+    /** @return the exit code */
+    private static int answer(StartupAction asked, ToIntFunction<StartupAction.Start> run) {
+        return switch (asked) {
+            case StartupAction.Print speak -> {
+                System.out.print(speak.out());
+                System.err.print(speak.err());
+                yield speak.exitCode();
+            }
+            case StartupAction.Refuse refuse -> {
+                refuse.notices().forEach(ServerMain::log);
+                log(refuse.reason());
+                yield 1;
+            }
+            case StartupAction.Start start -> run.applyAsInt(start);
+        };
+    }
+
+    /** True if the process starts again when the node has stopped. */
+    static boolean isRestarting() {
+        return !Signals.isEnding() && (System.getProperty(CLUSTER_VERSION) != null || System.getProperty(REMOVED_FROM) != null);
+    }
+
+    /** Stops the node for {@link #follow}. If the stop hangs, the exit code makes a service manager start the process again. */
+    private static void stopToFollow(FrameworkLauncher framework, String clusterVersion) {
+        System.setProperty(CLUSTER_VERSION, clusterVersion);
+        System.setProperty(EXIT_CODE, "1");
+        try {
+            framework.stop(STOP_MAX);
+        } catch (BundleException | InterruptedException e) {
+            LoggerFactory.getLogger(ServerMain.class).error("cannot stop the framework", e);
+        }
+    }
+
+    /** The cluster has another version than this node followed: restarts the process with that version, or logs why that is impossible. */
+    private static int follow(List<String> arguments, String clusterVersion) {
+        return answer(invocation(arguments, RestartCheck.environmentFor(System.getenv(), clusterVersion)), start -> {
+            log(new LogLine(Severity.INFO, "restarting with the version of the cluster").with("cluster-version", clusterVersion)
+                    .with("compat", start.config().compat().serverVersion()));
+            try {
+                ProcessRestart.begin(Map.of(CompatChoice.CLUSTER_VERSION, clusterVersion));
+            } catch (IOException refused) {
+                log(new LogLine(Severity.FATAL, refused.getMessage()));
+            }
+            return 1;
+        });
+    }
+
+    private static int run(StartupAction.Start start, List<String> arguments, InstalledFlags bundles) {
+        // On a thread of its own, because the first call of a C function takes some milliseconds.
+        Thread.ofPlatform().daemon().name("tenon-priority").start(ServerMain::lowerCompiler);
+        NodeConfig config = start.config();
+        var directory = new DataDirectorySetup(config.dataDirectory());
+        try {
+            LoggingSetup.apply(LogChoice.of(config.flags()));
+            start.notices().forEach(ServerMain::log);
+            if (PeersChoice.of(config.flags()).isPresent()) {
+                config = new ManagedDirectory(config.dataDirectory()).withRequests(config);
+            } else if (!directory.hasLog(config.walDirectory().orElse(directory.walFolder()))) {
+                config = withMembers(config);
+                BootstrapCheck.check(config, ServerMain::address);
+            }
+            // Before anything is installed, so that an incomplete profile is reported at once.
+            List<Image.StartLevel> levels = startLevels(config, bundles);
+            directory.create();
+            LoggingSetup.replaceStandardStreams();
+            var restartCheck = new RestartCheck(arguments, System.getenv(), start.config(), Image.current());
+            int exitCode;
+            try (DataDirectorySetup.FrameworkCache cache = directory.claimCache()) {
+                exitCode = runFramework(config, cache.folder(), new Bundles(levels, bundles, new LateFlags(arguments, System.getenv())),
+                        new CompatRestart(start.versionFixedBy(), restartCheck::refusal));
+            }
+            if (System.getProperty(REMOVED_FROM) != null) {
+                applyAgain(config);
+            } else if (exitCode != 0 && Boolean.getBoolean(AGAIN) && !Signals.isEnding()) {
+                // A bundle of the folder deploy has kept the node from starting; the kernel has recorded it, and will leave it out.
+                ProcessRestart.begin(Map.of());
+            }
+            return exitCode;
+        } catch (BadFlagException e) {
+            log(new LogLine(Severity.FATAL, "discovery failed").with("error", e.getMessage()));
+        } catch (ProfileException e) {
+            log(new LogLine(Severity.FATAL, "cannot start").with("error", e.getMessage()));
+        } catch (IOException e) {
+            log(new LogLine(Severity.FATAL, e.getMessage()));
+        } catch (BundleException e) {
+            if (!Signals.isEnding()) {
+                log(new LogLine(Severity.FATAL, "cannot start the framework").with("error", e.toString()));
+            }
+        } catch (RuntimeException e) {
+            // After an early signal the JVM no longer accepts a shutdown hook.
+            if (!Signals.isEnding()) {
+                LoggerFactory.getLogger(ServerMain.class).error("the start failed", e);
+            }
+        }
+        return 1;
+    }
+
+    private static List<Image.StartLevel> startLevels(NodeConfig config, InstalledFlags bundles) throws IOException, ProfileException {
+        List<Image.StartLevel> levels = Image.current().startLevels(config.text("profile"), bundles.neededBy(config));
+        bundles.withoutEffect(config, levels.stream().flatMap(level -> level.bundles().stream()).toList()).forEach((flag, bundle) ->
+                log(new LogLine(Severity.WARN, "flag has no effect, because its bundle does not run").with("flag", flag).with("bundle", bundle)));
+        return levels;
+    }
+
+    private static void applyAgain(NodeConfig config) throws IOException {
+        Path folder = new ManagedDirectory(config.dataDirectory()).setAside(System.getProperty(REMOVED_FROM));
+        log(new LogLine(Severity.INFO, "moved the data of the removed member aside").with("folder", folder.toString()));
+        if (!Signals.isEnding()) {
+            ProcessRestart.begin(Map.of());
+        }
+    }
+
+    private static NodeConfig withMembers(NodeConfig config) {
+        if (!SrvDiscovery.isAskedFor(config)) {
+            return config;
+        }
+        NodeConfig discovered = new SrvDiscovery(SrvDiscovery.systemResolver(), ServerMain::address).discover(config);
+        log(new LogLine(Severity.INFO, "discovered the members of the cluster").with("initial-cluster", discovered.flags().get("initial-cluster")));
+        return discovered;
+    }
+
+    private static int runFramework(NodeConfig config, Path cache, Bundles bundles, CompatRestart restart) throws IOException, BundleException {
+        log(new LogLine(Severity.INFO, "starting").with("name", config.name()).with("data-dir", config.dataDirectory().toString())
+                .with("compat", config.compat().serverVersion()));
+        if (config.isOn("memory-mlock")) {
+            MemoryLock.take();
+        }
+        SystemdNotifier notifier = notifier();
+        FrameworkLauncher framework = FrameworkLauncher.create(config, bundles.flags.properties(), cache, notifier);
+        framework.offerLateFlags(bundles.lateFlags);
+        framework.offerRestart(restart::obstacle, version -> Thread.ofPlatform().daemon().name("tenon-follow")
+                .start(() -> restart.request(version, framework::restartRefusal, () -> stopToFollow(framework, version))));
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> stopOnSignal(framework), "tenon-stop"));
+        try {
+            if (!start(framework, bundles.levels, notifier)) {
+                return 1;
+            }
+            framework.awaitEnd();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return 1;
+        }
+        return Integer.getInteger(EXIT_CODE, 0);
+    }
+
+    /** @return false when a part did not start and the node was stopped again */
+    private static boolean start(FrameworkLauncher framework, List<Image.StartLevel> levels, SystemdNotifier notifier) throws BundleException,
+            InterruptedException {
+        try {
+            List<String> failures = framework.start(levels);
+            if (!failures.isEmpty() && !Signals.isEnding()) {
+                failures.forEach(failure -> log(new LogLine(Severity.FATAL, "cannot start").with("error", failure)));
+                framework.stop(STOP_MAX);
+                return false;
+            }
+            CompletableFuture<Void> serving = framework.serving();
+            serving.thenRun(notifier::ready);
+            // Again, for compiler threads that were added since.
+            serving.thenRunAsync(ServerMain::lowerCompiler);
+            framework.startToolsAfter(serving);
+        } catch (RuntimeException | BundleException e) {
+            // A signal, or the node itself, may stop the framework while it starts; the errors that follow are expected.
+            if (!Signals.isEnding() && System.getProperty(EXIT_CODE) == null) {
+                throw e;
+            }
+        }
+        return true;
+    }
+
+    private static void lowerCompiler() {
+        try {
+            CompilerPriority.lower();
+        } catch (IOException e) {
+            log(new LogLine(Severity.INFO, "cannot lower the priority of compiler threads").with("reason", e.getMessage()));
+        }
+    }
+
+    /** The shutdown hook. It also runs when the main thread ends the process, and then has nothing to do. */
+    private static void stopOnSignal(FrameworkLauncher framework) {
+        if (DONE.getCount() == 0) {
+            return;
+        }
+        try {
+            if (framework.stop(SIGNAL_STOP_MAX)) {
+                DONE.await(CLEANUP_MAX.toMillis(), TimeUnit.MILLISECONDS);
+            }
+        } catch (BundleException | InterruptedException e) {
+            LoggerFactory.getLogger(ServerMain.class).error("cannot stop the framework", e);
+        }
+    }
+
+    private static String address(String host) {
+        try {
+            return InetAddress.getByName(host).getHostAddress();
+        } catch (UnknownHostException e) {
+            return host;
+        }
+    }
+
+    private static void log(LogLine line) {
+        LoggingSetup.write(LoggerFactory.getLogger(ServerMain.class), line);
+    }
+}

@@ -1,0 +1,2 @@
+/** The etcd version that a node follows. */
+package io.tenon.cli.compat;

@@ -1,0 +1,204 @@
+package io.tenon.cli.image;
+
+import io.tenon.api.config.BadFlagException;
+import io.tenon.api.config.BundleFlags;
+import io.tenon.api.config.DeclaredFlags;
+import io.tenon.api.config.NodeConfig;
+import io.tenon.api.deploy.BundleName;
+import io.tenon.launcher.profile.BundleSelection;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.jar.Attributes;
+import java.util.jar.JarFile;
+import java.util.jar.Manifest;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+
+/** The flags that the jars of an installation declare (ADR 59). Not changed once it is made. */
+public final class InstalledFlags {
+    /** Has a copy of each shipped declaration, so that a flag can name its bundle after the jar was removed. */
+    private static final String COPIES = "lib/flags";
+    /** Libraries and the runtime have no flags, and are the largest jars. */
+    private static final char FIRST_LEVEL = '3';
+
+    private final List<BundleFlags> shipped = new ArrayList<>();
+    private final List<BundleFlags> deployed = new ArrayList<>();
+    /** The jar of the declaration that counts, by bundle. */
+    private final Map<String, Path> jars = new HashMap<>();
+    private final Set<String> deployedBundles = new HashSet<>();
+    /** The names of the bundles below {@code bundles}, and of those that were removed from there. */
+    private final Set<String> present = new HashSet<>();
+    private final Set<String> missing = new HashSet<>();
+    private final Map<Path, String> refused;
+
+    private InstalledFlags(Path home, InstalledJars installed) throws IOException {
+        refused = new TreeMap<>(installed.refused());
+        for (Path jar : installed.shipped()) {
+            present.add(BundleName.ofFile(jar.getFileName().toString()));
+            if (jar.getParent().getFileName().toString().charAt(0) >= FIRST_LEVEL) {
+                addShipped(jar, home);
+            }
+        }
+        addMissing(home);
+        installed.deployed().forEach(this::addDeployed);
+    }
+
+    /**
+     * Reads the declarations, and makes them the process's.
+     *
+     * @throws IOException a jar below {@code bundles} or its declaration cannot be used; the message names it
+     */
+    public static InstalledFlags declare(Path home) throws IOException {
+        InstalledFlags flags = new InstalledFlags(home, InstalledJars.of(home));
+        try {
+            DeclaredFlags.replace(flags.all());
+        } catch (BadFlagException conflict) {
+            throw new IOException(conflict.getMessage() + "; remove its jar from " + home.resolve("bundles"), conflict);
+        }
+        return flags;
+    }
+
+    private List<BundleFlags> all() {
+        return Stream.concat(shipped.stream(), deployed.stream()).toList();
+    }
+
+    private void addShipped(Path jar, Path home) throws IOException {
+        String name = BundleName.ofFile(jar.getFileName().toString());
+        try (ZipFile file = new ZipFile(jar.toFile())) {
+            Optional<BundleFlags> own = file.getEntry(BundleFlags.RESOURCE) == null ? Optional.empty() : BundleFlags.read(nameOf(jar, file), file);
+            own.ifPresent(flags -> jars.put(flags.bundle(), jar));
+            own.ifPresent(flags -> present.add(flags.bundle()));
+            own.ifPresent(shipped::add);
+            if (own.isEmpty()) {
+                // The jar of an earlier release declares nothing, and reads its flags nevertheless.
+                addCopy(home.resolve(COPIES).resolve("tenon-" + name));
+            }
+        } catch (BadFlagException invalid) {
+            throw new IOException(jar + ": " + invalid.getMessage(), invalid);
+        } catch (IOException damaged) {
+            // The framework reports this if the profile has the bundle.
+            refused.put(jar, "cannot be read: " + damaged.getMessage());
+            addCopy(home.resolve(COPIES).resolve("tenon-" + name));
+        }
+    }
+
+    private void addMissing(Path home) throws IOException {
+        if (Files.isDirectory(home.resolve(COPIES))) {
+            try (Stream<Path> folders = Files.list(home.resolve(COPIES))) {
+                for (Path folder : folders.sorted().toList()) {
+                    String name = BundleName.ofFile(folder.getFileName().toString());
+                    if (!present.contains(name)) {
+                        missing.add(name);
+                        addCopy(folder);
+                    }
+                }
+            }
+        }
+    }
+
+    private void addCopy(Path folder) throws IOException {
+        Path copy = folder.resolve(BundleFlags.RESOURCE);
+        if (Files.exists(copy)) {
+            try (InputStream content = Files.newInputStream(copy)) {
+                shipped.add(BundleFlags.read(BundleName.ofFile(folder.getFileName().toString()), content));
+            } catch (BadFlagException invalid) {
+                throw new IOException(folder + ": " + invalid.getMessage(), invalid);
+            }
+        }
+    }
+
+    /** A jar of the folder never keeps the node from starting: the node refuses it later, for the same reason. */
+    private void addDeployed(Path jar) {
+        try (ZipFile file = new ZipFile(jar.toFile())) {
+            String name = nameOf(jar, file);
+            Optional<BundleFlags> flags = BundleFlags.read(name, file);
+            if (flags.isPresent()) {
+                DeclaredFlags.requireCompatible(Stream.concat(all().stream(), flags.stream()).toList());
+                deployed.add(flags.get());
+                jars.put(name, jar);
+            }
+            deployedBundles.add(name);
+        } catch (IOException | BadFlagException unusable) {
+            refused.put(jar, "cannot be used: " + unusable.getMessage());
+        }
+    }
+
+    private static String nameOf(Path jar, ZipFile file) throws IOException {
+        Attributes headers = new Attributes();
+        ZipEntry manifest = file.getEntry(JarFile.MANIFEST_NAME);
+        if (manifest != null) {
+            try (InputStream content = file.getInputStream(manifest)) {
+                headers = new Manifest(content).getMainAttributes();
+            }
+        }
+        return BundleName.of(headers::getValue, jar.toString()).text();
+    }
+
+    /** The declarations as properties for the framework. */
+    public Map<String, String> properties() {
+        return Map.of("tenon.flags.shipped", DeclaredFlags.format(shipped), "tenon.flags.deployed", DeclaredFlags.format(deployed));
+    }
+
+    /**
+     * The bundles that the flags add to the profile, without those that only the folder {@code deploy} has.
+     *
+     * @throws BadFlagException a flag starts a bundle whose jar was removed
+     */
+    public Set<String> neededBy(NodeConfig config) {
+        Set<String> needed = new HashSet<>(BundleSelection.neededBy(config));
+        needed.removeIf(bundle -> deployedBundles.contains(bundle) && !present.contains(bundle));
+        DeclaredFlags.startedBundles(config).forEach((bundle, flag) -> {
+            if (needed.contains(bundle) && missing.contains(bundle)) {
+                throw BadFlagException.refused("--" + flag + " needs the bundle " + bundle + ", whose jar is neither below bundles/ nor in deploy/");
+            }
+        });
+        return needed;
+    }
+
+    /** The flags that were changed although their bundle does not run, each with the name of that bundle. */
+    public Map<String, String> withoutEffect(NodeConfig config, Collection<Path> running) {
+        Map<String, String> flags = new TreeMap<>();
+        for (BundleFlags declared : DeclaredFlags.bundles()) {
+            List<String> changed = declared.changed(config);
+            if (!changed.isEmpty() && !deployedBundles.contains(declared.bundle()) && running.stream().noneMatch(
+                    jar -> jar.equals(jars.get(declared.bundle())) || BundleName.ofFile(jar.getFileName().toString()).equals(declared.bundle()))) {
+                changed.forEach(flag -> flags.put(flag, declared.bundle()));
+            }
+        }
+        return flags;
+    }
+
+    /**
+     * Lets each bundle check its flags.
+     *
+     * @throws BadFlagException one refuses them, or is missing
+     */
+    public void check(NodeConfig config) throws IOException {
+        neededBy(config);
+        for (BundleFlags flags : DeclaredFlags.bundles()) {
+            if (jars.containsKey(flags.bundle()) && flags.setting(BundleFlags.Setting.CHECK).isPresent() && !flags.changed(config).isEmpty()) {
+                try (URLClassLoader classes = InstalledJars.loaderFor(jars.get(flags.bundle()))) {
+                    flags.check(config, classes::loadClass);
+                }
+            }
+        }
+    }
+
+    /** A line for each jar that is not used, and so may be the reason why a flag is unknown. */
+    public List<String> unusedJars() {
+        return refused.entrySet().stream().map(jar -> "no flags are read from " + jar.getKey() + ", which " + jar.getValue()).toList();
+    }
+}

@@ -1,0 +1,113 @@
+package io.tenon.cli.image;
+
+import io.tenon.api.deploy.DeploySettings;
+import io.tenon.api.deploy.FileMetadata;
+import io.tenon.api.deploy.TrustPolicy;
+import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * The jars of an installation, and those of its folder {@code deploy}.
+ *
+ * @param shipped  below {@code bundles}, by start level and name
+ * @param deployed the jars of the folder that {@code conf/deploy.conf} trusts, by name
+ * @param refused  the other jars of the folder, each with a reason that follows its name in a sentence
+ */
+public record InstalledJars(List<Path> shipped, List<Path> deployed, Map<Path, String> refused) {
+    /** A system property that names another folder, so that nodes of one installation may have folders of their own. */
+    public static final String DEPLOY_FOLDER = "tenon.deploy.folder";
+
+    /** Lists the files, and opens no jar. */
+    public static InstalledJars of(Path home) throws IOException {
+        List<Path> shipped = new ArrayList<>();
+        for (Path level : children(home.resolve("bundles"))) {
+            shipped.addAll(jarsIn(level));
+        }
+        Path folder = deployFolder(home);
+        Map<Path, String> refused = new TreeMap<>();
+        List<Path> deployed = new ArrayList<>();
+        // The node reports a folder that it cannot read.
+        for (Path jar : Files.isReadable(folder) ? jarsIn(folder) : List.<Path>of()) {
+            complaint(home, jar).ifPresentOrElse(reason -> refused.put(jar, reason), () -> deployed.add(jar));
+        }
+        return new InstalledJars(List.copyOf(shipped), List.copyOf(deployed), refused);
+    }
+
+    public static Path deployFolder(Path home) {
+        return Path.of(System.getProperty(DEPLOY_FOLDER, home.resolve("deploy").toString()));
+    }
+
+    private static Optional<String> complaint(Path home, Path jar) {
+        try {
+            Path file = home.resolve("conf/deploy.conf");
+            DeploySettings settings = Files.exists(file) ? DeploySettings.read(file) : DeploySettings.DEFAULT;
+            if (!settings.watches()) {
+                return Optional.of("is not used: " + file + " turns the folder off");
+            }
+            TrustPolicy policy = settings.policy(self());
+            FileMetadata metadata = FileMetadata.of(jar);
+            return policy.complaintAboutFolder(FileMetadata.of(jar.toAbsolutePath().getParent().toRealPath()))
+                    .map(reason -> "is in a folder that " + reason).or(() -> policy.complaintAboutFile(metadata));
+        } catch (IOException unreadable) {
+            return Optional.of("cannot be checked: " + unreadable.getMessage());
+        }
+    }
+
+    /** A user without a name, as in many containers, owns files under its number. */
+    private static String self() throws IOException {
+        String name = System.getProperty("user.name");
+        return name.equals("?") ? Files.getOwner(Path.of("/proc/self")).getName() : name;
+    }
+
+    private static List<Path> jarsIn(Path folder) throws IOException {
+        return children(folder).stream().filter(file -> file.toString().endsWith(".jar")).toList();
+    }
+
+    private static List<Path> children(Path folder) throws IOException {
+        if (!Files.isDirectory(folder)) {
+            return List.of();
+        }
+        try (Stream<Path> children = Files.list(folder)) {
+            return children.sorted().toList();
+        }
+    }
+
+    /** A class loader that prefers the classes of the jar to those of the class path, which may have another version of its bundle. The caller closes it. */
+    public static URLClassLoader loaderFor(Path jar) throws IOException {
+        return new JarFirstLoader(jar.toUri().toURL());
+    }
+
+    private static final class JarFirstLoader extends URLClassLoader {
+
+        JarFirstLoader(URL jar) {
+            super(new URL[] {jar}, InstalledJars.class.getClassLoader());
+        }
+
+        @Override
+        protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+            synchronized (getClassLoadingLock(name)) {
+                Class<?> loaded = findLoadedClass(name);
+                if (loaded != null) {
+                    return loaded;
+                }
+                boolean isContract = name.startsWith("io.tenon.api.") || name.startsWith("io.tenon.spi.");
+                return isContract || findResource(name.replace('.', '/') + ".class") == null ? super.loadClass(name, resolve) : findClass(name);
+            }
+        }
+
+        @Override
+        public URL getResource(String name) {
+            URL own = findResource(name);
+            return own == null ? super.getResource(name) : own;
+        }
+    }
+}

@@ -1,0 +1,269 @@
+package io.tenon.cli.log;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.Appender;
+import ch.qos.logback.core.OutputStreamAppender;
+import ch.qos.logback.core.filter.Filter;
+import ch.qos.logback.core.spi.FilterReply;
+import io.tenon.api.config.LogChoice;
+import io.tenon.api.config.LogChoice.Format;
+import io.tenon.api.config.LogRotation;
+import io.tenon.api.config.SharedFiles;
+import java.io.ByteArrayOutputStream;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.logging.LogManager;
+import org.slf4j.LoggerFactory;
+import org.slf4j.MarkerFactory;
+import org.slf4j.bridge.SLF4JBridgeHandler;
+import org.slf4j.spi.CallerBoundaryAware;
+import org.slf4j.spi.LoggingEventBuilder;
+
+/** Sets up logback, in code rather than in XML because that takes a tenth of the time. {@code -Dlogback.configurationFile} replaces it. */
+public final class LoggingSetup {
+
+    /** Loggers that are too verbose for operators; all others have the root's level. */
+    private static final Map<String, Level> QUIET = Map.of("io.netty", Level.WARN, "io.grpc", Level.WARN,
+            // Warns of each connection by a socket file, which has no options of TCP.
+            "io.netty.bootstrap", Level.ERROR, "io.perfmark", Level.WARN,
+            "org.eclipse.jetty", Level.WARN, "org.apache.felix", Level.WARN, "felix", Level.WARN);
+
+    /**
+     * These report errors of clients like errors of the server: with a warning, and mostly with a stack trace. Any client could fill the log
+     * with them, so they are logged at debug level, one line each.
+     */
+    private static final Set<String> CLIENT_ERRORS = Set.of("io.grpc.netty.NettyServerHandler", "io.grpc.netty.NettyServerStream",
+            "org.eclipse.jetty.http.HttpParser", "org.eclipse.jetty.util.HostPort");
+
+    /** At lower levels than error, these write the headers of requests to S3, which have credentials. No command lowers their level. */
+    static final Set<String> WITH_CREDENTIALS = Set.of("software.amazon", "sun.net.www");
+
+    private LoggingSetup() {
+    }
+
+    /** Whether lines of this logger are about errors of clients, not of this program. */
+    static boolean reportsClientErrors(String logger) {
+        return CLIENT_ERRORS.contains(logger);
+    }
+
+    /** Makes slf4j find logback without a search. Called before the first logger is created. */
+    public static void install() {
+        System.setProperty("slf4j.provider", LogbackProvider.class.getName());
+        // Otherwise slf4j announces that, and not as JSON.
+        System.setProperty("slf4j.internal.verbosity", "WARN");
+        // The JDK would read its own file of settings, which apply() drops.
+        System.setProperty("java.util.logging.config.file", "/dev/null");
+    }
+
+    /** Logging until the flags are read: level info, to standard error. */
+    static void configure(LoggerContext logback) {
+        logback.setMaxCallerDataDepth(1);
+        write(logback, List.of(new StandardStream(FileDescriptor.err)), Format.JSON);
+        level(logback, LogChoice.Level.INFO);
+    }
+
+    /**
+     * Applies the flags, and adds the log of JDK classes.
+     *
+     * @throws IOException if a log file cannot be opened
+     */
+    public static void apply(LogChoice choice) throws IOException {
+        var logback = (LoggerContext) LoggerFactory.getILoggerFactory();
+        if (System.getProperty(LogbackProvider.OWN_FILE) == null) {
+            if (!choice.outputs().equals(List.of("stderr")) || choice.format() != Format.JSON) {
+                var outputs = new ArrayList<OutputStream>();
+                for (String output : choice.outputs()) {
+                    outputs.add(open(output, choice.rotation()));
+                }
+                logback.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME).detachAndStopAllAppenders();
+                write(logback, outputs, choice.format());
+            }
+            level(logback, choice.level());
+        }
+        LogManager.getLogManager().reset();
+        SLF4JBridgeHandler.install();
+        jdkLevel(choice.level());
+    }
+
+    /** Translating a JDK record is expensive, so records that would not be shown are dropped first. */
+    static void jdkLevel(LogChoice.Level chosen) {
+        java.util.logging.Logger.getLogger("").setLevel(chosen == LogChoice.Level.DEBUG
+                ? java.util.logging.Level.FINE : java.util.logging.Level.WARNING);
+    }
+
+    /** Turns {@code System.out} and {@code System.err} into log lines from now on. */
+    public static void replaceStandardStreams() {
+        System.setOut(new PrintStream(new LoggingOutputStream("stdout"), true, StandardCharsets.UTF_8));
+        System.setErr(new PrintStream(new LoggingOutputStream("stderr"), true, StandardCharsets.UTF_8));
+    }
+
+    /** Writes one line. */
+    public static void write(org.slf4j.Logger logger, LogLine line) {
+        LoggingEventBuilder event = switch (line.severity()) {
+            case INFO -> logger.atInfo();
+            case WARN -> logger.atWarn();
+            case ERROR -> logger.atError();
+            case FATAL -> logger.atError().addMarker(MarkerFactory.getMarker(LogEvent.FATAL_MARKER));
+        };
+        for (var field : line.fields().entrySet()) {
+            event = event.addKeyValue(field.getKey(), field.getValue());
+        }
+        if (event instanceof CallerBoundaryAware aware) {
+            aware.setCallerBoundary(LoggingSetup.class.getName());
+        }
+        event.log(line.text());
+    }
+
+    private static OutputStream open(String output, Optional<LogRotation> rotation) throws IOException {
+        return switch (output) {
+            case "stderr" -> new StandardStream(FileDescriptor.err);
+            case "stdout" -> new StandardStream(FileDescriptor.out);
+            case LogChoice.JOURNAL -> journal();
+            default -> file(output, rotation);
+        };
+    }
+
+    private static OutputStream file(String path, Optional<LogRotation> rotation) throws IOException {
+        try {
+            return rotation.isPresent() ? new RotatingFile(Path.of(path), rotation.get()) : append(Path.of(path));
+        } catch (IOException e) {
+            throw new IOException("the log file cannot be opened: " + e.getMessage(), e);
+        }
+    }
+
+    /** Opens a log file, which also others may read if the user's umask allows it. */
+    static FileOutputStream append(Path file) throws IOException {
+        boolean made = !Files.exists(file);
+        FileOutputStream out = new FileOutputStream(file.toFile(), true);
+        if (made) {
+            SharedFiles.share(file, PosixFilePermissions.fromString("rw-rw-rw-"));
+        }
+        return out;
+    }
+
+    /** Without a journal, lines go to standard error, which service managers read too. */
+    private static OutputStream journal() throws IOException {
+        Optional<JournalStream> journal = JournalStream.open(Path.of(System.getProperty(JournalStream.PLACE, JournalStream.SOCKET)));
+        if (journal.isPresent()) {
+            return journal.get();
+        }
+        LoggerFactory.getLogger(LoggingSetup.class).warn("this system has no journal, log lines go to stderr");
+        return new StandardStream(FileDescriptor.err);
+    }
+
+    /** Writes every line to each of these outputs. */
+    static void write(LoggerContext logback, List<OutputStream> outputs, Format format) {
+        for (OutputStream output : outputs) {
+            LogEvent.Encoder encoder = format == Format.JSON ? new JsonEncoder()
+                    : new ConsoleEncoder(output instanceof StandardStream own && own.isTerminal());
+            encoder.setContext(logback);
+            encoder.start();
+            var appender = new OutputStreamAppender<ILoggingEvent>();
+            appender.setContext(logback);
+            appender.setName("output-" + outputs.indexOf(output));
+            appender.setEncoder(encoder);
+            appender.setOutputStream(new LogOutput(output));
+            appender.start();
+            logback.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME).addAppender(appender);
+        }
+    }
+
+    /** Sets the level of all loggers without one of their own. */
+    static void level(LoggerContext logback, LogChoice.Level chosen) {
+        Level level = switch (chosen) {
+            case DEBUG -> Level.DEBUG;
+            case INFO -> Level.INFO;
+            case WARN -> Level.WARN;
+            case ERROR, PANIC, FATAL -> Level.ERROR;
+        };
+        Logger root = logback.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
+        root.setLevel(level);
+        QUIET.forEach((name, quiet) -> logback.getLogger(name).setLevel(quiet.isGreaterOrEqual(level) ? quiet : level));
+        WITH_CREDENTIALS.forEach(name -> logback.getLogger(name).setLevel(Level.ERROR));
+        CLIENT_ERRORS.forEach(name -> logback.getLogger(name).setLevel(chosen == LogChoice.Level.DEBUG ? Level.WARN : Level.ERROR));
+        root.iteratorForAppenders().forEachRemaining(Appender::clearAllFilters);
+        if (chosen.compareTo(LogChoice.Level.ERROR) > 0) {
+            root.iteratorForAppenders().forEachRemaining(appender -> appender.addFilter(new FatalOnly()));
+        }
+    }
+
+    /** The process's own stream, which logback must not close: other code still uses it. */
+    private static final class StandardStream extends FileOutputStream {
+        private final int number;
+
+        StandardStream(FileDescriptor descriptor) {
+            super(descriptor);
+            number = descriptor == FileDescriptor.out ? 1 : 2;
+        }
+
+        /** Whether the output is a terminal with colours. */
+        boolean isTerminal() {
+            try {
+                return System.getenv("NO_COLOR") == null
+                        && Files.readSymbolicLink(Path.of("/proc/self/fd/" + number)).toString().matches("/dev/(pts/|tty|console).*");
+            } catch (IOException e) {
+                return false;
+            }
+        }
+
+        @Override
+        public void close() {
+            // It is closed when the process ends.
+        }
+    }
+
+    /** For the two levels above error, used only by the line that ends the process. */
+    private static final class FatalOnly extends Filter<ILoggingEvent> {
+        @Override
+        public FilterReply decide(ILoggingEvent event) {
+            return LogEvent.isFatal(event) ? FilterReply.NEUTRAL : FilterReply.DENY;
+        }
+    }
+
+    /** Turns the standard output of libraries into log lines, so that each line stays one JSON object. Thread-safe. */
+    private static final class LoggingOutputStream extends OutputStream {
+
+        /** Longer lines are split. */
+        private static final int LINE_BYTES_MAX = 8192;
+
+        private final org.slf4j.Logger logger;
+        private final ByteArrayOutputStream line = new ByteArrayOutputStream();
+
+        private LoggingOutputStream(String name) {
+            logger = LoggerFactory.getLogger(name);
+        }
+
+        @Override
+        public void write(int each) {
+            String complete;
+            synchronized (line) {
+                if (each != '\n' && line.size() < LINE_BYTES_MAX) {
+                    if (each != '\r') {
+                        line.write(each);
+                    }
+                    return;
+                }
+                complete = line.toString(StandardCharsets.UTF_8);
+                line.reset();
+            }
+            if (!complete.isBlank()) {
+                logger.atWarn().log(complete);
+            }
+        }
+    }
+}

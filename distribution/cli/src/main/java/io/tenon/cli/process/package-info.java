@@ -1,0 +1,2 @@
+/** The process as the system and its service manager see it: signals, readiness, restarting. */
+package io.tenon.cli.process;

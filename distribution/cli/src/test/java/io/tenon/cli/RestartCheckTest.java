@@ -1,0 +1,145 @@
+package io.tenon.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.tenon.api.config.DataVersions;
+import io.tenon.cli.command.BuildInfo;
+import io.tenon.cli.command.StartupAction;
+import io.tenon.launcher.ShippedFlags;
+import io.tenon.tls.Tls;
+import io.tenon.tls.TlsFlags;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@ExtendWith(ShippedFlags.class)
+class RestartCheckTest {
+    private static final String NEXT = "3.6.0";
+
+    @TempDir
+    private Path home;
+
+    @BeforeEach
+    void install() throws IOException {
+        for (String folder : List.of("lib/jvm", "bundles/1-kernel", "conf", "log")) {
+            Files.createDirectories(home.resolve(folder));
+        }
+        for (String jar : List.of("lib/tenon-launcher-1.jar", "bundles/1-kernel/tenon-runtime-1.jar")) {
+            new JarOutputStream(Files.newOutputStream(home.resolve(jar)), new Manifest()).close();
+        }
+        Files.writeString(home.resolve("lib/jvm/java-25.options"), "-Xss1m");
+    }
+
+    /** The check of a member that has just started, and that could restart now. */
+    private RestartCheck started(String... arguments) {
+        RestartCheck check = checkOf(arguments);
+        assertEquals(Optional.empty(), check.refusal(NEXT));
+        return check;
+    }
+
+    private RestartCheck checkOf(String... arguments) {
+        StartupAction action = StartupAction.of(List.of(arguments), Map.of(), BuildInfo.current(), _ -> DataVersions.NONE);
+        return new RestartCheck(List.of(arguments), Map.of(), assertInstanceOf(StartupAction.Start.class, action, action::toString).config(), new Image(home));
+    }
+
+    private static void assertRefused(RestartCheck check, String reason) {
+        Optional<String> refusal = check.refusal(NEXT);
+        assertTrue(refusal.orElse("").contains(reason), refusal::toString);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"lib/tenon-launcher-1.jar", "lib/jvm/java-25.options", "bundles/1-kernel/tenon-runtime-1.jar"})
+    void removedFileOfTheInstallationIsRefused(String file) throws IOException {
+        RestartCheck check = started();
+        Files.delete(home.resolve(file));
+        assertRefused(check, file);
+    }
+
+    @Test
+    void replacedJarOfTheSameSizeAndTimeIsRefused() throws IOException {
+        RestartCheck check = started();
+        Path jar = home.resolve("lib/tenon-launcher-1.jar");
+        Path copy = Files.setLastModifiedTime(Files.copy(jar, home.resolve("new")), Files.getLastModifiedTime(jar));
+        Files.move(copy, jar, StandardCopyOption.REPLACE_EXISTING);
+        assertRefused(check, jar + " has changed");
+    }
+
+    @Test
+    void addedBundleIsRefused() throws IOException {
+        RestartCheck check = started();
+        Files.copy(home.resolve("bundles/1-kernel/tenon-runtime-1.jar"), home.resolve("bundles/1-kernel/tenon-runtime-2.jar"));
+        assertRefused(check, "tenon-runtime-2.jar has changed");
+    }
+
+    @Test
+    void incompleteProfileIsRefused() throws IOException {
+        RestartCheck check = started();
+        Files.writeString(home.resolve("conf/profiles.conf"), "[full]\nruntime\n");
+        assertRefused(check, "profile full is incomplete");
+    }
+
+    @Test
+    void editedSettingIsRefusedButACommentIsNot() throws IOException {
+        Path file = Files.writeString(home.resolve("etcd.yml"), "data-dir: /a\n");
+        RestartCheck check = started("--config-file=" + file);
+        Files.writeString(file, "# The data.\ndata-dir: /a\n");
+        assertEquals(Optional.empty(), check.refusal(NEXT));
+        Files.writeString(file, "data-dir: /b\n");
+        assertRefused(check, "settings have changed since the start: data-dir");
+        Files.delete(file);
+        assertRefused(check, "etcd.yml");
+    }
+
+    @Test
+    void forceNewClusterIsNotRepeated() {
+        assertRefused(checkOf("--force-new-cluster"), "--force-new-cluster");
+    }
+
+    @Test
+    void removedJwtKeyIsRefused() throws IOException {
+        Path key = Files.writeString(home.resolve("jwt.key"), "secret");
+        RestartCheck check = started("--auth-token=jwt,sign-method=HS256,priv-key=" + key);
+        Files.delete(key);
+        assertRefused(check, "jwt.key");
+    }
+
+    @Test
+    void removedFolderOfTheLogIsRefused() throws IOException {
+        RestartCheck check = started("--log-outputs=" + home.resolve("log/etcd.log"));
+        Files.delete(home.resolve("log"));
+        assertRefused(check, "etcd.log");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--", "--peer-"})
+    void removedTlsKeyIsRefused(String prefix) throws IOException {
+        Tls.of(new TlsFlags(Map.of("auto-tls", "true"), home).ofClients(List.of("localhost")));
+        Path key = home.resolve("fixtures/client/key.pem");
+        String scheme = prefix.equals("--") ? "https" : "http";
+        RestartCheck check = started(prefix + "cert-file=" + key.resolveSibling("cert.pem"), prefix + "key-file=" + key,
+                "--listen-client-urls=" + scheme + "://127.0.0.1:1", "--advertise-client-urls=" + scheme + "://127.0.0.1:1");
+        Files.delete(key);
+        assertRefused(check, "key.pem");
+    }
+
+    @Test
+    void checkMakesNoSelfSignedCertificate() {
+        started("--peer-auto-tls", "--data-dir=" + home.resolve("data"));
+        assertFalse(Files.exists(home.resolve("data")));
+    }
+}

@@ -1,0 +1,2 @@
+/** Compares the settings that etcd and Tenon read from the same configuration. */
+package io.tenon.cli.difference;

@@ -1,0 +1,109 @@
+package io.tenon.cli.image;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.tenon.api.config.BadFlagException;
+import io.tenon.api.config.BundleFlags;
+import io.tenon.api.config.DeclaredFlags;
+import io.tenon.api.config.Flags;
+import io.tenon.api.config.NodeConfig;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class InstalledFlagsTest {
+    private static final String MAIL = "[mail-server]\nhelp = x\nstarts = true\n[mail-from]\nhelp = x\n";
+    private static final String SHIPPED = "bundles/5-tools/tenon-mail-0.1.0.jar";
+
+    @TempDir
+    Path home;
+
+    @AfterEach
+    void forget() {
+        DeclaredFlags.replace(List.of());
+    }
+
+    private Path jar(String path, String entry, String text) throws IOException {
+        Path jar = home.resolve(path);
+        Files.setPosixFilePermissions(Files.createDirectories(jar.getParent()), PosixFilePermissions.fromString("rwxr-xr-x"));
+        try (var out = new ZipOutputStream(Files.newOutputStream(jar))) {
+            out.putNextEntry(new ZipEntry(entry));
+            out.write(text.getBytes(StandardCharsets.UTF_8));
+        }
+        return Files.setPosixFilePermissions(jar, PosixFilePermissions.fromString("rw-r--r--"));
+    }
+
+    private Path jar(String path, String flags) throws IOException {
+        return jar(path, BundleFlags.RESOURCE, flags);
+    }
+
+    private void keepCopy() throws IOException {
+        Path copy = home.resolve("lib/flags/tenon-mail").resolve(BundleFlags.RESOURCE);
+        Files.createDirectories(copy.getParent());
+        Files.writeString(copy, MAIL);
+    }
+
+    @Test
+    void flagAddsItsBundleToTheProfile() throws IOException {
+        Path jar = jar(SHIPPED, MAIL);
+        InstalledFlags installed = InstalledFlags.declare(home);
+        NodeConfig config = Flags.parse(Map.of("mail-server", "a"));
+        assertEquals(Set.of("mail"), installed.neededBy(config));
+        assertEquals(Map.of(), installed.withoutEffect(config, List.of(jar)));
+    }
+
+    @Test
+    void flagOfARemovedJarNamesItsBundle() throws IOException {
+        keepCopy();
+        InstalledFlags installed = InstalledFlags.declare(home);
+        assertEquals("--mail-server needs the bundle mail, whose jar is neither below bundles/ nor in deploy/",
+                assertThrows(BadFlagException.class, () -> installed.check(Flags.parse(Map.of("mail-server", "a")))).getMessage());
+        assertEquals(Map.of("mail-from", "mail"), installed.withoutEffect(Flags.parse(Map.of("mail-from", "a")), List.of()));
+    }
+
+    @Test
+    void jarOfAnEarlierReleaseKeepsItsFlags() throws IOException {
+        keepCopy();
+        jar(SHIPPED, "old", "");
+        assertEquals(Set.of("mail"), InstalledFlags.declare(home).neededBy(Flags.parse(Map.of("mail-server", "a"))));
+    }
+
+    @Test
+    void deployedVersionAddsToTheShippedFlags() throws IOException {
+        jar(SHIPPED, MAIL);
+        jar("deploy/mail-2.0.jar", "[mail-port]\nhelp = x");
+        InstalledFlags.declare(home);
+        assertTrue(Flags.names().containsAll(Set.of("mail-server", "mail-port")));
+    }
+
+    @Test
+    void unusableDeployedJarsAreNamedAndDeclareNothing() throws IOException {
+        Files.setPosixFilePermissions(jar("deploy/a.jar", MAIL), PosixFilePermissions.fromString("rw-rw-rw-"));
+        jar("deploy/b.jar", "[mail-from]");
+        jar("deploy/c.jar", MAIL + "[data-dir]\nhelp = x");
+        Files.writeString(jar("deploy/d.jar", MAIL), "half a jar");
+        List<String> unused = InstalledFlags.declare(home).unusedJars();
+        assertEquals(4, unused.size(), unused.toString());
+        assertTrue(unused.getFirst().endsWith("a.jar, which is not trusted: others may write to it; chmod go-w helps"), unused.getFirst());
+        assertFalse(Flags.names().contains("mail-from"));
+    }
+
+    @Test
+    void invalidShippedDeclarationEndsTheStart() throws IOException {
+        Path jar = jar(SHIPPED, "[mail-from]");
+        assertTrue(assertThrows(IOException.class, () -> InstalledFlags.declare(home)).getMessage().startsWith(jar + ": " + BundleFlags.RESOURCE));
+    }
+}

@@ -1,2 +1,0 @@
-/** The etcd version that a node follows. */
-package io.tenon.launcher.compat;

@@ -1,2 +1,0 @@
-/** Compares the settings that etcd and Tenon read from the same configuration. */
-package io.tenon.launcher.difference;
