@@ -138,6 +138,14 @@ class RestartCheckTest {
     }
 
     @Test
+    void removedFileOfABundleIsRefused() throws IOException {
+        Path key = Files.writeString(home.resolve("console.key"), "key");
+        RestartCheck check = started("--tenon-console-cert-file=" + Files.writeString(home.resolve("console.crt"), "cert"), "--tenon-console-key-file=" + key);
+        Files.delete(key);
+        assertRefused(check, "console.key");
+    }
+
+    @Test
     void checkMakesNoSelfSignedCertificate() {
         started("--peer-auto-tls", "--data-dir=" + home.resolve("data"));
         assertFalse(Files.exists(home.resolve("data")));
