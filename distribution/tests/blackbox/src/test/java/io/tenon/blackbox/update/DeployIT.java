@@ -8,6 +8,9 @@ import io.tenon.blackbox.TenonServer;
 import io.tenon.servers.CommandResult;
 import io.tenon.servers.OperatorShell;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -133,6 +136,9 @@ class DeployIT {
         assertTrue(swapped.contains("example"), swapped);
         assertEquals("example", storage("engine"));
         assertTrue(server.shell().run("example:engine").output().startsWith("example keeps "));
+        try (InputStream metrics = URI.create("http://" + server.endpoint() + "/metrics").toURL().openStream()) {
+            assertTrue(new String(metrics.readAllBytes(), StandardCharsets.UTF_8).contains("\nexample_info{label=\"example\"} 1\n"));
+        }
         try (PacedLoad load = new PacedLoad(server, OPERATIONS_PER_SECOND)) {
             load.awaitOperations(OPERATIONS_PER_SECOND);
             assertEquals(List.of(), load.wrong());
