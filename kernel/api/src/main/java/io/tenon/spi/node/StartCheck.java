@@ -1,9 +1,12 @@
 package io.tenon.spi.node;
 
+import java.util.Optional;
+
 /**
  * A check that must pass before the node serves clients. Registered by the bundle that makes the check, without a slot, once the node knows
  * its identity. If the check fails, the bundle calls {@link io.tenon.api.NodeControl#fail} and the check never passes. A provider that goes
- * away is not waited for; its replacement starts over.
+ * away is not waited for; its replacement starts over. The exception is a bundle whose flags declare {@code holds-start}: without its check the node
+ * waits ten seconds, and then stops. Such a bundle registers its check when it starts, and the check is asked after the others have passed.
  */
 public interface StartCheck {
 
@@ -12,4 +15,12 @@ public interface StartCheck {
      * cluster; returns at once. Every check passes or fails the node within a time that its bundle documents.
      */
     boolean passed();
+
+    /**
+     * Why a serving member must not restart by itself (ADR 53): at a start now, this check would fail or would change something. Called on any thread;
+     * returns at once.
+     */
+    default Optional<String> restartRefusal() {
+        return Optional.empty();
+    }
 }

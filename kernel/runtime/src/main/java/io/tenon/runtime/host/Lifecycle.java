@@ -4,7 +4,6 @@ import io.tenon.api.Refusals;
 import io.tenon.api.auth.Auth;
 import io.tenon.api.auth.Gate;
 import io.tenon.api.cluster.NodeIdentity;
-import io.tenon.api.config.CorruptionChecks;
 import io.tenon.api.config.DefragmentChoice;
 import io.tenon.api.config.ElectionChoice;
 import io.tenon.api.config.NodeConfig;
@@ -38,6 +37,7 @@ import io.tenon.runtime.member.snapshot.EtcdDatabaseFiles;
 import io.tenon.runtime.member.start.PeerUrlCheck;
 import io.tenon.runtime.member.start.Readiness;
 import io.tenon.runtime.member.start.RootAccount;
+import io.tenon.runtime.member.start.StartChecks;
 import io.tenon.runtime.member.start.StartupDefragment;
 import io.tenon.runtime.member.start.StartupElection;
 import io.tenon.runtime.member.start.VersionsFile;
@@ -92,6 +92,7 @@ final class Lifecycle implements ProviderTracker.Listener {
     private final StartGate gate;
     private final StatusService status;
     private final Readiness readiness;
+    private final StartChecks startChecks;
     private final RootAccount rootAccount;
     private final VersionsFile versions;
     private final EngineSwapService engineSwaps;
@@ -124,8 +125,8 @@ final class Lifecycle implements ProviderTracker.Listener {
         gate = new StartGate(node, providerTracker, new StartGate.Inputs(startKind, services.databaseFiles(), services.options()));
         status = new StatusService(config, services, gate::lacks);
         rootAccount = new RootAccount(config, services.proposals(), services.slots().service(Auth.class), services.slots().service(Gate.class));
-        readiness = new Readiness(thread, new Readiness.StartChecks(CorruptionChecks.of(config.flags()),
-                () -> providerTracker.all(StartCheck.class), shutdown::fail), services.slots().cluster()::clusterVersion, this::isEnding);
+        startChecks = new StartChecks(config, () -> providerTracker.withBundleNames(StartCheck.class), shutdown::fail);
+        readiness = new Readiness(thread, startChecks::passed, services.slots().cluster()::clusterVersion, this::isEnding);
         versions = new VersionsFile(config, services.slots().cluster(), thread);
         engineSwaps = new EngineSwapService(thread, () -> providerTracker.all(StorageEngine.class), this::handOver);
         registries = registries();
@@ -304,7 +305,7 @@ final class Lifecycle implements ProviderTracker.Listener {
         checkPeerUrls(now);
         shutdown.serving();
         // For the launcher, which does not share the kernel's classes.
-        Supplier<Optional<String>> restartRefusal = rootAccount::restartRefusal;
+        Supplier<Optional<String>> restartRefusal = () -> startChecks.restartRefusal().or(rootAccount::restartRefusal);
         bundles.registerService(Supplier.class, restartRefusal, new Hashtable<>(Map.of("tenon.restart.refusal", true)));
         bundles.registerService(NodeIdentity.class, now.identity(), new Hashtable<>());
         LOG.info("the node has booted name={} member={} cluster={} listen-client-urls={}", config.name(),

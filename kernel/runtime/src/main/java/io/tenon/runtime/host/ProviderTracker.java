@@ -1,6 +1,7 @@
 package io.tenon.runtime.host;
 
 import io.tenon.api.Slot;
+import io.tenon.api.deploy.BundleName;
 import io.tenon.runtime.member.seat.DeployedProviders;
 import io.tenon.spi.state.StateMachine;
 import java.util.ArrayList;
@@ -51,6 +52,18 @@ final class ProviderTracker implements DeployedProviders {
     @Override
     public synchronized <T> List<T> all(Class<T> contract) {
         return present.keySet().stream().filter(contract::isInstance).map(contract::cast).toList();
+    }
+
+    /** The providers of a contract, each with the name of its bundle. */
+    <T> Map<T, String> withBundleNames(Class<T> contract) {
+        Map<Object, Bundle> now;
+        synchronized (this) {
+            now = new LinkedHashMap<>(present);
+        }
+        Map<T, String> named = new LinkedHashMap<>();
+        now.keySet().stream().filter(contract::isInstance).map(contract::cast)
+                .forEach(provider -> named.put(provider, BundleName.of(now.get(provider).getHeaders()::get, now.get(provider).getLocation()).text()));
+        return named;
     }
 
     /** The providers of one bundle. */

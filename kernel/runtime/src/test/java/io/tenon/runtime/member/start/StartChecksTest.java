@@ -4,27 +4,60 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.tenon.api.config.CorruptionChecks;
+import io.tenon.api.config.BundleFlags;
+import io.tenon.api.config.DeclaredFlags;
+import io.tenon.api.config.Flags;
 import io.tenon.spi.node.StartCheck;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which checks the node waits for before it serves, and for how long. */
 class StartChecksTest {
-    private final List<StartCheck> present = new ArrayList<>();
+    private static final String COMPARE = "experimental-initial-corrupt-check";
+    private static final String GUARD = "guard";
+
+    private final List<HandCheck> present = new ArrayList<>();
     private final List<String> failures = new ArrayList<>();
+
+    @BeforeEach
+    void declareGuard() {
+        DeclaredFlags.replace(List.of(BundleFlags.parse(GUARD, "holds-start = true\n[guard-file]\nstarts = true\nhelp = a file")));
+    }
+
+    @AfterEach
+    void forgetGuard() {
+        DeclaredFlags.replace(List.of());
+    }
+
+    private StartChecks checks(Map<String, String> flags) {
+        return new StartChecks(Flags.parse(flags), () -> present.stream().collect(Collectors.toMap(check -> check, check -> check.bundle)), failures::add);
+    }
+
+    private HandCheck passedCheckOf(String bundle) {
+        HandCheck check = new HandCheck();
+        check.bundle = bundle;
+        check.passed = true;
+        present.add(check);
+        return check;
+    }
 
     @Test
     void missingCheckIsNotAwaitedWithoutFlag() {
-        Readiness.StartChecks checks = new Readiness.StartChecks(new CorruptionChecks(false, Duration.ZERO, Duration.ZERO), () -> present, failures::add);
+        StartChecks checks = checks(Map.of());
         assertTrue(checks.passed(0));
     }
 
     @Test
     void allChecksStartAndMustPass() {
-        Readiness.StartChecks checks = new Readiness.StartChecks(new CorruptionChecks(false, Duration.ZERO, Duration.ZERO), () -> present, failures::add);
+        StartChecks checks = checks(Map.of());
         HandCheck first = new HandCheck();
         HandCheck second = new HandCheck();
         present.addAll(List.of(first, second));
@@ -38,7 +71,7 @@ class StartChecksTest {
 
     @Test
     void withdrawnCheckIsNotAwaited() {
-        Readiness.StartChecks checks = new Readiness.StartChecks(new CorruptionChecks(false, Duration.ZERO, Duration.ZERO), () -> present, failures::add);
+        StartChecks checks = checks(Map.of());
         present.add(new HandCheck());
         assertFalse(checks.passed(0));
         present.clear();
@@ -47,7 +80,7 @@ class StartChecksTest {
 
     @Test
     void nodeStopsIfRequiredCheckStaysMissing() {
-        Readiness.StartChecks checks = new Readiness.StartChecks(new CorruptionChecks(true, Duration.ZERO, Duration.ZERO), () -> present, failures::add);
+        StartChecks checks = checks(Map.of(COMPARE, "true"));
         assertFalse(checks.passed(7));
         HandCheck check = new HandCheck();
         check.passed = true;
@@ -55,13 +88,65 @@ class StartChecksTest {
         assertTrue(checks.passed(8), "it came late");
         present.clear();
         assertFalse(checks.passed(9));
-        assertFalse(checks.passed(8 + Readiness.StartChecks.PROVIDER_AWAITED_NANOS));
+        assertFalse(checks.passed(8 + StartChecks.PROVIDER_AWAITED_NANOS));
         assertEquals(List.of(), failures);
-        assertFalse(checks.passed(9 + Readiness.StartChecks.PROVIDER_AWAITED_NANOS));
+        assertFalse(checks.passed(9 + StartChecks.PROVIDER_AWAITED_NANOS));
         assertEquals(1, failures.size());
     }
 
+    @Test
+    void checkOfAnotherBundleDoesNotReleaseHeldStart() {
+        StartChecks checks = checks(Map.of("guard-file", "a"));
+        passedCheckOf("other");
+        assertFalse(checks.passed(0));
+        assertFalse(checks.passed(StartChecks.PROVIDER_AWAITED_NANOS));
+        assertEquals(List.of("--guard-file requires the start check of the bundle guard, which does not run"), failures);
+    }
+
+    @Test
+    void startStaysHeldIfItsBundleIsUninstalled() {
+        StartChecks checks = checks(Map.of("guard-file", "a"));
+        passedCheckOf(GUARD).passed = false;
+        assertFalse(checks.passed(0));
+        present.clear();
+        forgetGuard();
+        assertFalse(checks.passed(1));
+        passedCheckOf(GUARD);
+        assertTrue(checks.passed(2), "its replacement has passed");
+    }
+
+    @Test
+    void holdingCheckIsAskedAfterTheOthersHavePassed() {
+        StartChecks checks = checks(Map.of("guard-file", "a"));
+        HandCheck guard = passedCheckOf(GUARD);
+        HandCheck other = passedCheckOf("other");
+        other.passed = false;
+        assertFalse(checks.passed(0));
+        assertEquals(0, guard.asked);
+        other.passed = true;
+        assertTrue(checks.passed(1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "a"})
+    void holdingCheckDoesNotCountAsCorruptionCheck(String file) {
+        passedCheckOf(GUARD);
+        assertFalse(checks(Map.of("guard-file", file, COMPARE, "true")).passed(0));
+    }
+
+    @Test
+    void restartIsRefusedByACheckOrByItsAbsence() {
+        StartChecks checks = checks(Map.of("guard-file", "a"));
+        assertTrue(checks.restartRefusal().orElseThrow().contains("does not run"));
+        HandCheck guard = passedCheckOf(GUARD);
+        assertEquals(Optional.empty(), checks.restartRefusal());
+        guard.refusal = Optional.of("the file is gone");
+        assertEquals(guard.refusal, checks.restartRefusal());
+    }
+
     private static final class HandCheck implements StartCheck {
+        private String bundle = "other";
+        private Optional<String> refusal = Optional.empty();
         private boolean passed;
         private int asked;
 
@@ -69,6 +154,11 @@ class StartChecksTest {
         public boolean passed() {
             asked++;
             return passed;
+        }
+
+        @Override
+        public Optional<String> restartRefusal() {
+            return refusal;
         }
     }
 }

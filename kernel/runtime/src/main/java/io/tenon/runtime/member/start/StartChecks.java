@@ -1,0 +1,94 @@
+package io.tenon.runtime.member.start;
+
+import io.tenon.api.config.BundleFlags;
+import io.tenon.api.config.BundleFlags.Setting;
+import io.tenon.api.config.CorruptionChecks;
+import io.tenon.api.config.DeclaredFlags;
+import io.tenon.api.config.NodeConfig;
+import io.tenon.spi.node.StartCheck;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * Whether all start checks of bundles have passed. If the configuration requires a check, the node waits a while for its bundle, which may be
+ * deployed last, and then stops: it must not serve unchecked. Used by the lifecycle thread.
+ */
+public final class StartChecks {
+    static final long PROVIDER_AWAITED_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private final NodeConfig config;
+    private final boolean comparesFirst;
+    private final Supplier<Map<StartCheck, String>> present;
+    private final Consumer<String> fail;
+    /** The bundles that hold the start, each with its flag. None is removed: the flag of a bundle that is uninstalled meanwhile was given nevertheless. */
+    private final Map<String, String> holding = new ConcurrentSkipListMap<>();
+    private OptionalLong awaitedSinceNanos = OptionalLong.empty();
+
+    /** @param present the checks that are registered now, each with the name of its bundle; thread-safe */
+    public StartChecks(NodeConfig config, Supplier<Map<StartCheck, String>> present, Consumer<String> fail) {
+        this.config = config;
+        this.present = present;
+        this.fail = fail;
+        comparesFirst = CorruptionChecks.of(config.flags()).initial();
+        noteHolding();
+    }
+
+    private static List<BundleFlags> declaredAsHolding() {
+        return DeclaredFlags.bundles().stream().filter(declared -> declared.isOn(Setting.HOLDS_START)).toList();
+    }
+
+    private void noteHolding() {
+        declaredAsHolding().forEach(declared -> declared.startedBy(config).ifPresent(flag -> holding.putIfAbsent(declared.bundle(), flag)));
+    }
+
+    /** The checks of bundles that hold the start come last, so that a member whose data differs from its peers' changes nothing. */
+    public boolean passed(long nowNanos) {
+        noteHolding();
+        Map<StartCheck, String> checks = present.get();
+        Set<String> late = new HashSet<>(holding.keySet());
+        declaredAsHolding().forEach(declared -> late.add(declared.bundle()));
+        Map<Boolean, List<StartCheck>> byLateness = checks.keySet().stream().collect(Collectors.partitioningBy(check -> late.contains(checks.get(check))));
+        Optional<String> missing = comparesFirst && byLateness.get(false).isEmpty()
+                ? Optional.of("the configuration requires an initial corruption check, and no bundle that makes it is deployed") : missingAmong(checks);
+        if (missing.isPresent()) {
+            await(nowNanos, missing.get());
+            return false;
+        }
+        awaitedSinceNanos = OptionalLong.empty();
+        return allPassed(byLateness.get(false)) && allPassed(byLateness.get(true));
+    }
+
+    /** All checks start before any is waited for. */
+    private static boolean allPassed(List<StartCheck> checks) {
+        return checks.stream().filter(check -> !check.passed()).count() == 0;
+    }
+
+    private Optional<String> missingAmong(Map<StartCheck, String> checks) {
+        return holding.entrySet().stream().filter(bundle -> !checks.containsValue(bundle.getKey())).findFirst()
+                .map(bundle -> "--" + bundle.getValue() + " requires the start check of the bundle " + bundle.getKey() + ", which does not run");
+    }
+
+    private void await(long nowNanos, String missing) {
+        if (awaitedSinceNanos.isEmpty()) {
+            awaitedSinceNanos = OptionalLong.of(nowNanos);
+        }
+        if (nowNanos - awaitedSinceNanos.getAsLong() >= PROVIDER_AWAITED_NANOS) {
+            fail.accept(missing);
+        }
+    }
+
+    /** Why the member must not restart by itself. A required check that cannot be asked is such a reason. Thread-safe. */
+    public Optional<String> restartRefusal() {
+        Map<StartCheck, String> checks = present.get();
+        return missingAmong(checks).or(() -> checks.keySet().stream().flatMap(check -> check.restartRefusal().stream()).findFirst());
+    }
+}
