@@ -53,6 +53,7 @@
     <module>metrics</module>
     <module>tracing</module>
     <module>membership</module>
+    <module>root-account</module>
     <module>backup</module>
     <module>backup-directory</module>
     <module>backup-s3</module>

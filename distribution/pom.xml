@@ -54,6 +54,7 @@
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-metrics</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-tracing</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-membership</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.tenon</groupId><artifactId>tenon-root-account</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-backup</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-backup-directory</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-backup-s3</artifactId><version>${project.version}</version></dependency>
@@ -158,7 +159,7 @@
             <goals><goal>build-classpath</goal></goals>
             <configuration>
               <includeScope>runtime</includeScope>
-              <excludeArtifactIds>tenon-lib-rocksdb,tenon-storage-rocksdb,tenon-tracing,tenon-membership,tenon-backup,tenon-backup-directory,tenon-backup-s3</excludeArtifactIds>
+              <excludeArtifactIds>tenon-lib-rocksdb,tenon-storage-rocksdb,tenon-tracing,tenon-membership,tenon-root-account,tenon-backup,tenon-backup-directory,tenon-backup-s3</excludeArtifactIds>
               <prefix>.</prefix>
               <fileSeparator>/</fileSeparator>
               <pathSeparator>:</pathSeparator>

@@ -1,6 +1,8 @@
 package io.tenon.cli.command;
 
 import io.tenon.api.config.BadFlagException;
+import io.tenon.api.config.BundleFlags.Trait;
+import io.tenon.api.config.DeclaredFlags;
 import io.tenon.api.config.FileKey;
 import io.tenon.cli.file.IgnoredSetting;
 import io.tenon.cli.log.LogLine;
@@ -17,7 +19,7 @@ import java.util.function.Predicate;
 /** A setting that asks for authentication or TLS is obeyed, or ends the start (ADR 58). etcd ignores such settings, at most with a warning. */
 final class ProtectionCheck {
     private static final String PREFIX = "ETCD_";
-    private static final Set<String> OF_USERS = Set.of(ProtectionFlags.REQUIRE_AUTH, ProtectionFlags.ROOT_PASSWORD_FILE, ProtectionFlags.ALLOW_NONE);
+    private static final Set<String> OF_USERS = Set.of(ProtectionFlags.REQUIRE_AUTH, ProtectionFlags.ROOT_PASSWORD, ProtectionFlags.ALLOW_NONE);
     /** A flag, and another one that gives its protection too. */
     private static final Map<String, String> ALSO_GIVEN_BY = Map.of("client-cert-auth", "trusted-ca-file", "peer-client-cert-auth", "peer-trusted-ca-file",
             "auto-tls", "cert-file", "peer-auto-tls", "peer-cert-file");
@@ -55,8 +57,9 @@ final class ProtectionCheck {
             Optional<String> meant = names.askedBy(setting.name(), setting.value());
             if (meant.filter(OF_USERS::contains).isPresent()) {
                 if (flags.putIfAbsent(ProtectionFlags.REQUIRE_AUTH, "true") == null) {
-                    notices.add(new LogLine(Severity.WARN, "a setting asks for authentication and sets no password; it turns on --"
-                            + ProtectionFlags.REQUIRE_AUTH).with("setting", setting.origin()).with("use", "--" + ProtectionFlags.ROOT_PASSWORD_FILE));
+                    LogLine line = new LogLine(Severity.WARN, "a setting asks for authentication and sets no password; it turns on --"
+                            + ProtectionFlags.REQUIRE_AUTH).with("setting", setting.origin());
+                    notices.add(DeclaredFlags.with(Trait.ENABLES_AUTH).stream().findFirst().map(flag -> line.with("use", "--" + flag)).orElse(line));
                 }
             } else if (meant.isPresent() && !isSet(flags, meant.get()) && !isSet(flags, ALSO_GIVEN_BY.getOrDefault(meant.get(), meant.get()))) {
                 throw BadFlagException.refused(setting.origin() + " asks for protection and would be ignored. Remove it, or use --" + meant.get() + " or "

@@ -8,27 +8,29 @@ import io.tenon.api.config.FlagTable;
 import io.tenon.api.config.Flags;
 import io.tenon.cli.file.EditDistance;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** The flags that ask for authentication or encryption, and the other names that people give them. */
 final class ProtectionFlags {
     static final String REQUIRE_AUTH = "tenon-require-auth";
-    static final String ROOT_PASSWORD_FILE = "tenon-root-password-file";
+    /** Not a flag: any setting that gives root's password, which asks for authentication. */
+    static final String ROOT_PASSWORD = "root-password";
     /** Not a flag: a setting of Bitnami's image, which asks for authentication if it is off. */
     static final String ALLOW_NONE = "allow-none-authentication";
 
     /** Flags of the group for security that relax a check, or only tune one. */
     private static final Set<String> NOT_PROTECTING = Set.of("cors", "host-whitelist", "self-signed-cert-validity", "peer-skip-client-san-verification",
             "tls-max-version");
-    private static final Set<String> IN_OTHER_GROUPS = Set.of(REQUIRE_AUTH, ROOT_PASSWORD_FILE, "auth-token");
+    private static final Set<String> IN_OTHER_GROUPS = Set.of(REQUIRE_AUTH, ROOT_PASSWORD, "auth-token");
     /** Names of Bitnami's image and of etcd 3.3, keys outside of their sections, and names with a word too many or too few. */
     private static final Map<String, String> OTHER_NAMES = Map.ofEntries(Map.entry(ALLOW_NONE, ALLOW_NONE),
-            Map.entry("root-password", ROOT_PASSWORD_FILE), Map.entry("root-password-file", ROOT_PASSWORD_FILE),
-            Map.entry("tenon-root-password", ROOT_PASSWORD_FILE), Map.entry("require-auth", REQUIRE_AUTH), Map.entry("enable-auth", REQUIRE_AUTH),
+            Map.entry("require-auth", REQUIRE_AUTH), Map.entry("enable-auth", REQUIRE_AUTH),
             Map.entry("enable-authentication", REQUIRE_AUTH), Map.entry("auth-enabled", REQUIRE_AUTH),
             Map.entry("ca-file", "trusted-ca-file"), Map.entry("client-trusted-ca-file", "trusted-ca-file"), Map.entry("trusted-ca", "trusted-ca-file"),
             Map.entry("peer-ca-file", "peer-trusted-ca-file"), Map.entry("peer-trusted-ca", "peer-trusted-ca-file"),
@@ -37,6 +39,8 @@ final class ProtectionFlags {
             Map.entry("crl-file", "client-crl-file"), Map.entry("allowed-hostname", "client-cert-allowed-hostname"),
             Map.entry("allowed-cn", "peer-cert-allowed-cn"), Map.entry("peer-allowed-cn", "peer-cert-allowed-cn"),
             Map.entry("peer-allowed-hostname", "peer-cert-allowed-hostname"));
+    /** With or without the prefix of Tenon's flags. These count also if no bundle declares such a flag. */
+    private static final List<String> OF_ROOT_PASSWORD = List.of(ROOT_PASSWORD, ROOT_PASSWORD + "-file");
     /** Variables of clients that resemble a flag with a path, and may be in the same file. */
     private static final Set<String> OF_CLIENTS = Set.of("client-ca-file");
     /** A name of fewer letters may have one wrong letter, and a longer one two. */
@@ -50,6 +54,8 @@ final class ProtectionFlags {
         OF_CLIENTS.forEach(name -> flags.put(letters(name), name));
         Flags.names().stream().filter(flag -> DeclaredFlags.has(flag, Trait.PROTECTS))
                 .forEach(flag -> flags.putIfAbsent(letters(flag.replaceFirst("^tenon-", "")), flag));
+        OF_ROOT_PASSWORD.stream().flatMap(name -> Stream.of(name, "tenon-" + name)).forEach(name -> flags.put(letters(name), ROOT_PASSWORD));
+        DeclaredFlags.with(Trait.ENABLES_AUTH).forEach(flag -> flags.put(letters(flag), ROOT_PASSWORD));
         OTHER_NAMES.forEach((name, flag) -> flags.put(letters(name), flag));
     }
 
@@ -80,7 +86,7 @@ final class ProtectionFlags {
     }
 
     private static boolean isBoolean(String name) {
-        return name.equals(ALLOW_NONE) || FlagTable.find(name).orElseThrow().kind() == FlagKind.BOOL;
+        return name.equals(ALLOW_NONE) || FlagTable.find(name).filter(flag -> flag.kind() == FlagKind.BOOL).isPresent();
     }
 
     /** Docker leaves the quotes of an --env-file in the value. */
@@ -97,6 +103,9 @@ final class ProtectionFlags {
         String text = unquoted(value);
         if (text.isEmpty()) {
             return false;
+        }
+        if (name.equals(ROOT_PASSWORD)) {
+            return true;
         }
         String truth = truth(value);
         if (name.equals(ALLOW_NONE)) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.api.config.DataVersions;
+import io.tenon.api.config.DeclaredFlags;
 import io.tenon.api.config.FileKey;
 import io.tenon.api.config.Flags;
 import io.tenon.cli.command.StartupAction.Refuse;
@@ -61,6 +62,13 @@ class ProtectionCheckTest {
         Start start = assertInstanceOf(Start.class, decide(settings));
         assertTrue(start.config().isOn("tenon-require-auth"));
         assertFalse(start.toString().contains("sesame"), start::toString);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ETCD_ROOT_PASSWORD=sesame", "ETCD_TENON_ROOT_PASSWORD_FILE=/a", "file tenon-root-password-file: /a"})
+    void passwordWithoutAnyBundleTurnsOnRequireAuth(String settings) throws IOException {
+        DeclaredFlags.replace(List.of());
+        assertTrue(assertInstanceOf(Start.class, decide(settings)).config().isOn("tenon-require-auth"));
     }
 
     @ParameterizedTest

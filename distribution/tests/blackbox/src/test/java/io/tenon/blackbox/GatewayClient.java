@@ -57,7 +57,7 @@ public final class GatewayClient implements AutoCloseable {
         return client.send(request.build(), handler);
     }
 
-    HttpResponse<String> send(String path, String body) throws IOException, InterruptedException {
+    public HttpResponse<String> send(String path, String body) throws IOException, InterruptedException {
         return send(path, body, HttpResponse.BodyHandlers.ofString());
     }
 

@@ -36,6 +36,8 @@ public record BundleFlags(String bundle, List<Declared> flags, Map<Setting, Stri
         SECRET,
         /** The flag asks for authentication or encryption, so a misspelled setting ends the start (ADR 58). */
         PROTECTS,
+        /** The flag names a file with root's password, with which its bundle enables authentication. Messages about missing authentication name it. */
+        ENABLES_AUTH,
         /** The number counts bytes, and may have a unit. */
         SIZE
     }

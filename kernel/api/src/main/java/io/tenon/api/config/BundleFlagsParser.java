@@ -17,7 +17,7 @@ import java.util.regex.PatternSyntaxException;
 
 /** Reads the text of {@link BundleFlags#RESOURCE}. It runs at every start, hence the plain loops. Used once. */
 final class BundleFlagsParser {
-    private static final List<String> KEYS = List.of("type", "default", "help", "secret", "starts", "protects");
+    private static final List<String> KEYS = List.of("type", "default", "help", "secret", "starts", "protects", "enables-auth");
     private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9]{0,30}(-[a-z0-9]{1,30}){1,8}");
 
     private final String bundle;
@@ -129,8 +129,8 @@ final class BundleFlagsParser {
 
     private static Set<Trait> traits(Section section, String type) {
         Set<Trait> traits = type.equals("size") ? EnumSet.of(Trait.SIZE) : EnumSet.noneOf(Trait.class);
-        for (Trait trait : List.of(Trait.STARTS, Trait.SECRET, Trait.PROTECTS)) {
-            String value = section.values.get(trait.name().toLowerCase(Locale.ROOT));
+        for (Trait trait : List.of(Trait.STARTS, Trait.SECRET, Trait.PROTECTS, Trait.ENABLES_AUTH)) {
+            String value = section.values.get(trait.name().toLowerCase(Locale.ROOT).replace('_', '-'));
             if (value != null && isTrue(value, section.line)) {
                 traits.add(trait);
             }

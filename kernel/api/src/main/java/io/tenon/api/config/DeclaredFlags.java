@@ -98,6 +98,11 @@ public final class DeclaredFlags {
         return trait == Trait.SECRET ? SECRET_NAMES.contains(flag) : declared != null && declared.traits().contains(trait);
     }
 
+    /** The names of the declared flags with this trait. */
+    public static List<String> with(Trait trait) {
+        return table().flags.keySet().stream().filter(flag -> has(flag, trait)).toList();
+    }
+
     static Collection<Declared> flags() {
         return table().flags.values();
     }

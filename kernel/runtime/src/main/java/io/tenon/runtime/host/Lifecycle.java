@@ -1,7 +1,6 @@
 package io.tenon.runtime.host;
 
 import io.tenon.api.Refusals;
-import io.tenon.api.auth.Auth;
 import io.tenon.api.auth.Gate;
 import io.tenon.api.cluster.NodeIdentity;
 import io.tenon.api.config.DefragmentChoice;
@@ -34,9 +33,9 @@ import io.tenon.runtime.member.seat.Seats;
 import io.tenon.runtime.member.service.NodeMaintenance;
 import io.tenon.runtime.member.service.ProposalService;
 import io.tenon.runtime.member.snapshot.EtcdDatabaseFiles;
+import io.tenon.runtime.member.start.AuthRequirement;
 import io.tenon.runtime.member.start.PeerUrlCheck;
 import io.tenon.runtime.member.start.Readiness;
-import io.tenon.runtime.member.start.RootAccount;
 import io.tenon.runtime.member.start.StartChecks;
 import io.tenon.runtime.member.start.StartupDefragment;
 import io.tenon.runtime.member.start.StartupElection;
@@ -93,7 +92,7 @@ final class Lifecycle implements ProviderTracker.Listener {
     private final StatusService status;
     private final Readiness readiness;
     private final StartChecks startChecks;
-    private final RootAccount rootAccount;
+    private final AuthRequirement authRequirement;
     private final VersionsFile versions;
     private final EngineSwapService engineSwaps;
     private final StoreCheckService checkService = new StoreCheckService();
@@ -124,9 +123,11 @@ final class Lifecycle implements ProviderTracker.Listener {
                 System::currentTimeMillis, new Random()::nextLong, startKind, services.peerAddresses(), services.databaseFiles(), shutdown::fail));
         gate = new StartGate(node, providerTracker, new StartGate.Inputs(startKind, services.databaseFiles(), services.options()));
         status = new StatusService(config, services, gate::lacks);
-        rootAccount = new RootAccount(config, services.proposals(), services.slots().service(Auth.class), services.slots().service(Gate.class));
+        authRequirement = new AuthRequirement(config, services.slots().service(Gate.class));
         startChecks = new StartChecks(config, () -> providerTracker.withBundleNames(StartCheck.class), shutdown::fail);
-        readiness = new Readiness(thread, startChecks::passed, services.slots().cluster()::clusterVersion, this::isEnding);
+        // A gate without a provider looks like enabled authentication. Providers leave on the thread of the checks.
+        readiness = new Readiness(thread, nowNanos -> services.slots().isProvided(Gate.class) && startChecks.passed(nowNanos),
+                services.slots().cluster()::clusterVersion, this::isEnding);
         versions = new VersionsFile(config, services.slots().cluster(), thread);
         engineSwaps = new EngineSwapService(thread, () -> providerTracker.all(StorageEngine.class), this::handOver);
         registries = registries();
@@ -257,7 +258,7 @@ final class Lifecycle implements ProviderTracker.Listener {
         }
         state = running;
         running.seats().settle();
-        readiness.await(running.parts(), () -> rootAccount.require(thread, this::isEnding, () -> ready(running.parts())));
+        readiness.await(running.parts(), () -> ready(running.parts()));
         thread.executeIn(PeerUrlCheck.TIMEOUT_NANOS, () -> checkPeerUrls(running.parts()));
     }
 
@@ -301,11 +302,12 @@ final class Lifecycle implements ProviderTracker.Listener {
         }
     }
 
-    private void ready(NodeParts now) {
+    private void ready(NodeParts now) throws StartRefusedException {
+        authRequirement.check();
         checkPeerUrls(now);
         shutdown.serving();
         // For the launcher, which does not share the kernel's classes.
-        Supplier<Optional<String>> restartRefusal = () -> startChecks.restartRefusal().or(rootAccount::restartRefusal);
+        Supplier<Optional<String>> restartRefusal = () -> startChecks.restartRefusal().or(authRequirement::restartRefusal);
         bundles.registerService(Supplier.class, restartRefusal, new Hashtable<>(Map.of("tenon.restart.refusal", true)));
         bundles.registerService(NodeIdentity.class, now.identity(), new Hashtable<>());
         LOG.info("the node has booted name={} member={} cluster={} listen-client-urls={}", config.name(),

@@ -53,7 +53,7 @@ import org.slf4j.LoggerFactory;
 final class HostedMember {
     private static final Logger LOG = LoggerFactory.getLogger(HostedMember.class);
     /** Bundles that run only if a flag asks for them. */
-    private static final Set<String> ON_DEMAND = Set.of("api-v2", "delete-limit", "tracing", "backup", "backup-directory");
+    private static final Set<String> ON_DEMAND = Set.of("api-v2", "delete-limit", "tracing", "backup", "backup-directory", "root-account");
     private static final Duration STOP_LIMIT = Duration.ofSeconds(30);
 
     private final int number;

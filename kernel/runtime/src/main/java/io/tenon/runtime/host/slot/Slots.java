@@ -124,6 +124,11 @@ public final class Slots {
         return contract.cast(services().get(contract));
     }
 
+    /** True if the slot of a state machine's service has a provider now. */
+    public boolean isProvided(Class<?> contract) {
+        return ofState.stream().anyMatch(slot -> slot.contract() == contract && slot.slotQueue().provider().isPresent());
+    }
+
     /** The contracts whose providers {@link #seats} are for. */
     public List<Class<?>> contracts() {
         return Stream.concat(ofState.stream().map(ServiceSlot::contract), Stream.of(WatchEngine.class)).<Class<?>>map(contract -> contract).toList();

@@ -1,18 +1,19 @@
-package io.tenon.runtime.member.start;
+package io.tenon.root.account;
 
+import io.tenon.api.NodeControl;
 import io.tenon.api.Refusal;
 import io.tenon.api.Refusals;
 import io.tenon.api.RefusedException;
 import io.tenon.api.Reply;
 import io.tenon.api.ReplyFuture;
+import io.tenon.api.Slot;
 import io.tenon.api.auth.Auth;
 import io.tenon.api.auth.Gate;
 import io.tenon.api.auth.NodeOwner;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.config.SmallTextFile;
 import io.tenon.api.proposal.Proposals;
-import io.tenon.runtime.member.LifecycleExecutor;
-import io.tenon.runtime.member.bootstrap.StartRefusedException;
+import io.tenon.spi.node.StartCheck;
 import io.tenon.wire.etcdserverpb.AuthEnableRequest;
 import io.tenon.wire.etcdserverpb.AuthRoleAddRequest;
 import io.tenon.wire.etcdserverpb.AuthUserAddRequest;
@@ -29,16 +30,20 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * {@code --tenon-root-password-file}: enables authentication before the member serves, so that no client ever finds a new cluster open. All members may do
- * so at once, because each step can be repeated. {@code --tenon-require-auth} ends the start instead, if there is no such file. Used by the lifecycle thread.
+ * so at once, because each step can be repeated. The check passes as soon as the cluster has applied these steps. Used by the thread that
+ * polls it.
  */
-public final class RootAccount {
+@Component(service = StartCheck.class, immediate = true)
+public final class RootAccount implements StartCheck {
     private static final Logger LOG = LoggerFactory.getLogger(RootAccount.class);
     private static final String FLAG = "tenon-root-password-file";
     private static final String ROOT = "root";
@@ -47,58 +52,65 @@ public final class RootAccount {
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final String file;
-    private final boolean required;
     private final Proposals proposals;
     private final Auth auth;
     private final Gate gate;
+    private final NodeControl node;
+    /** The last attempt to enable authentication. Its result is the time at which the next one may begin. */
+    private CompletableFuture<Long> attempt = CompletableFuture.completedFuture(System.nanoTime());
+    private boolean compared;
 
-    public RootAccount(NodeConfig config, Proposals proposals, Auth auth, Gate gate) {
+    @Activate
+    public RootAccount(@Reference NodeConfig config, @Reference(target = Slot.TARGET) Proposals proposals, @Reference(target = Slot.TARGET) Auth auth,
+                       @Reference(target = Slot.TARGET) Gate gate, @Reference(target = Slot.TARGET) NodeControl node) {
         file = config.text(FLAG);
-        required = config.isOn("tenon-require-auth");
         this.proposals = proposals;
         this.auth = auth;
         this.gate = gate;
+        this.node = node;
     }
 
-    /**
-     * Called after a linearizable read, so that the gate is current.
-     *
-     * @param over true once the node stops
-     * @param then run once, on the lifecycle thread, when authentication is on or the flag is not set
-     * @throws StartRefusedException the file has no usable password, or authentication is required and there is no file
-     */
-    public void require(LifecycleExecutor thread, BooleanSupplier over, LifecycleExecutor.Step then) throws IOException, StartRefusedException {
-        if (over.getAsBoolean()) {
-            return;
+    /** The kernel asks after a linearizable read, so the gate is current. Fails the node if authentication is off and the file has no usable password. */
+    @Override
+    public boolean passed() {
+        if (file.isEmpty()) {
+            return true;
         }
-        if (file.isEmpty() && required && gate.isOpen()) {
-            throw new StartRefusedException("authentication is off, but --tenon-require-auth asks for it; ETCD_ROOT_PASSWORD, ETCD_ROOT_PASSWORD_FILE and "
-                    + "ALLOW_NONE_AUTHENTICATION=no turn that flag on. To enable authentication in the whole cluster, name a file with root's password by --"
-                    + FLAG + " (in the configuration file, if there is one). To serve without authentication, set --tenon-require-auth=false");
+        if (!attempt.isDone()) {
+            return false;
         }
-        if (file.isEmpty() || !gate.isOpen()) {
-            if (!file.isEmpty()) {
-                comparePassword();
+        if (gate.isOpen()) {
+            if (System.nanoTime() - attempt.join() >= 0) {
+                beginAttempt();
             }
-            then.run();
-            return;
+            return false;
         }
-        enable(password()).whenComplete((_, failure) -> {
-            if (failure == null) {
-                LOG.info("authentication is enabled, as --{} asks", FLAG);
-            } else if (gate.isOpen()) {
-                LOG.warn("cannot enable authentication, will try again reason=\"{}\"", failure.getMessage());
-            }
-            thread.executeIn(gate.isOpen() ? RETRY_NANOS : 0, () -> require(thread, over, then));
-        });
+        if (!compared) {
+            compared = true;
+            comparePassword();
+        }
+        return true;
     }
 
-    /** Why the member must not restart by itself: after {@code auth disable}, a start would end, or would enable authentication again. Thread-safe. */
+    private void beginAttempt() {
+        try {
+            attempt = enable(password()).handle((_, failure) -> {
+                if (failure == null) {
+                    LOG.info("authentication is enabled, as --{} asks", FLAG);
+                } else if (gate.isOpen()) {
+                    LOG.warn("cannot enable authentication, will try again reason=\"{}\"", failure.getMessage());
+                }
+                return System.nanoTime() + RETRY_NANOS;
+            });
+        } catch (IOException unusable) {
+            node.fail(unusable.getMessage());
+        }
+    }
+
+    /** After {@code auth disable}, a start would enable authentication again. */
+    @Override
     public Optional<String> restartRefusal() {
-        if (!gate.isOpen() || (file.isEmpty() && !required)) {
-            return Optional.empty();
-        }
-        return Optional.of("authentication is off, so " + (file.isEmpty() ? "--tenon-require-auth would end the start" : "--" + FLAG + " would enable it"));
+        return file.isEmpty() || !gate.isOpen() ? Optional.empty() : Optional.of("authentication is off, so --" + FLAG + " would enable it");
     }
 
     /** An operator who has changed the file may believe that the old password is void. The start does not wait for the result. */
@@ -106,7 +118,7 @@ public final class RootAccount {
         AuthenticateRequest login;
         try {
             login = AuthenticateRequest.newBuilder().setName(ROOT).setPassword(password()).build();
-        } catch (StartRefusedException unusable) {
+        } catch (IOException unusable) {
             LOG.warn("cannot compare root's password with --{} reason=\"{}\"", FLAG, unusable.getMessage());
             return;
         }
@@ -120,15 +132,15 @@ public final class RootAccount {
         }));
     }
 
-    private String password() throws StartRefusedException {
+    private String password() throws IOException {
         String password;
         try {
             password = SmallTextFile.read(Path.of(file)).replaceFirst("\\r?\\n\\z", "");
         } catch (IOException | InvalidPathException unreadable) {
-            throw new StartRefusedException("--" + FLAG + ": " + unreadable.getMessage());
+            throw new IOException("--" + FLAG + ": " + unreadable.getMessage(), unreadable);
         }
         if (password.isEmpty() || password.contains("\n") || password.getBytes(StandardCharsets.UTF_8).length > MAX_PASSWORD_BYTES) {
-            throw new StartRefusedException("--" + FLAG + ": " + file + " must have one line with a password of 1 to " + MAX_PASSWORD_BYTES + " bytes");
+            throw new IOException("--" + FLAG + ": " + file + " must have one line with a password of 1 to " + MAX_PASSWORD_BYTES + " bytes");
         }
         return password;
     }

@@ -1,0 +1,65 @@
+package io.tenon.blackbox.update;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.tenon.blackbox.GatewayClient;
+import io.tenon.blackbox.TenonServer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A member whose flag asks for a bundle that holds the start never serves without that bundle. */
+class HeldStartIT {
+    private static final String BUNDLE = "root-account";
+
+    @TempDir
+    private Path folder;
+
+    private String passwordFlag(String password) throws IOException {
+        return "--tenon-root-password-file=" + Files.writeString(folder.resolve("password"), password);
+    }
+
+    private void assertStartEnds(ImageCopy image, String password, String reason) throws IOException {
+        String log = TenonServer.logOfFailedStartFrom(image.home(), folder.resolve("data"), passwordFlag(password));
+        assertTrue(log.contains(reason), log);
+        assertFalse(log.contains("the node has booted"), log);
+    }
+
+    @Test
+    void flagAddsTheBundleToAProfileWithoutIt() throws Exception {
+        try (TenonServer server = TenonServer.start(folder.resolve("data"), "--profile=minimal", "--tenon-bundles=api-json", passwordFlag("sesame"));
+             GatewayClient stranger = new GatewayClient(server)) {
+            String answer = stranger.send("/v3/kv/put", "{\"key\":\"YQ==\"}").body();
+            assertTrue(answer.contains("user name is empty"), answer);
+        }
+    }
+
+    @Test
+    void startEndsIfTheJarIsMissing() throws IOException {
+        ImageCopy image = ImageCopy.in(folder);
+        image.leaveOut(BUNDLE);
+        assertStartEnds(image, "sesame", "--tenon-root-password-file needs the bundle root-account");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            RootAccount.class | io.tenon.root.account.RootAccount
+            RootAccount.xml   | requires the start check of the bundle root-account, which does not run
+            """)
+    void startEndsIfTheJarLacksAPart(String part, String reason) throws IOException {
+        ImageCopy image = ImageCopy.in(folder);
+        image.leaveOut(BUNDLE);
+        Files.write(image.home().resolve("bundles/3-state/tenon-root-account-0.1.0.jar"), ImageCopy.without(ImageCopy.jar(BUNDLE), part));
+        assertStartEnds(image, "sesame", reason);
+    }
+
+    @Test
+    void startEndsIfTheCheckFails() throws IOException {
+        assertStartEnds(ImageCopy.in(folder), "two\nlines\n", "must have one line with a password");
+    }
+}
