@@ -3,6 +3,7 @@ package io.tenon.cli;
 import io.tenon.api.config.BadFlagException;
 import io.tenon.api.config.BootstrapCheck;
 import io.tenon.api.config.LogChoice;
+import io.tenon.api.config.ManagedDirectory;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.config.PeersChoice;
 import io.tenon.cli.command.BuildInfo;

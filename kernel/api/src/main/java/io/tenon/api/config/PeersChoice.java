@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
 public record PeersChoice(Source source, int size, URI own) {
     public static final String FLAG = "tenon-peers";
     /** The file in the data directory by which an operator asks for {@code --force-new-cluster} at the next start. */
-    public static final String FORCE_FILE = "force-new-cluster";
+    public static final String FORCE_FILE = ManagedDirectory.FORCE_FILE;
     /** More members than any cluster should have. */
     public static final int MAX_PEERS = 32;
     private static final String SIZE_FLAG = "tenon-cluster-size";

@@ -1,6 +1,7 @@
 package io.tenon.runtime.member.folder;
 
 import io.tenon.api.cluster.MemberIds;
+import io.tenon.api.config.ManagedDirectory;
 import io.tenon.api.disk.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -20,8 +21,6 @@ import org.slf4j.LoggerFactory;
 /** The files of a member with {@code --tenon-peers} that has no log: the id that it offers, and the data of its removed predecessor (ADR 52). */
 public final class ApplicantDisk {
     private static final Logger LOG = LoggerFactory.getLogger(ApplicantDisk.class);
-    /** The launcher gives this name to the folder {@code member} of a removed member. */
-    private static final Pattern REMOVED = Pattern.compile("member\\.removed-([0-9a-f]{1,16})");
     private static final Pattern ID = Pattern.compile("([0-9a-f]{16}) ([0-9a-f]{8})\n");
     private static final int MAX_FILE_BYTES = 64;
     /** A new member receives a snapshot of about the old size, and its log grows meanwhile. */
@@ -75,18 +74,12 @@ public final class ApplicantDisk {
 
     /** The cluster of the removed member whose data is kept here; 0 if there is none. */
     public long formerClusterId() throws IOException {
-        return removedData().map(folder -> MemberIds.parseHex(REMOVED.matcher(folder.getFileName().toString()).replaceFirst("$1"))).orElse(0L);
-    }
-
-    private Optional<Path> removedData() throws IOException {
-        try (Stream<Path> entries = Files.list(directory.root())) {
-            return entries.filter(entry -> REMOVED.matcher(entry.getFileName().toString()).matches()).sorted().findFirst();
-        }
+        return new ManagedDirectory(directory.root()).formerClusterId();
     }
 
     /** Deletes the data of the removed member if the new data may need its space. The empty folder stays, and still names the cluster. */
     public void makeSpace() throws IOException {
-        Optional<Path> folder = removedData();
+        Optional<Path> folder = new ManagedDirectory(directory.root()).removedData();
         if (folder.isEmpty()) {
             return;
         }

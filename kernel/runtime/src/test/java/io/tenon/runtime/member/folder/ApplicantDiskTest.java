@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.tenon.api.cluster.MemberIds;
+import io.tenon.api.config.ManagedDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,5 +45,14 @@ class ApplicantDiskTest {
         disk().makeSpace();
         assertEquals(0xf00000000000000aL, disk().formerClusterId());
         assertTrue(Files.exists(kept));
+    }
+
+    @Test
+    void dataThatWasSetAsideLastNamesItsCluster() throws IOException {
+        for (long cluster : new long[] {1, 0xf00000000000000aL}) {
+            ApplicantDisk disk = disk();
+            new ManagedDirectory(root).setAside(MemberIds.hex(cluster));
+            assertEquals(cluster, disk.formerClusterId());
+        }
     }
 }
