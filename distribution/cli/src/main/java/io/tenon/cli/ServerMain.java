@@ -4,8 +4,8 @@ import io.tenon.api.config.BadFlagException;
 import io.tenon.api.config.BootstrapCheck;
 import io.tenon.api.config.LogChoice;
 import io.tenon.api.config.ManagedDirectory;
+import io.tenon.api.config.ManagingBundle;
 import io.tenon.api.config.NodeConfig;
-import io.tenon.api.config.PeersChoice;
 import io.tenon.cli.command.BuildInfo;
 import io.tenon.cli.command.LateFlags;
 import io.tenon.cli.command.StartupAction;
@@ -49,7 +49,7 @@ public final class ServerMain {
     private static final String AGAIN = "tenon.deploy.again";
     /** Set when the node has stopped because its cluster or its peers have this version, and not the one that the node followed. */
     private static final String CLUSTER_VERSION = "tenon.cluster.version";
-    /** Set by the kernel when a member with {@code --tenon-peers} was removed from the cluster with this id. */
+    /** Set by the kernel when a member with managed membership was removed from the cluster with this id. */
     private static final String REMOVED_FROM = "tenon.removed.from";
     /** Time limit for the stop after a signal, once clients are answered. The process then exits at once, without losing data. */
     private static final Duration SIGNAL_STOP_MAX = Duration.ofMillis(1_800);
@@ -154,7 +154,7 @@ public final class ServerMain {
         try {
             LoggingSetup.apply(LogChoice.of(config.flags()));
             start.notices().forEach(ServerMain::log);
-            if (PeersChoice.of(config.flags()).isPresent()) {
+            if (ManagingBundle.of(config.flags()).isPresent()) {
                 config = new ManagedDirectory(config.dataDirectory()).withRequests(config);
             } else if (!directory.hasLog(config.walDirectory().orElse(directory.walFolder()))) {
                 config = withMembers(config);

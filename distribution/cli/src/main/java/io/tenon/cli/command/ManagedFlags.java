@@ -2,7 +2,7 @@ package io.tenon.cli.command;
 
 import io.tenon.api.config.BadFlagException;
 import io.tenon.api.config.Flags;
-import io.tenon.api.config.PeersChoice;
+import io.tenon.api.config.ManagingBundle;
 import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -13,7 +13,7 @@ import java.security.Security;
 import java.util.List;
 import java.util.Map;
 
-/** Prepares the flags of a member with {@code --tenon-peers}, whose command line all members share (ADR 52). */
+/** Prepares the flags of a member with a {@link ManagingBundle}, whose command line all members share (ADR 52). */
 final class ManagedFlags {
     private static final String HOST_NAME = "{hostname}";
     private static final String ADDRESS = "{address}";
@@ -31,23 +31,24 @@ final class ManagedFlags {
     }
 
     /**
-     * Replaces the placeholders. Does nothing without {@code --tenon-peers}.
+     * Replaces the placeholders. Does nothing without such a bundle.
      *
      * @throws BadFlagException another flag contradicts it, or the host has no name or address
      */
     static void complete(Map<String, String> flags) {
-        if (flags.getOrDefault(PeersChoice.FLAG, "").isBlank()) {
-            return;
-        }
+        ManagingBundle.of(flags).ifPresent(bundle -> complete(flags, bundle));
+    }
+
+    private static void complete(Map<String, String> flags, ManagingBundle bundle) {
         DISCOVERY.stream().filter(flag -> !flags.getOrDefault(flag, "").isEmpty()).findFirst().ifPresent(flag -> {
-            throw BadFlagException.refused("--" + PeersChoice.FLAG + " and --" + flag + " are two ways to find the members; choose one");
+            throw bundle.conflictWith(flag);
         });
         if (Flags.isOn(flags, "force-new-cluster")) {
-            throw BadFlagException.refused("--force-new-cluster with --" + PeersChoice.FLAG + " would split the cluster at every start; instead, create the "
+            throw BadFlagException.refused("--force-new-cluster with --" + bundle.flag() + " would split the cluster at every start; instead, create the "
                     + "empty file force-new-cluster in the data directory of one member, and restart that member");
         }
         if (!flags.containsKey("initial-advertise-peer-urls")) {
-            throw BadFlagException.refused("--" + PeersChoice.FLAG + " needs --initial-advertise-peer-urls, such as http://" + HOST_NAME + ":2380");
+            throw BadFlagException.refused("--" + bundle.flag() + " needs --initial-advertise-peer-urls, such as http://" + HOST_NAME + ":2380");
         }
         shortenNameCache();
         if (flags.putIfAbsent("name", HOST_NAME) == null) {

@@ -56,6 +56,8 @@ public record BundleFlags(String bundle, List<Declared> flags, Map<Setting, Stri
         NEEDS,
         /** {@code true} if a node whose flags start the bundle serves no client before the bundle's {@link io.tenon.spi.node.StartCheck} has passed. */
         HOLDS_START,
+        /** A text flag of the bundle that makes it the {@link ManagingBundle} if it is not empty. */
+        MANAGES_MEMBERS_WITH,
         /** A flag that turns on the {@link io.tenon.api.backup.ChangeFeed}, which has to record before the bundle starts. */
         CHANGE_FEED_WITH,
         /** A flag with the memory limit of that feed. */

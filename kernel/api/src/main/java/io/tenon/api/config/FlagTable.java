@@ -274,8 +274,6 @@ public final class FlagTable {
         served(Group.TENON, "tenon-storage-engine", TEXT, "mvstore", "storage engine of a new data directory; an existing one keeps its engine");
         served(Group.TENON, "profile", TEXT, "full", "which bundles to run: a section of conf/profiles.conf");
         served(Group.TENON, "tenon-bundles", COMMA_LIST, "", "comma-separated bundles of the installation that run in addition to the profile");
-        served(Group.TENON, "tenon-peers", TEXT, "", "members manage their membership: their peer URLs or hosts, or file:PATH, dns:NAME or srv:NAME");
-        served(Group.TENON, "tenon-cluster-size", UINT, "0", "how many peers --tenon-peers has when it is complete (required for dns: and srv:)");
         served(Group.TENON, "tenon-require-auth", BOOL, "false", "end the start if authentication is off; ETCD_ROOT_PASSWORD turns this on");
         served(Group.TENON, "tenon-cache-bytes", INT, "0", "page cache of the storage engine in bytes (0: the engine's default)");
         served(Group.TENON, "tenon-storage-check-interval", DURATION, "1h", "pause between two checks of all stored values for damage (0s: no regular checks)");

@@ -68,7 +68,6 @@ public final class Flags {
         // After the others: etcd compares these URLs only when it opens the ports.
         ClientPortChoice.of(all);
         TracingChoice.of(all);
-        PeersChoice.of(all);
         String walDirectory = values.text("wal-dir");
         return new NodeConfig(name, path("data-dir", dataDirectory), walDirectory.isEmpty() ? Optional.empty() : Optional.of(path("wal-dir", walDirectory)),
                 urls, bootstrap(values, cluster), timing, limits(values), storage(values), compaction, leases,

@@ -15,7 +15,8 @@ import java.util.regex.Pattern;
 
 /**
  * {@code --tenon-peers} and {@code --tenon-cluster-size}: where the members of a cluster with managed membership should run (ADR 52). Peer URLs are compared
- * in the form of {@link #normalize}.
+ * in the form of {@link #normalize}. The bundle {@code membership} declares these flags. The kernel does not read them; this type is here
+ * because released jars of that bundle use it.
  *
  * @param size number of peers in a complete list; 0 if every list that can be read is complete
  * @param own  this member's first advertised peer URL, which gives the scheme and the port to entries that have none
@@ -61,8 +62,8 @@ public record PeersChoice(Source source, int size, URI own) {
      */
     public static Optional<PeersChoice> of(Map<String, String> flags) {
         FlagValues values = FlagValues.checked(flags);
-        String text = values.text(FLAG).strip();
-        long size = values.number(SIZE_FLAG);
+        String text = flags.getOrDefault(FLAG, "").strip();
+        long size = flags.containsKey(SIZE_FLAG) ? values.number(SIZE_FLAG) : 0;
         if (text.isEmpty()) {
             if (size != 0) {
                 throw BadFlagException.refused("--" + SIZE_FLAG + " needs --" + FLAG);

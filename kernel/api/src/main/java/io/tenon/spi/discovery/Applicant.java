@@ -7,7 +7,7 @@ import java.util.List;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * A process with {@code --tenon-peers} that has no log and waits for its place in a cluster (ADR 52). The kernel registers this service for as long as it
+ * A process with managed membership that has no log and waits for its place in a cluster (ADR 52). The kernel registers this service for as long as it
  * waits. Meanwhile the transport serves the peer port with the endpoints that have the property {@link #ENDPOINT}. Thread-safe.
  */
 @ProviderType

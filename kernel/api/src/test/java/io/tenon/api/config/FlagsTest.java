@@ -52,8 +52,6 @@ class FlagsTest {
         otherPlaces(places);
         clientPortPlaces(places);
         newPlaces(places);
-        // Other sizes need --tenon-peers; PeersChoiceTest has them.
-        places.put("tenon-cluster-size", new Place("0", config -> config.number("tenon-cluster-size"), 0L));
         for (String name : List.copyOf(places.keySet())) {
             // Flags that lost their prefix in 3.6 have two names for one place.
             String bare = name.replaceFirst("^experimental-", "");

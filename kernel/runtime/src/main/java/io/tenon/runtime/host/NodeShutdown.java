@@ -2,8 +2,8 @@ package io.tenon.runtime.host;
 
 import io.tenon.api.NodeControl;
 import io.tenon.api.cluster.MemberIds;
+import io.tenon.api.config.ManagingBundle;
 import io.tenon.api.config.NodeConfig;
-import io.tenon.api.config.PeersChoice;
 import io.tenon.runtime.member.bootstrap.MembershipAdvice;
 import io.tenon.runtime.member.bootstrap.StartRefusedException;
 import io.tenon.spi.state.NewerClusterException;
@@ -34,7 +34,7 @@ final class NodeShutdown implements NodeControl {
         this.bundles = bundles;
         advice = new MembershipAdvice(config);
         // A log in another directory cannot be moved aside in one step with the store.
-        appliesAgain = PeersChoice.of(config.flags()).isPresent() && config.walDirectory().isEmpty();
+        appliesAgain = ManagingBundle.of(config.flags()).isPresent() && config.walDirectory().isEmpty();
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.tenon.runtime.member.bootstrap;
 
 import io.tenon.api.cluster.ClusterMember;
 import io.tenon.api.cluster.NodeIdentity;
+import io.tenon.api.config.ManagingBundle;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.consensus.Consensus;
 import io.tenon.api.status.Lack;
@@ -20,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The first start of a member with {@code --tenon-peers}: offers the {@link Applicant} to the bundle that manages membership, and begins the log as that
- * bundle decides (ADR 52). Used by the lifecycle thread.
+ * The first start of a member with a {@link ManagingBundle}: offers the {@link Applicant} to that bundle, and begins the log as it decides (ADR 52). Used
+ * by the lifecycle thread.
  */
 final class ManagedStart implements StartKind {
     private static final Logger LOG = LoggerFactory.getLogger(ManagedStart.class);
@@ -31,12 +32,13 @@ final class ManagedStart implements StartKind {
     private final Host host;
     private Optional<Runnable> withdrawal = Optional.empty();
     private Optional<Place> place = Optional.empty();
-    private volatile String reason = "the bundle membership has not decided yet";
+    private volatile String reason;
 
     private record Place(LogBeginning beginning, List<ClusterMember> members) {
     }
 
-    ManagedStart(NodeConfig config, Host host) {
+    ManagedStart(NodeConfig config, ManagingBundle bundle, Host host) {
+        reason = "the bundle " + bundle.name() + " has not decided yet";
         this.host = host;
         configured = new ConfiguredStart(() -> config, host);
         disk = new ApplicantDisk(DataDirectory.of(config));

@@ -1,7 +1,7 @@
 package io.tenon.runtime.member.bootstrap;
 
+import io.tenon.api.config.ManagingBundle;
 import io.tenon.api.config.NodeConfig;
-import io.tenon.api.config.PeersChoice;
 import io.tenon.api.status.Lack;
 import io.tenon.runtime.member.LifecycleExecutor;
 import io.tenon.runtime.member.Node;
@@ -33,8 +33,9 @@ public sealed interface StartKind extends Bootstrap, AutoCloseable permits Confi
 
     /** The kind that the flags ask for. */
     static StartKind of(NodeConfig config, Host host) {
-        if (PeersChoice.of(config.flags()).isPresent()) {
-            return new ManagedStart(config, host);
+        Optional<ManagingBundle> managing = ManagingBundle.of(config.flags());
+        if (managing.isPresent()) {
+            return new ManagedStart(config, managing.get(), host);
         }
         DiscoveryTask discovery = new DiscoveryTask(config, work -> host.thread().execute(work::run), host.again()::run);
         return discovery.isAskedFor() ? new DiscoveredStart(discovery, host) : new ConfiguredStart(() -> config, host);

@@ -18,7 +18,7 @@ import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The files of a member with {@code --tenon-peers} that has no log: the id that it offers, and the data of its removed predecessor (ADR 52). */
+/** The files of a member with managed membership that has no log: the id that it offers, and the data of its removed predecessor (ADR 52). */
 public final class ApplicantDisk {
     private static final Logger LOG = LoggerFactory.getLogger(ApplicantDisk.class);
     private static final Pattern ID = Pattern.compile("([0-9a-f]{16}) ([0-9a-f]{8})\n");

@@ -1,7 +1,7 @@
 package io.tenon.runtime.member.folder;
 
+import io.tenon.api.config.ManagingBundle;
 import io.tenon.api.config.NodeConfig;
-import io.tenon.api.config.PeersChoice;
 import io.tenon.api.consensus.HardState;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.api.consensus.Snapshot;
@@ -113,8 +113,8 @@ public final class EngineOpener {
     }
 
     private StartRefusedException stillDamaged(EngineCorruptException damage) {
-        String managed = PeersChoice.of(config.flags()).isEmpty() ? "" : ". With --tenon-peers and other members that serve, it is enough to start this "
-                + "member with an empty data directory" + (config.walDirectory().isPresent() ? " and an empty --wal-dir" : "");
+        String managed = ManagingBundle.of(config.flags()).map(bundle -> ". With --" + bundle.flag() + " and other members that serve, it is enough to "
+                + "start this member with an empty data directory" + (config.walDirectory().isPresent() ? " and an empty --wal-dir" : "")).orElse("");
         return new StartRefusedException("the member has reported damage before, and its store is still damaged: " + damage.getMessage() + managed);
     }
 

@@ -1,9 +1,14 @@
-package io.tenon.api.config;
+package io.tenon.membership;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.tenon.api.config.BadFlagException;
+import io.tenon.api.config.DeclaredFlags;
+import io.tenon.api.config.Flags;
+import io.tenon.api.config.NodeConfig;
+import io.tenon.api.config.PeersChoice;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -16,8 +21,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PeersChoiceTest {
 
     private static PeersChoice.Source source(String peers, String size) {
-        return PeersChoice.of(Flags.parse(Map.of("tenon-peers", peers, "tenon-cluster-size", size, "initial-advertise-peer-urls", "https://a:7")).flags())
-                .orElseThrow().source();
+        NodeConfig config = Flags.parse(Map.of("tenon-peers", peers, "tenon-cluster-size", size, "initial-advertise-peer-urls", "https://a:7"));
+        return PeersChoice.of(config.flags()).orElseThrow().source();
     }
 
     @ParameterizedTest
@@ -52,7 +57,9 @@ class PeersChoiceTest {
             ''             | 3  | needs --tenon-peers
             """)
     void unusableFlagsAreRefused(String peers, String size, String reason) {
-        String message = assertThrows(BadFlagException.class, () -> source(peers, size)).getMessage();
+        NodeConfig config = Flags.parse(Map.of("tenon-peers", peers, "tenon-cluster-size", size));
+        String message = assertThrows(BadFlagException.class, () -> DeclaredFlags.bundles().forEach(declared -> declared.check(config, Class::forName)))
+                .getMessage();
         assertTrue(message.contains(reason), message);
     }
 }

@@ -1,0 +1,14 @@
+package io.tenon.membership;
+
+import io.tenon.api.config.NodeConfig;
+import io.tenon.api.config.PeersChoice;
+import io.tenon.spi.node.FlagCheck;
+
+/** Refuses a list of peers that cannot be read, or that contradicts {@code --tenon-cluster-size}. */
+public final class PeersFlagCheck implements FlagCheck {
+
+    @Override
+    public void check(NodeConfig config) {
+        PeersChoice.of(config.flags());
+    }
+}
