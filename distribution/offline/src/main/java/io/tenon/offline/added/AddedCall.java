@@ -15,10 +15,10 @@ final class AddedCall implements CommandCall, AutoCloseable {
     private final Map<CommandArgument, Optional<String>> values;
     private final List<String> words;
     private final AddedCommands.Streams streams;
-    private final Supplier<JarServices> bundles;
+    private final Supplier<BundleJars> bundles;
     private Optional<ProgressLine> line = Optional.empty();
 
-    AddedCall(Map<CommandArgument, Optional<String>> values, List<String> words, AddedCommands.Streams streams, Supplier<JarServices> bundles) {
+    AddedCall(Map<CommandArgument, Optional<String>> values, List<String> words, AddedCommands.Streams streams, Supplier<BundleJars> bundles) {
         this.values = Map.copyOf(values);
         this.words = List.copyOf(words);
         this.streams = streams;

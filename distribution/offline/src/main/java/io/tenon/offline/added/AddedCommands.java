@@ -1,10 +1,13 @@
 package io.tenon.offline.added;
 
+import io.tenon.cli.image.InstalledFlags;
+import io.tenon.cli.image.InstalledJars;
 import io.tenon.offline.command.CommandGroup;
 import io.tenon.spi.command.OfflineCommand;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -34,7 +37,7 @@ public final class AddedCommands {
     private final Map<List<String>, Path> owners = new HashMap<>();
     private final List<AddedCommand> tools;
     private final List<AddedCommand> runnable;
-    private Optional<JarServices> bundles = Optional.empty();
+    private Optional<BundleJars> bundles = Optional.empty();
 
     /** The standard streams. */
     public record Streams(InputStream in, PrintWriter out, PrintWriter err) {
@@ -44,7 +47,7 @@ public final class AddedCommands {
     public AddedCommands(Path home, Streams streams) {
         this.home = home;
         this.streams = streams;
-        tools = commandsOf(new JarServices(toolJars(), _ -> AddedCommands.class.getClassLoader(), this::warn));
+        tools = commandsOf(new JarServices(toolJars(), _ -> AddedCommands.class.getClassLoader(), this::warn).load(OfflineCommand.class));
         runnable = new ArrayList<>(tools);
     }
 
@@ -61,16 +64,29 @@ public final class AddedCommands {
         }
     }
 
-    private JarServices bundles() {
+    private BundleJars bundles() {
         if (bundles.isEmpty()) {
-            bundles = Optional.of(new JarServices(List.of(), _ -> AddedCommands.class.getClassLoader(), this::warn));
+            try {
+                bundles = Optional.of(new BundleJars(InstalledJars.of(home), this::warn));
+            } catch (IOException unreadable) {
+                throw new UncheckedIOException(unreadable);
+            }
         }
         return bundles.get();
     }
 
-    private List<AddedCommand> commandsOf(JarServices services) {
+    /** The code of a bundle finds its flags in {@code FlagTable}, as in a node. */
+    private void declareFlags() {
+        try {
+            InstalledFlags.declare(home);
+        } catch (IOException unusable) {
+            warn("the flags of bundles are unknown: " + unusable.getMessage());
+        }
+    }
+
+    private List<AddedCommand> commandsOf(List<JarServices.Provided<OfflineCommand>> found) {
         List<AddedCommand> commands = new ArrayList<>();
-        for (JarServices.Provided<OfflineCommand> provided : services.load(OfflineCommand.class)) {
+        for (JarServices.Provided<OfflineCommand> provided : found) {
             try {
                 commands.add(new AddedCommand(provided.jar(), provided.instance()));
             } catch (RuntimeException | LinkageError broken) {
@@ -102,7 +118,8 @@ public final class AddedCommands {
 
     /** Adds the commands of the bundles to a parser. Of two commands with one name, the earlier one stays. */
     public void addBundles(CommandLine root) {
-        for (AddedCommand command : commandsOf(bundles())) {
+        declareFlags();
+        for (AddedCommand command : commandsOf(bundles().load(OfflineCommand.class))) {
             if (add(root, command)) {
                 runnable.add(command);
             }
