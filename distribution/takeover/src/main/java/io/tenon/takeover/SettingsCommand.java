@@ -2,6 +2,7 @@ package io.tenon.takeover;
 
 import io.tenon.cli.command.CommandLine.UsageException;
 import io.tenon.cli.file.ConfigFileException;
+import io.tenon.cli.image.InstalledFlags;
 import io.tenon.spi.command.CommandCall;
 import io.tenon.spi.command.OfflineCommand;
 import io.tenon.takeover.EtcdServiceSettings.TakeOver;
@@ -11,8 +12,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The step of {@code take-over-etcd} that reads settings. It reads its own arguments, so that {@code tenon util} starts it without looking at the folder
- * {@code deploy}: the script runs it as root.
+ * The step of {@code take-over-etcd} that reads settings. It reads its own arguments, so that {@code tenon util} starts it without running code of the
+ * folder {@code deploy}: the script runs it as root. It reads only the flags that bundles declare.
  */
 public final class SettingsCommand implements OfflineCommand {
     private static final int BAD_ARGUMENTS = 128;
@@ -51,6 +52,7 @@ public final class SettingsCommand implements OfflineCommand {
             return BAD_ARGUMENTS;
         }
         try {
+            InstalledFlags.declare(Path.of(System.getProperty("tenon.home", ".")));
             Path file = Path.of(words.getFirst());
             var settings = new EtcdServiceSettings(Files.exists(file) ? Files.readString(file) : "", words.get(1));
             if (words.size() == 2) {
