@@ -1,5 +1,6 @@
 package io.tenon.offline.command;
 
+import io.tenon.api.text.Sizes;
 import java.io.PrintStream;
 import java.util.concurrent.TimeUnit;
 
@@ -64,7 +65,7 @@ public final class ProgressLine {
 
     private String text() {
         return totalBytes == 0 ? work + " ..."
-                : work + ": " + Math.min(PERCENT, (long) ((double) doneBytes / totalBytes * PERCENT)) + " % of " + OutputFormat.SizeFormat.text(totalBytes);
+                : work + ": " + Math.min(PERCENT, (long) ((double) doneBytes / totalBytes * PERCENT)) + " % of " + Sizes.format(totalBytes);
     }
 
     /** Clears the line for the next output. */

@@ -1,6 +1,6 @@
 package io.tenon.offline.convert;
 
-import io.tenon.offline.command.OutputFormat;
+import io.tenon.api.text.Sizes;
 import io.tenon.offline.command.ProgressLine;
 import io.tenon.offline.store.MemberFolder;
 import io.tenon.offline.store.MemberStore;
@@ -31,8 +31,8 @@ public final class DefragCommand implements Callable<Integer> {
             store.session().flush();
             progress.end();
             command.commandLine().getOut()
-                    .println("Finished defragmenting directory " + folder.root() + ": " + OutputFormat.SizeFormat.text(before.allocatedBytes()) + " before, "
-                    + OutputFormat.SizeFormat.text(store.session().size().allocatedBytes()) + " now");
+                    .println("Finished defragmenting directory " + folder.root() + ": " + Sizes.format(before.allocatedBytes()) + " before, "
+                    + Sizes.format(store.session().size().allocatedBytes()) + " now");
         } finally {
             progress.end();
         }

@@ -1,7 +1,6 @@
 package io.tenon.offline.snapshot;
 
 import io.tenon.offline.command.ProgressLine;
-import io.tenon.offline.recovery.RecoveryCommands;
 import io.tenon.offline.store.MemberFolder;
 import io.tenon.offline.store.MemberStore;
 import io.tenon.spi.command.CommandException;
@@ -19,8 +18,7 @@ import picocli.CommandLine.Spec;
 @Command(name = "backup", sortOptions = false, synopsisSubcommandLabel = "[COMMAND]", description = {
     "Lists, verifies or restores a continuous backup, with one of the commands below.",
     "Without a command, copies the data directory of a stopped member to a new one, whose member is the first of another cluster. Keys of the v2 API are "
-        + "not copied. For a running member use \"snapshot save\"."},
-        subcommands = {RecoveryCommands.ListTimelines.class, RecoveryCommands.RestorePoint.class, RecoveryCommands.VerifyTimeline.class})
+        + "not copied. For a running member use \"snapshot save\"."})
 public final class BackupCommand implements Callable<Integer> {
     @Spec
     private CommandSpec command;
@@ -45,7 +43,8 @@ public final class BackupCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         if (root.isEmpty() || backup.isEmpty()) {
-            throw new ParameterException(command.commandLine(), "backup needs --data-dir and --backup-dir, or one of the commands list, restore and verify");
+            throw new ParameterException(command.commandLine(), "backup needs --data-dir and --backup-dir, or one of the commands list, restore and verify"
+                    + (command.subcommands().isEmpty() ? ", which are missing: the bundle backup is not installed, or an older one is in deploy/" : ""));
         }
         MemberFolder folder = new MemberFolder(root.get(), wal);
         if (!withV3) {

@@ -1,9 +1,9 @@
 package io.tenon.offline.snapshot;
 
+import io.tenon.api.text.Sizes;
 import io.tenon.bolt.BoltException;
 import io.tenon.bolt.BoltFile;
 import io.tenon.bolt.BoltVisitor;
-import io.tenon.offline.command.OutputFormat;
 import io.tenon.offline.command.OutputFormat.Figure;
 import io.tenon.offline.command.ProgressLine;
 import io.tenon.spi.storage.Bucket;
@@ -42,7 +42,7 @@ record SnapshotStatus(int hash, long revision, long totalKeys, long sizeBytes) {
     List<Figure> figures() {
         return List.of(Figure.ofHash("Hash", hash), Figure.of("revision", "Revision", "REVISION", revision),
                 Figure.of("totalKey", "Keys", "TOTAL KEYS", totalKeys),
-                new Figure("totalSize", "Size", "TOTAL SIZE", sizeBytes, OutputFormat.SizeFormat.text(sizeBytes)));
+                new Figure("totalSize", "Size", "TOTAL SIZE", sizeBytes, Sizes.format(sizeBytes)));
     }
 
     private static final class Reader implements BoltVisitor {

@@ -27,7 +27,7 @@ class OutputFormatTest {
     @Test
     void printedSizeIsReadWithinItsRounding() {
         for (long bytes = Long.MAX_VALUE; bytes > 0; bytes /= 3) {
-            String text = OutputFormat.SizeFormat.text(bytes);
+            String text = Sizes.format(bytes);
             assertEquals((double) bytes, (double) Sizes.parse(text).orElseThrow(), bytes * 0.05, text);
         }
     }
@@ -35,6 +35,6 @@ class OutputFormatTest {
     @Test
     void sizesAreRoundedAsGoDoes() {
         assertEquals(List.of("0 B", "9 B", "10 B", "999 B", "1.0 kB", "24 kB", "83 MB", "1.2 GB"),
-                List.of(0L, 9L, 10L, 999L, 1000L, 24_500L, 82_854_982L, 1_234_567_890L).stream().map(OutputFormat.SizeFormat::text).toList());
+                List.of(0L, 9L, 10L, 999L, 1000L, 24_500L, 82_854_982L, 1_234_567_890L).stream().map(Sizes::format).toList());
     }
 }

@@ -1,5 +1,6 @@
 package io.tenon.api.text;
 
+import java.util.Locale;
 import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -14,6 +15,9 @@ public final class Sizes {
 
     private static final String PREFIXES = "kmgtpe";
     private static final Pattern SIZE = Pattern.compile("(" + Amounts.NUMBER + ") ?(?:(b|bytes?)|([" + PREFIXES + "])(b|ib|i)?)?");
+    private static final String[] UNITS = {"B", "kB", "MB", "GB", "TB", "PB", "EB"};
+    private static final int STEP = 1000;
+    private static final int WITHOUT_FRACTION = 10;
 
     private Sizes() {
     }
@@ -55,5 +59,21 @@ public final class Sizes {
         // A fraction of bytes, such as 1.5, is a size whose unit was forgotten.
         boolean fractionOfBytes = unitBytes == 1 && size.group(1).contains(".");
         return fractionOfBytes ? OptionalLong.empty() : OptionalLong.of(Amounts.multiply(size.group(1), unitBytes, Long.MAX_VALUE));
+    }
+
+    /** A size as etcd's tools print it: 25 kB, 1.2 GB. */
+    public static String format(long bytes) {
+        if (bytes < WITHOUT_FRACTION) {
+            return bytes + " B";
+        }
+        int unit = 0;
+        double power = 1;
+        while (bytes / power >= STEP && unit + 1 < UNITS.length) {
+            power *= STEP;
+            unit++;
+        }
+        double value = Math.floor(bytes / power * 10 + 0.5) / 10;
+        // A half is rounded to the even number, as in Go.
+        return value < WITHOUT_FRACTION ? String.format(Locale.ROOT, "%.1f %s", value, UNITS[unit]) : (long) Math.rint(value) + " " + UNITS[unit];
     }
 }

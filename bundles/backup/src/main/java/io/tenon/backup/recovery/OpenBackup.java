@@ -1,16 +1,18 @@
-package io.tenon.offline.recovery;
+package io.tenon.backup.recovery;
 
 import io.tenon.api.backup.BackupStatus;
 import io.tenon.api.backup.BackupUrl;
+import io.tenon.api.text.Sizes;
 import io.tenon.backup.archive.BackupKey;
 import io.tenon.backup.archive.BackupStore;
 import io.tenon.backup.archive.Catalog;
 import io.tenon.backup.archive.Recovery;
 import io.tenon.backup.archive.RecoveryPoint;
 import io.tenon.backup.archive.Timeline;
-import io.tenon.offline.command.OutputFormat;
 import io.tenon.spi.backup.BackupTarget;
 import io.tenon.spi.backup.BackupTargetProvider;
+import io.tenon.spi.command.CommandArgument;
+import io.tenon.spi.command.CommandCall;
 import io.tenon.spi.command.CommandException;
 import java.io.IOException;
 import java.net.URI;
@@ -19,39 +21,37 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.ServiceLoader;
 import java.util.stream.Collectors;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
+import java.util.stream.Stream;
 
 /** A continuous backup that a command has opened, and the choice among its timelines. Used by one thread. */
 final class OpenBackup implements AutoCloseable {
+    private static final CommandArgument URL = CommandArgument.parameter("URL", "The value of --tenon-backup-url: s3://bucket/prefix, or a directory.");
+    private static final CommandArgument TIMELINE = CommandArgument.option("--timeline", "NAME",
+            "One of those that \"backup list\" shows; needed if there are several.");
+    private static final CommandArgument KEY_FILE = CommandArgument.option("--key-file", "FILE", "The key of an encrypted backup.");
+
     private final URI url;
-    private final Options options;
+    private final Optional<String> chosen;
+    private final Optional<String> keyFile;
     private final BackupTarget target;
     private final BackupStore store;
 
-    /** The options of all commands on a continuous backup. */
-    static final class Options {
-        @Parameters(paramLabel = "URL", description = "The value of --tenon-backup-url: s3://bucket/prefix, or a directory.")
-        private String url;
-
-        @Option(names = "--timeline", paramLabel = "NAME", description = "One of those that \"backup list\" shows; needed if there are several.")
-        private Optional<String> timeline = Optional.empty();
-
-        @Option(names = "--key-file", paramLabel = "FILE", description = "The key of an encrypted backup.")
-        private Optional<Path> keyFile = Optional.empty();
+    /** The arguments of one command, and those of all commands on a continuous backup. */
+    static List<CommandArgument> argumentsWith(CommandArgument... own) {
+        return Stream.concat(Stream.of(own), Stream.of(URL, TIMELINE, KEY_FILE)).toList();
     }
 
-    OpenBackup(Options options) throws IOException {
-        this.options = options;
+    OpenBackup(CommandCall call) throws IOException {
+        chosen = call.value(TIMELINE);
+        keyFile = call.value(KEY_FILE);
         try {
-            url = BackupUrl.parse(options.url);
+            url = BackupUrl.parse(call.value(URL).orElseThrow());
         } catch (IllegalArgumentException unusable) {
             throw CommandException.badArguments(unusable.getMessage());
         }
-        Optional<BackupKey> key = options.keyFile.isPresent() ? Optional.of(BackupKey.read(options.keyFile.get())) : Optional.empty();
-        target = ServiceLoader.load(BackupTargetProvider.class).stream().map(ServiceLoader.Provider::get)
+        Optional<BackupKey> key = keyFile.isPresent() ? Optional.of(BackupKey.read(Path.of(keyFile.get()))) : Optional.empty();
+        target = call.providers(BackupTargetProvider.class).stream()
                 .filter(provider -> provider.scheme().equals(url.getScheme())).findFirst()
                 .orElseThrow(() -> new CommandException("no bundle of this installation provides targets of the scheme " + url.getScheme())).open(url);
         store = new BackupStore(() -> target, key);
@@ -59,9 +59,9 @@ final class OpenBackup implements AutoCloseable {
 
     /** The chosen timeline, or all; at least one. */
     List<Timeline> timelines() throws IOException {
-        if (options.timeline.isPresent()) {
-            Timeline named = store.open(Timeline.Name.parse(options.timeline.get().strip())
-                    .orElseThrow(() -> CommandException.badArguments(options.timeline.get() + " is no name of a timeline; \"backup list\" shows them")));
+        if (chosen.isPresent()) {
+            Timeline named = store.open(Timeline.Name.parse(chosen.get().strip())
+                    .orElseThrow(() -> CommandException.badArguments(chosen.get() + " is no name of a timeline; \"backup list\" shows them")));
             if (!store.timelines().contains(named.name()) && named.head().isEmpty()) {
                 throw new CommandException(url + " has no timeline " + named.name() + "; \"backup list\" shows those that it has");
             }
@@ -103,8 +103,8 @@ final class OpenBackup implements AutoCloseable {
     String describe(Catalog catalog) {
         List<String> lines = new ArrayList<>();
         String keyId = catalog.timeline().name().keyId();
-        lines.add(catalog.timeline().name() + ": " + OutputFormat.SizeFormat.text(catalog.sizeBytes()) + ", " + catalog.bases().size()
-                + (catalog.bases().size() == 1 ? " base" : " bases") + (keyId.isEmpty() ? "" : options.keyFile.isEmpty() ? ", encrypted"
+        lines.add(catalog.timeline().name() + ": " + Sizes.format(catalog.sizeBytes()) + ", " + catalog.bases().size()
+                + (catalog.bases().size() == 1 ? " base" : " bases") + (keyId.isEmpty() ? "" : keyFile.isEmpty() ? ", encrypted"
                 : keyId.equals(store.keyId()) ? ", encrypted with this key" : ", encrypted with ANOTHER key"));
         for (BackupStatus.Range range : catalog.ranges()) {
             lines.add("  recoverable from " + Recovery.text(range.first()) + " to " + Recovery.text(range.last()));

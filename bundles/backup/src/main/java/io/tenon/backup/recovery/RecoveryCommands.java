@@ -1,0 +1,184 @@
+package io.tenon.backup.recovery;
+
+import com.google.protobuf.ByteString;
+import io.tenon.api.maintenance.SnapshotTrailer;
+import io.tenon.api.text.Sizes;
+import io.tenon.api.text.Times;
+import io.tenon.backup.archive.BackupFile;
+import io.tenon.backup.archive.Catalog;
+import io.tenon.backup.archive.Progress;
+import io.tenon.backup.archive.RecoveredState;
+import io.tenon.backup.archive.Recovery;
+import io.tenon.backup.archive.RecoveryPoint;
+import io.tenon.backup.archive.Timeline;
+import io.tenon.backup.archive.Verification;
+import io.tenon.spi.command.CommandArgument;
+import io.tenon.spi.command.CommandCall;
+import io.tenon.spi.command.CommandException;
+import io.tenon.spi.command.OfflineCommand;
+import io.tenon.spi.command.OutputFile;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The commands below {@code tenon util backup} that read a continuous backup. None of them changes it. */
+public final class RecoveryCommands {
+
+    private RecoveryCommands() {
+    }
+
+    /** {@code backup list}. */
+    public static final class ListTimelines implements OfflineCommand {
+        @Override
+        public String name() {
+            return "backup list";
+        }
+
+        @Override
+        public String summary() {
+            return "Lists the timelines of a continuous backup, and what can be recovered from each.";
+        }
+
+        @Override
+        public List<CommandArgument> arguments() {
+            return OpenBackup.argumentsWith();
+        }
+
+        @Override
+        public int run(CommandCall call) throws IOException {
+            try (OpenBackup backup = new OpenBackup(call)) {
+                for (Timeline timeline : backup.timelines()) {
+                    call.out().println(backup.describe(Catalog.of(timeline)));
+                }
+            }
+            return 0;
+        }
+    }
+
+    /** {@code backup restore}. */
+    public static final class RestorePoint implements OfflineCommand {
+        private static final CommandArgument OUTPUT = new CommandArgument(List.of("-o", "--output"), "FILE", "The snapshot to write; it must not exist.", true);
+        private static final CommandArgument AT = CommandArgument.option("--at", "TIME", "The time to recover: " + Times.EXAMPLES
+                + ". Without an offset it is local time (default: the newest state).");
+        private static final CommandArgument REVISION = CommandArgument.option("--revision", "N", "The revision to recover, in the place of --at.");
+
+        @Override
+        public String name() {
+            return "backup restore";
+        }
+
+        @Override
+        public String summary() {
+            return "Recovers a state from a continuous backup, as a snapshot that Tenon and etcd can restore.";
+        }
+
+        @Override
+        public List<CommandArgument> arguments() {
+            return OpenBackup.argumentsWith(OUTPUT, AT, REVISION);
+        }
+
+        private static RecoveryPoint revision(String number) throws CommandException {
+            try {
+                return new RecoveryPoint.Revision(Long.parseLong(number));
+            } catch (NumberFormatException malformed) {
+                throw new CommandException("invalid argument \"" + number + "\" for \"--revision\" flag: it must be an integer");
+            }
+        }
+
+        private static RecoveryPoint point(Optional<String> time, Optional<String> revision) throws CommandException {
+            if (time.isPresent() && revision.isPresent()) {
+                throw CommandException.badArguments("give --at or --revision, not both");
+            }
+            if (time.isEmpty()) {
+                return revision.isPresent() ? revision(revision.get()) : new RecoveryPoint.Newest();
+            }
+            ZonedDateTime now = ZonedDateTime.now(ZoneId.systemDefault());
+            Instant at = Times.parse(time.get(), now)
+                    .orElseThrow(() -> CommandException.badArguments("--at does not know the time " + time.get() + "; a time is " + Times.EXAMPLES));
+            // A wrong time zone would otherwise recover the accident, too.
+            if (at.isAfter(now.toInstant())) {
+                throw CommandException.badArguments("--at " + Recovery.text(at) + " is in the future; it is now " + Recovery.text(now.toInstant()));
+            }
+            return new RecoveryPoint.Time(at);
+        }
+
+        @Override
+        public int run(CommandCall call) throws IOException {
+            RecoveryPoint point = point(call.value(AT), call.value(REVISION));
+            Path output = Path.of(call.value(OUTPUT).orElseThrow());
+            try (OpenBackup backup = new OpenBackup(call); OutputFile snapshot = OutputFile.at(output)) {
+                Timeline timeline = backup.timelineOf(point);
+                Recovery recovery = new Recovery(timeline, output.toAbsolutePath().getParent(), new Progress(call::progress));
+                try (RecoveredState state = recovery.stateAt(point, ByteString.EMPTY)) {
+                    SnapshotTrailer.write(state::writeDatabase, snapshot.stream());
+                    snapshot.finish();
+                    call.progress("");
+                    Stream.concat(state.warnings().stream(), state.tablesWarning().stream())
+                            .forEach(warning -> call.err().println("Warning: " + warning));
+                    if (point instanceof RecoveryPoint.Time && state.isNewest()) {
+                        call.err().println("Warning: the backup ends before that time; either nothing was written since, or it was not "
+                                + "uploaded");
+                    }
+                    call.out().printf(Locale.ROOT, "Recovered %s of timeline %s: %,d keys, %s%nSnapshot saved at %s%n",
+                            Recovery.text(state.point()), timeline.name(), state.keyCount(), Sizes.format(Files.size(output)), output);
+                }
+            }
+            return 0;
+        }
+    }
+
+    /** {@code backup verify}. */
+    public static final class VerifyTimeline implements OfflineCommand {
+        private static final String DEFAULT_TEMP = System.getProperty("java.io.tmpdir");
+        private static final CommandArgument TEMP = CommandArgument.option("--temp-dir", "DIR",
+                "For an index of 60 bytes for each key and change (default: " + DEFAULT_TEMP + ").");
+
+        @Override
+        public String name() {
+            return "backup verify";
+        }
+
+        @Override
+        public String summary() {
+            return "Checks every object of a continuous backup, recovers the last state whose hash a member has recorded, and compares the two.";
+        }
+
+        @Override
+        public List<CommandArgument> arguments() {
+            return OpenBackup.argumentsWith(TEMP);
+        }
+
+        @Override
+        public int run(CommandCall call) throws IOException {
+            Path temp = Path.of(call.value(TEMP).orElse(DEFAULT_TEMP));
+            try (OpenBackup backup = new OpenBackup(call)) {
+                Catalog catalog = Catalog.of(backup.timelineOf(new RecoveryPoint.Newest()));
+                Verification verification = new Verification(catalog, temp, new Progress(call::progress));
+                long objects = verification.checkObjects();
+                verification.checkHoles();
+                Optional<BackupFile> hash = catalog.hashes().isEmpty() ? Optional.empty() : Optional.of(catalog.hashes().getLast());
+                if (hash.isPresent()) {
+                    verification.compare(hash.get());
+                }
+                call.progress("");
+                PrintWriter out = call.out();
+                out.println(backup.describe(catalog));
+                if (!verification.faults().isEmpty() || catalog.ranges().isEmpty()) {
+                    throw new CommandException("the verification has failed:\n"
+                            + (verification.faults().isEmpty() ? "no complete base is in bases/" : String.join("\n", verification.faults())));
+                }
+                out.printf(Locale.ROOT, "All %,d objects are intact. %s%n", objects, hash.map(file -> "The state recovered at " + Recovery.text(file.point())
+                        + " has the hash that the member recorded.").orElse("No hash was compared, because no member has recorded one."));
+            }
+            return 0;
+        }
+    }
+}

@@ -1,2 +1,0 @@
-/** Lists, verifies and restores a continuous backup. */
-package io.tenon.offline.recovery;
