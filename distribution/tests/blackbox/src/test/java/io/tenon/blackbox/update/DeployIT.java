@@ -122,6 +122,14 @@ class DeployIT {
         assertTrue(reason("load-mvcc.jar").startsWith("mvcc 0.1.1 failed: its component io.tenon.mvcc."), reason("load-mvcc.jar"));
     }
 
+    private void assertTemplateCommandCountsRows() throws IOException {
+        try (Stream<Path> stores = Files.list(server.dataDirectory().resolve("member/tenon"))) {
+            Path rows = stores.filter(store -> store.toString().endsWith("-example")).findFirst().orElseThrow().resolve("rows");
+            assertEquals("members: 1",
+                    CommandResult.of(image.home().resolve("bin/tenon").toString(), "util", "example-rows", rows.toString(), "--bucket", "members").ok().strip());
+        }
+    }
+
     @Test
     void templateEngineIsDeployedAndSurvivesRestart() throws IOException {
         byte[] whole = ImageCopy.template();
@@ -145,6 +153,7 @@ class DeployIT {
         }
         restart();
         assertTrue(server.shell().run("example:engine").output().startsWith("example keeps "));
+        assertTemplateCommandCountsRows();
         server.shell().run("tenon:storage swap mvstore --wait");
         assertEquals("mvstore", storage("engine"));
         remove("example.jar", "com.example.storage");
