@@ -52,7 +52,12 @@ public final class TenonServer extends ServerProcess {
 
     /** Starts from another image and waits until the server serves. */
     public static TenonServer startFrom(Path image, Path dataDirectory, String... flags) {
-        TenonServer server = new TenonServer(image, dataDirectory, FreePorts.next(), Map.of(), flags);
+        return startFrom(image, Map.of(), dataDirectory, flags);
+    }
+
+    /** As {@link #startFrom(Path, Path, String...)}, with these variables in the environment. */
+    public static TenonServer startFrom(Path image, Map<String, String> environment, Path dataDirectory, String... flags) {
+        TenonServer server = new TenonServer(image, dataDirectory, FreePorts.next(), environment, flags);
         server.start();
         return server;
     }

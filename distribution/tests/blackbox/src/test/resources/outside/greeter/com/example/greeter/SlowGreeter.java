@@ -2,6 +2,7 @@ package com.example.greeter;
 
 import com.example.greeting.Greeter;
 import io.tenon.api.Reply;
+import io.tenon.api.config.NodeConfig;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -13,10 +14,13 @@ public final class SlowGreeter implements Greeter {
     private static final long CALL_MILLIS = 20;
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final String version;
+    private final String word;
 
-    public SlowGreeter(BundleContext bundles) {
+    public SlowGreeter(BundleContext bundles, NodeConfig config) {
         version = bundles.getBundle().getVersion().toString();
-        LoggerFactory.getLogger(SlowGreeter.class).info("greeter {} starts", version);
+        // Only the versions with the layer greeter-marks declare that flag.
+        word = config.text("greeter-word") + "!".repeat(Integer.parseInt(config.flags().getOrDefault("greeter-marks", "0")));
+        LoggerFactory.getLogger(SlowGreeter.class).info("greeter {} starts with a pin of {} characters", version, config.text("greeter-pin").length());
     }
 
     @Override
@@ -34,7 +38,7 @@ public final class SlowGreeter implements Greeter {
     }
 
     private String greeting(String name) {
-        return "greeter " + version + " says hello to " + name;
+        return "greeter " + version + " says " + word + " to " + name;
     }
 
     void deactivate() {

@@ -3,6 +3,7 @@ package com.example.visitor;
 import com.example.greeting.Greeter;
 import io.tenon.api.RefusedException;
 import io.tenon.api.ReplyFuture;
+import io.tenon.api.config.NodeConfig;
 import io.tenon.api.contract.Contracts;
 import io.tenon.api.kv.KeyValues;
 import java.util.List;
@@ -26,11 +27,11 @@ public final class Visitor {
         List<Visitor> visitors();
     }
 
-    public Visitor(BundleContext bundles, Contracts contracts) {
+    public Visitor(BundleContext bundles, Contracts contracts, NodeConfig config) {
         this.contracts = contracts;
         greeter = contracts.slot(Greeter.class);
         String name = "visitor " + bundles.getBundle().getVersion();
-        LOG.info("{} starts", name);
+        LOG.info("{} starts with a pin of {} characters", name, config.text("visitor-pin").length());
         threads = List.of(Thread.ofPlatform().start(() -> repeat("at once", () -> greeter.greet(name))),
                 Thread.ofPlatform().start(() -> repeat("later",
                         () -> ReplyFuture.<String>begin(reply -> greeter.greetLater(name, reply)).await(ANSWER_TIMEOUT_SECONDS))));
