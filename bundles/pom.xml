@@ -26,6 +26,7 @@
     <module>lib-http</module>
     <module>lib-bcrypt</module>
     <module>lib-json</module>
+    <module>lib-lz4</module>
     <module>lib-rocksdb</module>
     <module>raft</module>
     <module>raft-prevote</module>

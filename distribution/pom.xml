@@ -68,6 +68,7 @@
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-bcrypt</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-http</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-json</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-lz4</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-rocksdb</artifactId><version>${project.version}</version></dependency>
     <!-- Their folders are copied as they are: modules are built side by side, and these two have to be ready before. -->
     <dependency>
@@ -172,7 +173,7 @@
             <phase>prepare-package</phase>
             <goals><goal>unpack-dependencies</goal></goals>
             <configuration>
-              <includeArtifactIds>tenon-lib-grpc,tenon-storage-mvstore</includeArtifactIds>
+              <includeArtifactIds>tenon-lib-grpc,tenon-lib-lz4</includeArtifactIds>
               <includes>META-INF/native/*.so,net/jpountz/util/linux/*/*.so</includes>
               <outputDirectory>${project.build.directory}/native</outputDirectory>
             </configuration>

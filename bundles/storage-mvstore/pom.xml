@@ -28,8 +28,8 @@
       <artifactId>h2-mvstore</artifactId>
     </dependency>
     <dependency>
-      <groupId>at.yawk.lz4</groupId>
-      <artifactId>lz4-java</artifactId>
+      <groupId>io.tenon</groupId>
+      <artifactId>tenon-lib-lz4</artifactId>
     </dependency>
   </dependencies>
 </project>

@@ -20,7 +20,6 @@
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-testkit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-storage-memory</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-storage-bolt</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.h2database</groupId><artifactId>h2-mvstore</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.annotation.bundle</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>

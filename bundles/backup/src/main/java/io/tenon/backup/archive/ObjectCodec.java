@@ -1,5 +1,6 @@
 package io.tenon.backup.archive;
 
+import io.tenon.lz4.Lz4Blocks;
 import io.tenon.spi.backup.BackupTarget;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -9,10 +10,8 @@ import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.zip.CRC32C;
+import java.util.zip.DataFormatException;
 import javax.crypto.Cipher;
-import net.jpountz.lz4.LZ4Exception;
-import net.jpountz.lz4.LZ4Factory;
-import org.slf4j.LoggerFactory;
 
 /** Compresses, encrypts and checksums the content of an object. The name is part of what is checked, so an object is valid only in its place. One thread. */
 final class ObjectCodec {
@@ -27,7 +26,6 @@ final class ObjectCodec {
     private static final int SALT_BYTES = 32;
     private static final int TAG_BYTES = 16;
     private static final SecureRandom RANDOM = new SecureRandom();
-    private static final LZ4Factory LZ4 = loadLz4();
 
     private final Optional<BackupKey> key;
     private byte[] compressed = new byte[0];
@@ -36,28 +34,13 @@ final class ObjectCodec {
         this.key = key;
     }
 
-    /** The native code is four times as fast as the Java code. LZ4's own loader would unpack it into the temp folder. */
-    @SuppressWarnings("restricted") // Native access is checked first.
-    private static LZ4Factory loadLz4() {
-        try {
-            if (ObjectCodec.class.getModule().isNativeAccessEnabled()) {
-                System.loadLibrary("lz4-java");
-                return LZ4Factory.nativeInstance();
-            }
-        } catch (LinkageError | AssertionError | UnsupportedOperationException unavailable) {
-            LoggerFactory.getLogger(ObjectCodec.class).info("compressing in Java, since the native LZ4 library cannot be loaded error=\"{}\"",
-                    unavailable.toString());
-        }
-        return LZ4Factory.safeInstance();
-    }
-
     byte[] encode(String name, byte[] records, int length) throws IOException {
         if (length > BackupTarget.MAX_OBJECT_BYTES / 2) {
             throw new IOException("a value of about " + length + " bytes is too large for the backup");
         }
-        int maxBytes = LZ4.fastCompressor().maxCompressedLength(length);
+        int maxBytes = Lz4Blocks.maxBlockBytes(length);
         compressed = compressed.length < maxBytes ? new byte[maxBytes + maxBytes / 8] : compressed;
-        int payloadBytes = LZ4.fastCompressor().compress(records, 0, length, compressed, 0, maxBytes);
+        int payloadBytes = Lz4Blocks.compress(records, length, compressed);
         ByteBuffer object = ByteBuffer.allocate(HEADER_BYTES + (key.isPresent() ? SALT_BYTES + TAG_BYTES : 0) + payloadBytes + Integer.BYTES);
         object.put(MAGIC).put(FORMAT).put(key.isPresent() ? AES_GCM : PLAIN).putInt(length);
         if (key.isPresent()) {
@@ -109,24 +92,12 @@ final class ObjectCodec {
         }
         try {
             if (key.isEmpty()) {
-                return decompress(ByteBuffer.wrap(object, HEADER_BYTES, object.length - overheadBytes), length);
+                return Lz4Blocks.decompress(ByteBuffer.wrap(object, HEADER_BYTES, object.length - overheadBytes), length);
             }
             Cipher cipher = cipher(Cipher.DECRYPT_MODE, name, object);
-            return decompress(ByteBuffer.wrap(cipher.doFinal(object, HEADER_BYTES + SALT_BYTES, object.length - overheadBytes - SALT_BYTES)), length);
-        } catch (GeneralSecurityException | IllegalArgumentException | IndexOutOfBoundsException | LZ4Exception forged) {
+            return Lz4Blocks.decompress(ByteBuffer.wrap(cipher.doFinal(object, HEADER_BYTES + SALT_BYTES, object.length - overheadBytes - SALT_BYTES)), length);
+        } catch (GeneralSecurityException | IllegalArgumentException | IndexOutOfBoundsException | DataFormatException forged) {
             throw new BadObjectException(name, "was changed: it cannot be " + (key.isPresent() ? "decrypted" : "decompressed"));
         }
-    }
-
-    private static byte[] decompress(ByteBuffer payload, int length) {
-        // LZ4 makes at most 255 bytes of one.
-        if (length < 0 || length > 256L * payload.remaining()) {
-            throw new LZ4Exception("wrong length");
-        }
-        byte[] records = new byte[length];
-        if (LZ4.safeDecompressor().decompress(payload.array(), payload.position(), payload.remaining(), records, 0, length) != length) {
-            throw new LZ4Exception("wrong length");
-        }
-        return records;
     }
 }
