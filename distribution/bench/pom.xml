@@ -15,6 +15,10 @@
   <description>A load generator for any etcd v3 endpoint.</description>
 
   <dependencies>
+    <!-- For durations and sizes. The compiler reads the annotations of its packages. -->
+    <dependency><groupId>io.tenon</groupId><artifactId>tenon-api</artifactId></dependency>
+    <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.annotation.bundle</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.annotation.versioning</artifactId><scope>provided</scope></dependency>
     <dependency>
       <groupId>io.tenon</groupId>
       <artifactId>tenon-wire</artifactId>

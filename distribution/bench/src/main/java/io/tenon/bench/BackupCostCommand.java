@@ -32,10 +32,12 @@ final class BackupCostCommand implements Callable<Integer> {
     @Option(names = "--rate", defaultValue = "1000", description = "puts per second (default: ${DEFAULT-VALUE})")
     private int rate;
 
-    @Option(names = "--seconds", defaultValue = "30", description = "measured time of a round (default: ${DEFAULT-VALUE})")
+    @Option(names = "--seconds", converter = UnitConverter.Seconds.class, defaultValue = "30",
+            description = "measured time of a round (default: ${DEFAULT-VALUE})")
     private int seconds;
 
-    @Option(names = "--warmup", defaultValue = "30", description = "seconds of load before that (default: ${DEFAULT-VALUE})")
+    @Option(names = "--warmup", converter = UnitConverter.Seconds.class, defaultValue = "30",
+            description = "seconds of load before that (default: ${DEFAULT-VALUE})")
     private int warmupSeconds;
 
     @Option(names = "--rounds", defaultValue = "1", description = "members of each kind, in alternating order (default: ${DEFAULT-VALUE})")

@@ -27,7 +27,8 @@ final class CatchUpCommand implements Callable<Integer> {
     @Option(names = "--server", required = true, paramLabel = "NAME=COMMAND", description = "first the server to measure, then the baseline")
     private List<String> servers;
 
-    @Option(names = "--mib", defaultValue = "1024", description = "MiB of keys and values (default: ${DEFAULT-VALUE})")
+    @Option(names = "--mib", converter = UnitConverter.Mebibytes.class, defaultValue = "1024",
+            description = "MiB of keys and values (default: ${DEFAULT-VALUE})")
     private int sizeMib;
 
     @Option(names = "--rounds", defaultValue = "3", description = "members added to each cluster, one after the other, after one more in "

@@ -31,7 +31,7 @@ final class ColdCommand implements Callable<Integer> {
             + "--load \"txn-put --operations 8\" (default: ${DEFAULT-VALUE})")
     private String load;
 
-    @Option(names = "--seconds", defaultValue = "20", description = "measured time (default: ${DEFAULT-VALUE})")
+    @Option(names = "--seconds", converter = UnitConverter.Seconds.class, defaultValue = "20", description = "measured time (default: ${DEFAULT-VALUE})")
     private int seconds;
 
     @Option(names = "--clients", defaultValue = "64", description = "requests in flight, on a quarter as many connections (default: ${DEFAULT-VALUE})")

@@ -40,10 +40,12 @@ final class CompareClustersCommand implements Callable<Integer> {
     @Option(names = "--rounds", defaultValue = "3", description = "times each load is run on each cluster (default: ${DEFAULT-VALUE})")
     private int rounds;
 
-    @Option(names = "--seconds", defaultValue = "6", description = "measured time of a load (default: ${DEFAULT-VALUE})")
+    @Option(names = "--seconds", converter = UnitConverter.Seconds.class, defaultValue = "6",
+            description = "measured time of a load (default: ${DEFAULT-VALUE})")
     private int seconds;
 
-    @Option(names = "--warmup", defaultValue = "4", description = "seconds of load before the measurement (default: ${DEFAULT-VALUE})")
+    @Option(names = "--warmup", converter = UnitConverter.Seconds.class, defaultValue = "4",
+            description = "seconds of load before the measurement (default: ${DEFAULT-VALUE})")
     private int warmupSeconds;
 
     @Option(names = "--only", defaultValue = "", description = "rows whose name contains this text")

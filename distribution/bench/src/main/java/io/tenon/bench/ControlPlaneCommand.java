@@ -36,10 +36,12 @@ final class ControlPlaneCommand implements Callable<Integer> {
     @Mixin
     private ControlPlaneOptions options;
 
-    @Option(names = "--seconds", defaultValue = "60", description = "measured time of the load (default: ${DEFAULT-VALUE})")
+    @Option(names = "--seconds", converter = UnitConverter.Seconds.class, defaultValue = "60",
+            description = "measured time of the load (default: ${DEFAULT-VALUE})")
     private int seconds;
 
-    @Option(names = "--warmup", defaultValue = "5", description = "seconds of load that warm up the generator (default: ${DEFAULT-VALUE})")
+    @Option(names = "--warmup", converter = UnitConverter.Seconds.class, defaultValue = "5",
+            description = "seconds of load that warm up the generator (default: ${DEFAULT-VALUE})")
     private int warmupSeconds;
 
     @Option(names = "--rounds", defaultValue = "1", description = "clusters of each server, in alternating order (default: ${DEFAULT-VALUE})")

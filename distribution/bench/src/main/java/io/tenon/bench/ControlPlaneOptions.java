@@ -9,7 +9,8 @@ final class ControlPlaneOptions {
     @Option(names = "--pods", defaultValue = "30000", description = "pods (default: ${DEFAULT-VALUE})")
     int pods;
 
-    @Option(names = "--pod-size", defaultValue = "10240", description = "bytes of a pod. A page of the list has 10,000, and TENON_BENCH_HEAP has to be "
+    @Option(names = "--pod-size", converter = UnitConverter.Bytes.class, defaultValue = "10240",
+            description = "bytes of a pod. A page of the list has 10,000, and TENON_BENCH_HEAP has to be "
             + "larger than a page (default: ${DEFAULT-VALUE})")
     int podBytes;
 
@@ -20,7 +21,8 @@ final class ControlPlaneOptions {
             + "second (default: ${DEFAULT-VALUE})")
     double load;
 
-    @Option(names = "--compact-every", defaultValue = "15", description = "seconds between compactions; Kubernetes takes 300 (default: ${DEFAULT-VALUE})")
+    @Option(names = "--compact-every", converter = UnitConverter.Seconds.class, defaultValue = "15",
+            description = "seconds between compactions; Kubernetes takes 300 (default: ${DEFAULT-VALUE})")
     int compactionSeconds;
 
     void validate() {

@@ -18,13 +18,16 @@ final class CostsCommand implements Callable<Integer> {
     @Option(names = "--server", required = true, paramLabel = "NAME=COMMAND", description = "command that accepts etcd's flags; may be given several times")
     private List<String> servers;
 
-    @Option(names = "--idle", defaultValue = "30", description = "seconds to wait after the start, and then to measure without load (default: ${DEFAULT-VALUE})")
+    @Option(names = "--idle", converter = UnitConverter.Seconds.class, defaultValue = "30",
+            description = "seconds to wait after the start, and then to measure without load (default: ${DEFAULT-VALUE})")
     private int idleSeconds;
 
-    @Option(names = "--seconds", defaultValue = "4", description = "measured time of a load (default: ${DEFAULT-VALUE})")
+    @Option(names = "--seconds", converter = UnitConverter.Seconds.class, defaultValue = "4",
+            description = "measured time of a load (default: ${DEFAULT-VALUE})")
     private int seconds;
 
-    @Option(names = "--warmup", defaultValue = "12", description = "seconds of load before the measurement (default: ${DEFAULT-VALUE})")
+    @Option(names = "--warmup", converter = UnitConverter.Seconds.class, defaultValue = "12",
+            description = "seconds of load before the measurement (default: ${DEFAULT-VALUE})")
     private int warmupSeconds;
 
     @Override

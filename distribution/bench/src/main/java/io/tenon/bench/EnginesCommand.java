@@ -36,10 +36,12 @@ final class EnginesCommand implements Callable<Integer> {
     @Option(names = "--keys", split = ",", defaultValue = "1000000", description = "a table for each number (default: ${DEFAULT-VALUE})")
     private List<Integer> keyCounts;
 
-    @Option(names = "--seconds", defaultValue = "10", description = "measured time of a load (default: ${DEFAULT-VALUE})")
+    @Option(names = "--seconds", converter = UnitConverter.Seconds.class, defaultValue = "10",
+            description = "measured time of a load (default: ${DEFAULT-VALUE})")
     private int seconds;
 
-    @Option(names = "--warmup", defaultValue = "15", description = "seconds of load before the measurement (default: ${DEFAULT-VALUE})")
+    @Option(names = "--warmup", converter = UnitConverter.Seconds.class, defaultValue = "15",
+            description = "seconds of load before the measurement (default: ${DEFAULT-VALUE})")
     private int warmupSeconds;
 
     @Override

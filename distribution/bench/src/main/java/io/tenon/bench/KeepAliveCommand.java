@@ -23,8 +23,9 @@ final class KeepAliveCommand extends LoadCommand {
     private static final MethodDescriptor<byte[], byte[]> GRANT = RawMethods.of(MethodType.UNARY, "Lease/LeaseGrant");
     private static final MethodDescriptor<byte[], byte[]> KEEP_ALIVE = RawMethods.of(MethodType.BIDI_STREAMING, "Lease/LeaseKeepAlive");
 
-    @Option(names = "--ttl", defaultValue = "600", description = "TTL of a lease in seconds (default: ${DEFAULT-VALUE})")
-    private long ttlSeconds;
+    @Option(names = "--ttl", converter = UnitConverter.Seconds.class, defaultValue = "600",
+            description = "TTL of a lease in seconds (default: ${DEFAULT-VALUE})")
+    private int ttlSeconds;
 
     @Option(names = "--new-streams", description = "open a stream for each keep-alive and end it after the answer, as clients do that renew a lease once")
     private boolean newStreams;

@@ -57,10 +57,11 @@ final class KubernetesCommand implements Callable<Integer> {
     @Option(names = "--rate", defaultValue = "32", description = "ConfigMaps per second; each takes four requests (default: ${DEFAULT-VALUE})")
     private int rate;
 
-    @Option(names = "--seconds", defaultValue = "60", description = "measured time (default: ${DEFAULT-VALUE})")
+    @Option(names = "--seconds", converter = UnitConverter.Seconds.class, defaultValue = "60", description = "measured time (default: ${DEFAULT-VALUE})")
     private int seconds;
 
-    @Option(names = "--warmup", defaultValue = "10", description = "seconds of load before the first measurement (default: ${DEFAULT-VALUE})")
+    @Option(names = "--warmup", converter = UnitConverter.Seconds.class, defaultValue = "10",
+            description = "seconds of load before the first measurement (default: ${DEFAULT-VALUE})")
     private int warmupSeconds;
 
     @Option(names = "--rounds", defaultValue = "1", description = "clusters of each server, in alternating order (default: ${DEFAULT-VALUE})")

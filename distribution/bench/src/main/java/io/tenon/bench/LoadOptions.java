@@ -34,10 +34,10 @@ final class LoadOptions {
     @Option(names = "--clients", defaultValue = "1", description = "requests in flight, spread over the connections (default: ${DEFAULT-VALUE})")
     int clients;
 
-    @Option(names = "--key-size", defaultValue = "32", description = "bytes of a key (default: ${DEFAULT-VALUE})")
+    @Option(names = "--key-size", converter = UnitConverter.Bytes.class, defaultValue = "32", description = "bytes of a key (default: ${DEFAULT-VALUE})")
     int keySizeBytes;
 
-    @Option(names = "--value-size", defaultValue = "256", description = "bytes of a value (default: ${DEFAULT-VALUE})")
+    @Option(names = "--value-size", converter = UnitConverter.Bytes.class, defaultValue = "256", description = "bytes of a value (default: ${DEFAULT-VALUE})")
     int valueSizeBytes;
 
     @Option(names = "--key-space", defaultValue = "100000", description = "distinct keys (default: ${DEFAULT-VALUE})")
@@ -50,10 +50,11 @@ final class LoadOptions {
             + "latency then counts from the planned start (default: ${DEFAULT-VALUE})")
     int ratePerSecond;
 
-    @Option(names = "--seconds", defaultValue = "10", description = "measured time (default: ${DEFAULT-VALUE})")
+    @Option(names = "--seconds", converter = UnitConverter.Seconds.class, defaultValue = "10", description = "measured time (default: ${DEFAULT-VALUE})")
     int seconds;
 
-    @Option(names = "--warmup", defaultValue = "3", description = "seconds of load before the measurement (default: ${DEFAULT-VALUE})")
+    @Option(names = "--warmup", converter = UnitConverter.Seconds.class, defaultValue = "3",
+            description = "seconds of load before the measurement (default: ${DEFAULT-VALUE})")
     int warmupSeconds;
 
     @Option(names = "--total", defaultValue = "0", description = "end the measurement after this many requests if --seconds are not over yet; "

@@ -54,14 +54,17 @@ final class OrdinaryCommand implements Callable<Integer> {
     @Option(names = "--tls", description = "clients connect with TLS and certificates of their own, as kube-apiserver does")
     private boolean tls;
 
-    @Option(names = "--windows", split = ",", defaultValue = "30,30", description = "lengths of the measured windows in seconds, one after the other "
+    @Option(names = "--windows", converter = UnitConverter.Seconds.class, split = ",", defaultValue = "30,30",
+            description = "lengths of the measured windows in seconds, one after the other "
             + "(default: ${DEFAULT-VALUE})")
     private List<Integer> windows;
 
-    @Option(names = "--rest", defaultValue = "0", description = "seconds between a cluster's first answers and the load (default: ${DEFAULT-VALUE})")
+    @Option(names = "--rest", converter = UnitConverter.Seconds.class, defaultValue = "0",
+            description = "seconds between a cluster's first answers and the load (default: ${DEFAULT-VALUE})")
     private int restSeconds;
 
-    @Option(names = "--warmup", defaultValue = "10", description = "seconds of load before the first measurement (default: ${DEFAULT-VALUE})")
+    @Option(names = "--warmup", converter = UnitConverter.Seconds.class, defaultValue = "10",
+            description = "seconds of load before the first measurement (default: ${DEFAULT-VALUE})")
     private int warmupSeconds;
 
     @Option(names = "--rounds", defaultValue = "1", description = "starts of each server; the medians are printed (default: ${DEFAULT-VALUE})")

@@ -57,7 +57,8 @@ final class RecoveryCommand implements Callable<Integer> {
     @Option(names = "--changes", defaultValue = "1000000", description = "puts after the base, twenty in a transaction (default: ${DEFAULT-VALUE})")
     private int changes;
 
-    @Option(names = "--change-bytes", defaultValue = "10000", description = "size of their values: with 10000 they replace the pods, and otherwise they are "
+    @Option(names = "--change-bytes", converter = UnitConverter.Bytes.class, defaultValue = "10000",
+            description = "size of their values: with 10000 they replace the pods, and otherwise they are "
             + "node leases (default: ${DEFAULT-VALUE})")
     private int changeBytes;
 

@@ -63,17 +63,19 @@ final class RollingCommand implements Callable<Integer> {
                     + "discovery,listener,api-grpc,api-json,metrics,history,console")
     private List<String> bundles;
 
-    @Option(names = "--sync-delay", paramLabel = "MS", defaultValue = "0",
+    @Option(names = "--sync-delay", converter = UnitConverter.Millis.class, paramLabel = "MS", defaultValue = "0",
             description = "add this many milliseconds to each fsync and fdatasync of the members; needs strace (default: ${DEFAULT-VALUE})")
     private int syncDelayMillis;
 
     @Mixin
     private RequestRate rate;
 
-    @Option(names = "--warmup", paramLabel = "SECONDS", defaultValue = "15", description = "load before the first procedure (default: ${DEFAULT-VALUE})")
+    @Option(names = "--warmup", converter = UnitConverter.Seconds.class, paramLabel = "SECONDS", defaultValue = "15",
+            description = "load before the first procedure (default: ${DEFAULT-VALUE})")
     private int warmupSeconds;
 
-    @Option(names = "--pause", paramLabel = "MS", defaultValue = "1000", description = "load after each round, which counts for it (default: ${DEFAULT-VALUE})")
+    @Option(names = "--pause", converter = UnitConverter.Millis.class, paramLabel = "MS", defaultValue = "1000",
+            description = "load after each round, which counts for it (default: ${DEFAULT-VALUE})")
     private int pauseMillis;
 
     @Option(names = "--overlap", description = "begin the next round without waiting for the open requests; much faster with --sync-delay")

@@ -25,7 +25,8 @@ final class UpdatesCommand implements Callable<Integer> {
     @Option(names = "--updates", defaultValue = "5", description = "updates of each bundle (default: ${DEFAULT-VALUE})")
     private int updates;
 
-    @Option(names = "--warmup", defaultValue = "15", description = "seconds of load before the first update (default: ${DEFAULT-VALUE})")
+    @Option(names = "--warmup", converter = UnitConverter.Seconds.class, defaultValue = "15",
+            description = "seconds of load before the first update (default: ${DEFAULT-VALUE})")
     private int warmupSeconds;
 
     @Override
