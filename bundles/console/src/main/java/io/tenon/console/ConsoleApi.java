@@ -26,6 +26,7 @@ import io.tenon.console.node.ClusterOverview;
 import io.tenon.console.node.MetricHistory;
 import io.tenon.console.node.StorageSwaps;
 import io.tenon.spi.console.PageSource;
+import java.time.Instant;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -119,7 +120,7 @@ final class ConsoleApi {
         var swaps = new StorageSwaps(node.swaps);
         return List.of(
                 json(GET, "cluster", USER, _ -> overview.read()),
-                json(GET, "charts", USER, exchange -> metrics.after(exchange.number("after", 0))),
+                json(GET, "charts", USER, exchange -> metrics.after(exchange.time("after", Instant.EPOCH).toEpochMilli())),
                 json(GET, "slow", ROOT, _ -> parseString(commands.slowRequests())),
                 json(GET, "compare", ROOT, _ -> parseString(commands.lastComparison())),
                 json(POST, "compare", ROOT, _ -> parseString(commands.compareNow())),

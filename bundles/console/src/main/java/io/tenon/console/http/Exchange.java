@@ -7,13 +7,18 @@ import com.google.gson.JsonPrimitive;
 import com.google.gson.JsonSerializer;
 import com.google.protobuf.ByteString;
 import io.tenon.api.request.RequestMemory;
+import io.tenon.api.text.Durations;
+import io.tenon.api.text.Times;
 import io.tenon.http.HttpResponses;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -133,6 +138,23 @@ public final class Exchange implements AutoCloseable {
 
     public long number(String name, long otherwise) {
         return text(name).isEmpty() ? otherwise : number(name);
+    }
+
+    /** A parameter that is a duration of docs/units.md, or a plain number of seconds. */
+    public Duration duration(String name, Duration otherwise) {
+        String text = text(name);
+        return text.isEmpty() ? otherwise : Durations.parse(text.matches("[0-9]+") ? text + "s" : text).filter(duration -> !duration.isNegative())
+                .orElseThrow(() -> ApiException.badRequest("the parameter " + name + " must be a duration such as 30s, not \"" + text + "\""));
+    }
+
+    /** A parameter that is a time of docs/units.md, or any plain number of milliseconds since 1970. */
+    public Instant time(String name, Instant otherwise) {
+        String text = text(name);
+        if (text.matches("[0-9]{1,18}")) {
+            return Instant.ofEpochMilli(Long.parseLong(text));
+        }
+        return text.isEmpty() ? otherwise : Times.parse(text, ZonedDateTime.now(ZoneId.systemDefault()))
+                .orElseThrow(() -> ApiException.badRequest("the parameter " + name + " must be a time such as 10m or 02:55, not \"" + text + "\""));
     }
 
     /**

@@ -23,8 +23,8 @@ import java.util.Optional;
 /** Restores the keys of a recorded deletion, or lists what that would do. Thread-safe. */
 public final class Undeletions {
     private static final int PAGE_ITEMS = 100;
-    private static final long USUAL_WATCH_SECONDS = 30;
-    private static final long MAX_WATCH_SECONDS = 60;
+    private static final Duration USUAL_WATCH = Duration.ofSeconds(30);
+    private static final Duration MAX_WATCH = Duration.ofSeconds(60);
 
     private final KeyRecovery recovery;
 
@@ -49,8 +49,9 @@ public final class Undeletions {
                 || (item.outcome() + " " + item.kind() + " " + KeyText.of(item.key())).toLowerCase(Locale.ROOT).contains(filter), exchange.number("offset", 0),
                 PAGE_ITEMS);
         Optional<KeySelection> selection = KeySelection.of(lines(exchange, "only"), lines(exchange, "except"), lines(exchange, "keys"));
+        Duration watch = exchange.duration("watchSeconds", USUAL_WATCH);
         var options = new RestoreOptions(Optional.empty(), selection.map(RestoreOptions.Selection.class::cast),
-                RestoreOptions.Handling.INTERPRETED, Duration.ofSeconds(Math.min(MAX_WATCH_SECONDS, exchange.number("watchSeconds", USUAL_WATCH_SECONDS))));
+                RestoreOptions.Handling.INTERPRETED, watch.compareTo(MAX_WATCH) < 0 ? watch : MAX_WATCH);
         RestoreResult result = recovery.restore(new RestoreRequest(new RestoreRequest.Deleted(exchange.number("number")), mode, leaseless), options,
                 new Listener(exchange, listing));
         exchange.sendLine(new End(true, result, listing.kinds(), listing.notes(), listing.matching(), listing.page(), listing.problems()));

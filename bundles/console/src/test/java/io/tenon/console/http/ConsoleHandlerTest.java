@@ -24,6 +24,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -153,6 +154,18 @@ class ConsoleHandlerTest {
         assertEquals("503 the console stops", error(Right.USER, new InterruptedException()));
         assertEquals("503 the console stops", error(Right.USER, new IllegalStateException(new InterruptedException())));
         assertEquals(List.of(), logged);
+    }
+
+    @Test
+    void durationsAndTimesTakeUnitsAndPlainNumbers() throws IOException {
+        Route.Action echo = exchange -> {
+            throw ApiException.badRequest(exchange.duration("d", Duration.ofHours(1)) + " " + exchange.time("t", Instant.EPOCH).toEpochMilli());
+        };
+        assertEquals("400 PT1H 0", error(Right.USER, "", echo));
+        assertEquals("400 PT45S 7", error(Right.USER, "d=45&t=7", echo));
+        assertEquals("400 PT1M30S 1769828130000", error(Right.USER, "d=1m30s&t=2026-01-31T02:55:30Z", echo));
+        assertEquals("400 the parameter d must be a duration such as 30s, not \"-1s\"", error(Right.USER, "d=-1s", echo));
+        assertEquals("400 the parameter t must be a time such as 10m or 02:55, not \"soon\"", error(Right.USER, "t=soon", echo));
     }
 
     @Test
