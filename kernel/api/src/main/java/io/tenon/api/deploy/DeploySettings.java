@@ -1,8 +1,8 @@
 package io.tenon.api.deploy;
 
+import io.tenon.api.config.SmallTextFile;
 import io.tenon.api.text.Durations;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -28,7 +28,7 @@ public record DeploySettings(Set<String> owners, boolean watches, Duration poll,
 
     /** @throws IOException the file cannot be read or understood; the message names it and the line */
     public static DeploySettings read(Path file) throws IOException {
-        List<String> lines = Files.readAllLines(file);
+        List<String> lines = SmallTextFile.read(file).lines().toList();
         Map<String, String> values = new HashMap<>();
         for (int number = 1; number <= lines.size(); number++) {
             String line = lines.get(number - 1).strip();

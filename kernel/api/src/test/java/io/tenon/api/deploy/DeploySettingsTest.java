@@ -34,6 +34,11 @@ class DeploySettingsTest {
     }
 
     @Test
+    void fileMayHaveAByteOrderMark() throws IOException {
+        assertEquals(Duration.ofMinutes(2), read("\ufeffpoll = 2 minutes\r\n").poll());
+    }
+
+    @Test
     void invalidLineIsReported() {
         for (String bad : List.of("owner = x", "poll = soon", "poll = 0s", "folder = maybe", "nonsense")) {
             IOException refused = assertThrows(IOException.class, () -> read("# first\n" + bad), bad);

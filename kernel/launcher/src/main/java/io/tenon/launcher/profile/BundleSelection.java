@@ -3,6 +3,7 @@ package io.tenon.launcher.profile;
 import io.tenon.api.config.BundleFlags;
 import io.tenon.api.config.DeclaredFlags;
 import io.tenon.api.config.NodeConfig;
+import io.tenon.api.config.SmallTextFile;
 import io.tenon.api.contract.Contracts;
 import io.tenon.api.deploy.BundleName;
 import io.tenon.launcher.profile.BundleSelection.ProfileException;
@@ -159,7 +160,7 @@ public final class BundleSelection {
             Map<String, List<Word>> sections = new LinkedHashMap<>();
             List<Word> section = null;
             int number = 0;
-            for (String line : Files.readAllLines(file)) {
+            for (String line : SmallTextFile.read(file).lines().toList()) {
                 number++;
                 String text = line.replaceFirst("#.*", "").strip();
                 if (text.startsWith("[") && text.endsWith("]")) {

@@ -71,6 +71,11 @@ class BundleSelectionTest {
             """;
 
     @Test
+    void fileMayHaveAByteOrderMark() throws Exception {
+        assertEquals(chosen(NODE, "node"), chosen("\ufeff" + NODE, "node"));
+    }
+
+    @Test
     void sectionsIncludeOthersAndNamesMayHaveWildcards() throws IOException, ProfileException {
         assertEquals(Set.of("runtime", "raft", "wal", "cluster", "v2store", "lease", "auth", "mvcc", "storage-memory"), chosen(NODE, "node"));
         assertEquals(14, chosen(NODE + "[full]\n*\n", "full").size());

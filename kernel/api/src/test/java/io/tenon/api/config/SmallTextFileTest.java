@@ -1,0 +1,60 @@
+package io.tenon.api.config;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.tenon.api.config.SmallTextFile.EncodingException;
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class SmallTextFileTest {
+    @TempDir
+    private Path folder;
+
+    private String read(byte[] bytes) throws IOException {
+        return SmallTextFile.read(Files.write(folder.resolve("file"), bytes));
+    }
+
+    private void assertRefused(String cause, byte[] bytes) {
+        assertEquals(folder.resolve("file") + ": " + cause, assertThrows(IOException.class, () -> read(bytes)).getMessage());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    void textIsReadWithAndWithoutAByteOrderMark(String encoding) throws IOException {
+        for (String text : new String[] {"", "a", "Zürich 東京\r\nb\n"}) {
+            assertEquals(text, read(text.getBytes(Charset.forName(encoding))));
+            assertEquals(text, read(("\ufeff" + text).getBytes(Charset.forName(encoding))));
+        }
+    }
+
+    @Test
+    void binaryKeyWithOneZeroIsNotTakenForUtf16() {
+        byte[] key = new byte[32];
+        Arrays.fill(key, (byte) 0x41);
+        key[1] = 0;
+        assertRefused("is not text in UTF-8", key);
+    }
+
+    @Test
+    void malformedCharacterIsRefusedWithItsLine() {
+        byte[] latin1 = "a\nb\nZürich\n".getBytes(StandardCharsets.ISO_8859_1);
+        assertEquals(3, assertThrows(EncodingException.class, () -> SmallTextFile.decode(latin1)).line());
+        assertRefused("is not text in UTF-8", latin1);
+    }
+
+    @Test
+    void fileAboveTheLimitIsRefused() throws IOException {
+        String longest = "a".repeat(64 << 10);
+        assertEquals(longest, read(longest.getBytes(StandardCharsets.UTF_8)));
+        assertRefused("has more than 64 KiB", (longest + "a").getBytes(StandardCharsets.UTF_8));
+    }
+}
