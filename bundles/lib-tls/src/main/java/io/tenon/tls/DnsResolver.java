@@ -15,7 +15,7 @@ import javax.naming.directory.InitialDirContext;
 
 /**
  * Looks up the DNS records that {@link InetAddress} does not offer. Any thread may call it, and each call blocks. It is in this library because
- * the admission of peers needs it, and a library cannot call the kernel (ADR 63).
+ * the admission of peers needs it, and a library cannot call the kernel (ADR 62).
  *
  * @param server       {@link #SYSTEM_SERVERS}, or one server as {@code dns://host:port}
  * @param firstTimeout how long the first attempt waits for each server; it doubles with each further attempt
