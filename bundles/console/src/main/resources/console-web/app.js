@@ -17,6 +17,7 @@ const PAGES = [
   {name: 'compare', title: 'Comparison', forRoot: true},
   {name: 'storage', title: 'Storage', forRoot: true},
   {name: 'bundles', title: 'Bundles', forRoot: true},
+  {name: 'flags', title: 'Flags', forOwner: true},
 ];
 const SESSION_MILLIS = 2000;
 /** A node that hangs does not refuse connections. */
@@ -90,7 +91,8 @@ class App extends LightElement {
   }
 
   pages() {
-    const own = PAGES.filter(page => !page.forRoot || session.right !== 'user').map(page => ({...page, module: `./pages/${page.name}.js`}));
+    const own = PAGES.filter(page => page.forOwner ? session.right === 'owner' : !page.forRoot || session.right !== 'user')
+      .map(page => ({...page, module: `./pages/${page.name}.js`}));
     return [...own, ...session.pages.map(page => ({name: `more/${page.name}`, title: page.title, module: `/contributed/${page.name}.js`}))];
   }
 

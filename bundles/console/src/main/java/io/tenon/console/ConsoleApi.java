@@ -137,6 +137,7 @@ final class ConsoleApi {
                 json(POST, "bundles/update", OWNER, bundles::update),
                 json(POST, "bundles/start", OWNER, bundles::start),
                 json(POST, "bundles/stop", OWNER, bundles::stop),
+                json(GET, "flags", OWNER, _ -> node.flags.read()),
                 json(GET, "pages/", ROOT, this::contributed));
     }
 

@@ -7,6 +7,8 @@ import io.tenon.api.cluster.Cluster;
 import io.tenon.api.cluster.Reconfiguration;
 import io.tenon.api.command.OperatorCommands;
 import io.tenon.api.comparison.MemberComparison;
+import io.tenon.api.config.LiveFlags;
+import io.tenon.api.config.LogLevels;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.deploy.Deployments;
 import io.tenon.api.history.KeyRecovery;
@@ -18,6 +20,7 @@ import io.tenon.api.status.StatusBoard;
 import io.tenon.api.swap.EngineSwaps;
 import io.tenon.api.watch.Watches;
 import io.tenon.console.node.ClusterOverview;
+import io.tenon.console.node.FlagList;
 import io.tenon.spi.transport.PeerCalls;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
@@ -31,6 +34,7 @@ public final class NodeServices {
     final BundleContext bundles;
     final OperatorCommands commands;
     final ClusterOverview.Services overview;
+    final FlagList flags;
     final KeyValues keys;
     final Watches watches;
     final KeyRecovery recovery;
@@ -50,11 +54,13 @@ public final class NodeServices {
                         @Reference(target = Slot.TARGET) RequestMemory memory, @Reference(target = Slot.TARGET) StatusBoard board,
                         @Reference(target = Slot.TARGET) Cluster cluster, @Reference(target = Slot.TARGET) Maintenance maintenance,
                         @Reference(target = Slot.TARGET) Reconfiguration consensus, @Reference(target = Slot.TARGET) MemberComparison comparison,
-                        @Reference(target = Slot.TARGET) PeerCalls peers) {
+                        @Reference(target = Slot.TARGET) PeerCalls peers, @Reference(target = Slot.TARGET) LiveFlags live,
+                        @Reference(target = Slot.TARGET) LogLevels log) {
         this.config = config;
         this.bundles = bundles;
         this.commands = commands;
         overview = new ClusterOverview.Services(board, cluster, maintenance, consensus, comparison, peers);
+        flags = new FlagList(config, live, log);
         this.keys = keys;
         this.watches = watches;
         this.recovery = recovery;

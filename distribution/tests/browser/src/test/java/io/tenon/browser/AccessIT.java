@@ -309,6 +309,7 @@ class AccessIT {
             browser.click("Log out");
             browser.type("input[name=user]", "root", Keys.TAB, "secret", Keys.ENTER);
             browser.click("Users");
+            assertFalse(browser.text().contains("Flags"));
             browser.click("alice");
             browser.awaitText("read and write keys that begin with /app/ app");
             browser.type("input[name=key]", "/secret/name", Keys.ENTER);

@@ -69,6 +69,34 @@ class NodePagesIT {
     }
 
     @Test
+    void flagsAreListedWithoutSecretsAndChangedOnesFirst() throws Exception {
+        try (Browser browser = new Browser(folder, Browser.Scheme.LIGHT); ConsoleNode node = ConsoleNode.start(folder, "--discovery-password=hunter2",
+                "--tenon-recycle-bin-age=2w", "--quota-backend-bytes=9007199254740993", "--tenon-protect=/<b>bold</b>/")) {
+            browser.open(ConsoleNode.address(node.console()), "All members answer");
+            browser.click("Flags");
+            browser.awaitText("flags differ from their default");
+            String answer = (String) browser.run("return import('/api.js').then(({api}) => api.get('flags')).then(JSON.stringify)");
+            assertTrue(answer.contains("\"name\":\"discovery-password\",\"value\":\"********\""), answer);
+            assertFalse(answer.contains("hunter2"), answer);
+            assertTrue(answer.lastIndexOf("\"changed\":true") < answer.indexOf("\"changed\":false"), answer);
+            browser.awaitText(" 9007199254740993 ");
+            browser.awaitText(" /<b>bold</b>/ ");
+
+            browser.type("input[type=search]", "--Tenon-Recycle-Bin-Age");
+            Await.value("one row", () -> browser.count("tbody tr"), rows -> rows == 1);
+            assertTrue(browser.text().matches(".* --tenon-recycle-bin-age changed how long .* 2w 24h history ?"), browser::text);
+
+            node.shell().run("config set log-level warn").ok();
+            browser.go("flags");
+            browser.type("input[type=search]", "--log-level");
+            Await.value("the new level", browser::text, text -> text.matches(".* --log-level changed live .* warn info .*"));
+            browser.type("input[type=search]", "no such text");
+            browser.awaitText("No flag matches the filter.");
+            assertEquals(List.of(), browser.errors());
+        }
+    }
+
+    @Test
     void uploadedEngineGetsTheDataAndShowsItsPage() throws Exception {
         try (Browser browser = new Browser(folder, Browser.Scheme.LIGHT); ConsoleNode node = ConsoleNode.start(folder)) {
             node.fill(1_000, number -> ConsoleNode.putOf("/key/" + number, "value"));
@@ -125,7 +153,7 @@ class NodePagesIT {
             assertFalse(((String) browser.run("return location.href")).contains("t="));
             assertEquals("rgb(17, 21, 28)", browser.run("return getComputedStyle(document.body).backgroundColor"));
             for (String page : List.of("cluster", "keys?prefix=/narrow/", "key?key=" + key, "watch", "deleted", "leases", "users", "slow", "compare", "storage",
-                    "bundles")) {
+                    "bundles", "flags")) {
                 browser.go(page);
                 assertEquals(List.of(0L, 0L), List.of(browser.count(".notice.error"), browser.count("button.danger, input[type=file]")), browser::text);
                 assertTrue((Boolean) browser.run("return document.documentElement.scrollWidth <= innerWidth"), page + " is wider than the window");
