@@ -50,8 +50,12 @@ public final class CheckCommand extends CommandGroup {
         }
 
         private static boolean isInRows(MemberFolder folder) throws IOException {
+            return MemberStore.read(folder, V2Store::isInRows);
+        }
+
+        private static boolean isInRows(MemberStore store) {
             boolean[] found = {false};
-            try (MemberStore store = MemberStore.open(folder); EngineView view = store.session().view()) {
+            try (EngineView view = store.session().view()) {
                 byte[] first = (KEYS + "/").getBytes(StandardCharsets.US_ASCII);
                 // Only the rows of nodes begin with a slash.
                 view.scan(Bucket.TENON_V2, first, new byte[] {'/' + 1}, (_, _) -> {

@@ -54,10 +54,10 @@ public final class BackupCommand implements Callable<Integer> {
         ProgressLine progress = ProgressLine.onTerminal();
         Restoration restoration = new Restoration(new MemberFolder(backup.get(), backupWal), Map.of("name", "default", "initial-cluster", "default=" + url,
                 "initial-cluster-token", "etcd-cluster", "initial-advertise-peer-urls", url), progress);
-        try (MemberStore store = MemberStore.open(folder)) {
+        return MemberStore.read(folder, store -> {
             restoration.run(Restoration.Content.of(folder.root().toString(), store, progress), 0, Optional.empty());
             SnapshotCommand.warnOfEntriesBehind(store, command.commandLine().getErr());
-        }
-        return 0;
+            return 0;
+        });
     }
 }

@@ -63,9 +63,11 @@ public final class HashKvCommand implements Callable<Integer> {
 
     private StoredHash ofMember(MemberFolder folder, ProgressLine progress) throws IOException {
         progress.begin("hashing");
-        try (MemberStore store = MemberStore.open(folder); EngineView view = store.session().view()) {
-            return StoredHash.of(view, revision);
-        }
+        return MemberStore.read(folder, store -> {
+            try (EngineView view = store.session().view()) {
+                return StoredHash.of(view, revision);
+            }
+        });
     }
 
     private StoredHash ofSnapshot(ProgressLine progress) throws IOException {

@@ -107,12 +107,17 @@ public final class SnapshotCommand extends CommandGroup {
         /** @param err for a warning about entries that are only in the log */
         static void saveStore(MemberFolder folder, Path file, PrintWriter err) throws IOException {
             ProgressLine progress = ProgressLine.onTerminal();
-            try (SnapshotWriter snapshot = SnapshotWriter.at(file); MemberStore store = MemberStore.open(folder); EngineView view = store.session().view()) {
-                DatabaseFile database = new EtcdDatabase().file(ExportSource.of(view));
-                progress.begin("saving", database.sizeBytes());
-                snapshot.database(stream -> database.writeTo(new Counted(stream, progress)));
-                progress.end();
-                warnOfEntriesBehind(store, err);
+            try (SnapshotWriter snapshot = SnapshotWriter.at(file)) {
+                MemberStore.read(folder, store -> {
+                    try (EngineView view = store.session().view()) {
+                        DatabaseFile database = new EtcdDatabase().file(ExportSource.of(view));
+                        progress.begin("saving", database.sizeBytes());
+                        snapshot.database(stream -> database.writeTo(new Counted(stream, progress)));
+                    }
+                    progress.end();
+                    warnOfEntriesBehind(store, err);
+                    return file;
+                });
             }
         }
 
@@ -212,12 +217,12 @@ public final class SnapshotCommand extends CommandGroup {
                 return 0;
             }
             // A runbook for etcd takes this path for the data of the member.
-            try (MemberStore store = MemberStore.open(new MemberFolder(member.get().getParent(), Optional.empty()))) {
+            return MemberStore.read(new MemberFolder(member.get().getParent(), Optional.empty()), store -> {
                 Content content = Content.of(member.get().resolve("tenon").toString(), store, progress);
                 report(restoration, content, target, restoration.run(content, bump, filled));
                 warnOfEntriesBehind(store, command.commandLine().getErr());
-            }
-            return 0;
+                return 0;
+            });
         }
 
         /** Prints to the standard error, where etcdutl logs. Scripts search for its texts "added member" and "restored snapshot". */

@@ -11,6 +11,7 @@ import io.tenon.spi.storage.EngineCorruptException;
 import io.tenon.spi.storage.EngineSession;
 import io.tenon.spi.storage.StorageEngine;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -51,9 +52,32 @@ public final class MemberStore implements AutoCloseable {
             try {
                 return manifest.isPresent() ? takeOver(copy, log, engine).session() : ofEtcd(copy, log, engine, scratch.resolve("companions"));
             } catch (IOException | EngineCorruptException damaged) {
-                throw new IOException(String.valueOf(damaged.getMessage()).replace(scratch.toString(), folder.root().toString()), damaged);
+                throw new IOException(withOwnFiles(damaged, scratch, folder), damaged);
             }
         });
+    }
+
+    /** Reads an open store. */
+    public interface Reading<T> {
+        T of(MemberStore store) throws IOException;
+    }
+
+    /** Opens as {@link #open}, reads and closes. A failure names the member's files, and not their copies, which are deleted by then. */
+    public static <T> T read(MemberFolder folder, Reading<T> reading) throws IOException {
+        MemberStore store = open(folder);
+        try (store) {
+            return reading.of(store);
+        } catch (IOException | RuntimeException failed) {
+            if (String.valueOf(failed.getMessage()).contains(store.scratch.toString())) {
+                Exception reason = failed instanceof UncheckedIOException wrapper ? wrapper.getCause() : failed;
+                throw new IOException(withOwnFiles(reason, store.scratch, folder), failed);
+            }
+            throw failed;
+        }
+    }
+
+    private static String withOwnFiles(Exception failed, Path scratch, MemberFolder folder) {
+        return String.valueOf(failed.getMessage()).replace(scratch.toString(), folder.root().toString());
     }
 
     /** As {@link #open}, but the store itself. */
