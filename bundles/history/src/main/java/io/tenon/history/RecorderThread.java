@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.LongAdder;
@@ -69,8 +70,7 @@ final class RecorderThread {
 
     RecorderThread(LoopHost host, Opener opener) {
         this.host = host;
-        running = true;
-        host.runBlocking("history", () -> {
+        boolean started = start(() -> {
             try {
                 opened.complete(opener.open());
             } catch (IOException | RuntimeException failure) {
@@ -79,6 +79,22 @@ final class RecorderThread {
             }
             work();
         });
+        if (!started) {
+            opened.completeExceptionally(new IOException("the member has stopped"));
+        }
+    }
+
+    /** False if the member has stopped. It stops before the bundles do, so this bundle may still get work then, or only start. */
+    private synchronized boolean start(Runnable work) {
+        running = true;
+        try {
+            host.runBlocking("history", work);
+            return true;
+        } catch (RejectedExecutionException stopped) {
+            tasks.clear();
+            running = false;
+            return false;
+        }
     }
 
     static Path folder(NodeConfig config) {
@@ -194,17 +210,13 @@ final class RecorderThread {
         return failures.sum();
     }
 
-    /** False if the files cannot be used, or are being closed. */
+    /** False if the files cannot be used or are being closed, or if the member has stopped. */
     private synchronized boolean add(Task task) {
         if (closed || opened.isCompletedExceptionally()) {
             return false;
         }
         tasks.add(task);
-        if (!running) {
-            running = true;
-            host.runBlocking("history", this::work);
-        }
-        return true;
+        return running || start(this::work);
     }
 
     private void work() {

@@ -37,6 +37,7 @@ public interface LoopHost {
      * throw: it reports failures itself. Thread-safe.
      *
      * @param name for logs and thread dumps
+     * @throws java.util.concurrent.RejectedExecutionException the member has stopped; that happens before the bundles stop, and while some may still start
      */
     void runBlocking(String name, Runnable work);
 }
