@@ -57,9 +57,7 @@ final class ProtectionCheck {
             Optional<String> meant = names.askedBy(setting.name(), setting.value());
             if (meant.filter(OF_USERS::contains).isPresent()) {
                 if (flags.putIfAbsent(ProtectionFlags.REQUIRE_AUTH, "true") == null) {
-                    LogLine line = new LogLine(Severity.WARN, "a setting asks for authentication and sets no password; it turns on --"
-                            + ProtectionFlags.REQUIRE_AUTH).with("setting", setting.origin());
-                    notices.add(DeclaredFlags.with(Trait.ENABLES_AUTH).stream().findFirst().map(flag -> line.with("use", "--" + flag)).orElse(line));
+                    notices.add(requiredBy(setting, flags));
                 }
             } else if (meant.isPresent() && !isSet(flags, meant.get()) && !isSet(flags, ALSO_GIVEN_BY.getOrDefault(meant.get(), meant.get()))) {
                 throw BadFlagException.refused(setting.origin() + " asks for protection and would be ignored. Remove it, or use --" + meant.get() + " or "
@@ -67,6 +65,14 @@ final class ProtectionCheck {
             }
         }
         return notices;
+    }
+
+    private static LogLine requiredBy(IgnoredSetting setting, Map<String, String> flags) {
+        Optional<String> given = DeclaredFlags.with(Trait.ENABLES_AUTH).stream().filter(flag -> isSet(flags, flag)).findFirst();
+        LogLine line = new LogLine(given.isPresent() ? Severity.INFO : Severity.WARN,
+                "a setting asks for authentication and sets no password; it turns on --" + ProtectionFlags.REQUIRE_AUTH).with("setting", setting.origin());
+        return given.map(flag -> line.with("password-from", "--" + flag))
+                .or(() -> DeclaredFlags.with(Trait.ENABLES_AUTH).stream().findFirst().map(flag -> line.with("use", "--" + flag))).orElse(line);
     }
 
     private static boolean isSet(Map<String, String> flags, String flag) {

@@ -72,6 +72,15 @@ class ProtectionCheckTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"ETCD_ROOT_PASSWORD=sesame, true", "ETCD_ROOT_PASSWORD=sesame --tenon-root-password-file=/a, false",
+        "ETCD_ROOT_PASSWORD=sesame ETCD_TENON_ROOT_PASSWORD_FILE=/a, false", "ETCD_ROOT_PASSWORD=sesame file tenon-root-password-file: /a, false"})
+    void passwordFileIsAdvisedOnlyIfItIsMissing(String settings, boolean advised) throws IOException {
+        Start start = assertInstanceOf(Start.class, decide(settings));
+        assertTrue(start.config().isOn("tenon-require-auth"));
+        assertEquals(advised, start.notices().stream().anyMatch(line -> "--tenon-root-password-file".equals(line.fields().get("use"))), start::toString);
+    }
+
+    @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             ETCD_CLIENT_CERT_AUHT=true                                | variable ETCD_CLIENT_CERT_AUHT | client-cert-auth
             etcd_client_cert_auth=true                                | variable etcd_client_cert_auth | client-cert-auth
