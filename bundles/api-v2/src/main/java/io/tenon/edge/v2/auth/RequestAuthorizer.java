@@ -5,6 +5,9 @@ import io.tenon.api.Reply;
 import io.tenon.api.Slot;
 import io.tenon.api.auth.Demand;
 import io.tenon.api.auth.Gate;
+import io.tenon.api.config.BundleFlags.Trait;
+import io.tenon.api.config.DeclaredFlags;
+import io.tenon.api.config.NodeConfig;
 import io.tenon.api.v2.V2Tree;
 import io.tenon.grpc.call.CertificateName;
 import io.tenon.http.RequestExecutor;
@@ -24,8 +27,8 @@ import org.osgi.service.component.annotations.Reference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Checks requests against the users of the v2 API. Results arrive on the threads of the request's port. */
-@Component(service = RequestAuthorizer.class)
+/** Checks requests against the users of the v2 API. Results arrive on the threads of the request's port. Immediate, so that it warns at the start. */
+@Component(service = RequestAuthorizer.class, immediate = true)
 public final class RequestAuthorizer {
     private static final Logger LOG = LoggerFactory.getLogger(RequestAuthorizer.class);
     private static final String BASIC = "Basic ";
@@ -33,13 +36,24 @@ public final class RequestAuthorizer {
     private final AuthRecords records;
     private final PasswordChecker passwordChecker;
     private final Gate gate;
+    /** With {@code --tenon-require-auth} there are no guests, and only administrators of v3 are admitted until v2 has its own authentication (ADR 58). */
+    private final boolean requiresLogin;
 
     @Activate
     public RequestAuthorizer(@Reference(target = Slot.TARGET) V2Tree tree, @Reference PasswordChecker passwordChecker,
-                             @Reference(target = Slot.TARGET) Gate gate) {
+                             @Reference(target = Slot.TARGET) Gate gate, @Reference NodeConfig config) {
         this.gate = gate;
         records = new AuthRecords(tree);
         this.passwordChecker = passwordChecker;
+        requiresLogin = config.isOn("tenon-require-auth");
+        if (requiresLogin) {
+            LOG.warn("clients of the v2 API have to log in, because --tenon-require-auth is on; until the authentication of v2 is enabled, they need the token "
+                    + "of an administrator of v3");
+        } else {
+            DeclaredFlags.with(Trait.ENABLES_AUTH).stream().filter(flag -> DeclaredFlags.isSet(config, flag)).forEach(flag -> LOG.warn(
+                    "--{} does not protect the v2 API: everybody may write its keys, unless its own authentication and its role guest forbid that; "
+                            + "--tenon-require-auth makes its clients log in", flag));
+        }
     }
 
     /** Name and password. */
@@ -54,19 +68,27 @@ public final class RequestAuthorizer {
     /** For changes of the cluster itself, which also affect v3: the users of v3 are checked as well. etcd does not check them here. */
     public void admitAdministrator(Request request, Consumer<Boolean> then) {
         admitRoot(request, admitted -> {
-            if (!admitted || gate.isOpen()) {
-                then.accept(admitted);
-                return;
+            if (admitted) {
+                admitAdministratorOfV3(request, then);
+            } else {
+                then.accept(false);
             }
-            RequestExecutor executor = RequestExecutor.of(request);
-            CallContext anyone = new CallContext(executor, authorization(request));
-            gate.admit(new Demand.Admin(), certificate(request).map(anyone::certified).orElse(anyone),
-                    Reply.of(executor, admission -> then.accept(true), refusal -> then.accept(false)));
         });
     }
 
+    private void admitAdministratorOfV3(Request request, Consumer<Boolean> then) {
+        if (gate.isOpen()) {
+            then.accept(true);
+            return;
+        }
+        RequestExecutor executor = RequestExecutor.of(request);
+        CallContext anyone = new CallContext(executor, authorization(request));
+        gate.admit(new Demand.Admin(), certificate(request).map(anyone::certified).orElse(anyone),
+                Reply.of(executor, admission -> then.accept(true), refusal -> then.accept(false)));
+    }
+
     /**
-     * For requests about keys. Clients without credentials, or with a certificate that names no user, have the guest role.
+     * For requests about keys. Clients without credentials, or with a certificate that names no user, have the guest role, unless a login is required.
      *
      * @param writes true if the request changes something
      * @param below  true if it includes everything whose path begins with the key
@@ -74,7 +96,7 @@ public final class RequestAuthorizer {
     public void admitToKey(Request request, String key, boolean writes, boolean below, Consumer<Boolean> then) {
         V2Role.Access access = writes ? V2Role.Access.WRITE : V2Role.Access.READ;
         Function<List<String>, CompletableFuture<Boolean>> check = roles -> allows(roles, role -> role.allows(access, key, below));
-        List<String> unknown = authorization(request).isEmpty() ? List.of(V2Role.GUEST) : List.of();
+        List<String> unknown = authorization(request).isEmpty() && !requiresLogin ? List.of(V2Role.GUEST) : List.of();
         admit(request, then, () -> userOf(request).thenCompose(user -> user.filter(V2User::isRoot).isPresent() ? CompletableFuture.completedFuture(true)
                 : check.apply(user.map(known -> known.roles().list()).orElse(unknown))));
     }
@@ -82,10 +104,19 @@ public final class RequestAuthorizer {
     private void admit(Request request, Consumer<Boolean> then, Supplier<CompletableFuture<Boolean>> check) {
         RequestExecutor executor = RequestExecutor.of(request);
         records.here(AuthRecords.ENABLED).thenComposeAsync(enabled -> enabled.filter("true"::equals).isPresent() ? check.get()
-                : CompletableFuture.completedFuture(true), executor).exceptionally(failure -> false).thenAcceptAsync(then, executor).exceptionally(failure -> {
+                : withoutUsersOfV2(request), executor).exceptionally(failure -> false).thenAcceptAsync(then, executor).exceptionally(failure -> {
             LOG.warn("v2 request failed path={}", Request.getPathInContext(request), failure);
             return null;
         });
+    }
+
+    private CompletableFuture<Boolean> withoutUsersOfV2(Request request) {
+        if (!requiresLogin) {
+            return CompletableFuture.completedFuture(true);
+        }
+        CompletableFuture<Boolean> admitted = new CompletableFuture<>();
+        admitAdministratorOfV3(request, admitted::complete);
+        return admitted;
     }
 
     private CompletableFuture<Boolean> allows(List<String> roles, Function<V2Role, Boolean> rule) {
