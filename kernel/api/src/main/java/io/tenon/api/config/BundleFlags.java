@@ -3,7 +3,6 @@ package io.tenon.api.config;
 import io.tenon.spi.node.FlagCheck;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -84,8 +83,11 @@ public record BundleFlags(String bundle, List<Declared> flags, Map<Setting, Stri
         if (bytes.length > MAX_BYTES) {
             throw BadFlagException.refused(RESOURCE + " has more than " + (MAX_BYTES >> 10) + " KiB");
         }
-        boolean wide = bytes.length > 1 && (bytes[0] & 0xfe) == 0xfe && (bytes[1] & 0xfe) == 0xfe;
-        return parse(bundle, new String(bytes, wide ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8));
+        try {
+            return parse(bundle, SmallTextFile.decode(bytes));
+        } catch (SmallTextFile.EncodingException malformed) {
+            throw BadFlagException.refused(RESOURCE + ", line " + malformed.line() + ": " + malformed.getMessage());
+        }
     }
 
     /**

@@ -9,6 +9,7 @@ import io.tenon.spi.node.FlagCheck;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -112,6 +113,13 @@ class BundleFlagsTest {
                 () -> DeclaredFlags.replace(List.of(mail, BundleFlags.parse("post", "[mail-key]\nhelp = x")))).getMessage());
         assertThrows(BadFlagException.class, () -> declare("[data-dir]\nhelp = x"));
         assertEquals(List.of(mail), List.copyOf(DeclaredFlags.bundles()));
+    }
+
+    @Test
+    void fileInAnotherEncodingIsRefusedWithItsLine() {
+        byte[] saved = "[mail-to]\nhelp = Zürich\n".getBytes(StandardCharsets.ISO_8859_1);
+        assertEquals(BundleFlags.RESOURCE + ", line 2: has a character that is not UTF-8; save the file in UTF-8",
+                assertThrows(BadFlagException.class, () -> BundleFlags.read("mail", new ByteArrayInputStream(saved))).getMessage());
     }
 
     @ParameterizedTest
