@@ -33,7 +33,6 @@
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-storage-mvstore</artifactId></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-storage-memory</artifactId></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-storage-rocksdb</artifactId></dependency>
-    <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId></dependency>
     <dependency><groupId>com.h2database</groupId><artifactId>h2-mvstore</artifactId></dependency>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
