@@ -12,7 +12,7 @@ import io.tenon.api.loop.LoopHost;
 import io.tenon.api.proposal.Proposals;
 import io.tenon.api.watch.WatcherList;
 import io.tenon.api.watch.WatchersNow;
-import io.tenon.launcher.NodeFramework;
+import io.tenon.launcher.framework.NodeFramework;
 import io.tenon.spi.state.Expiring;
 import io.tenon.spi.state.StateMachine;
 import io.tenon.wire.etcdserverpb.Member;

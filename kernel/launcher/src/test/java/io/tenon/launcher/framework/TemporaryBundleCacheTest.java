@@ -1,4 +1,4 @@
-package io.tenon.launcher;
+package io.tenon.launcher.framework;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;

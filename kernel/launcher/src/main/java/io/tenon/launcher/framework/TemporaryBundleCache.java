@@ -1,4 +1,4 @@
-package io.tenon.launcher;
+package io.tenon.launcher.framework;
 
 import java.io.File;
 import java.io.IOException;

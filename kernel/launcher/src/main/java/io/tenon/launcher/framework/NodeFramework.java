@@ -1,4 +1,4 @@
-package io.tenon.launcher;
+package io.tenon.launcher.framework;
 
 import io.tenon.api.config.Flags;
 import io.tenon.api.config.NodeConfig;

@@ -1,0 +1,2 @@
+/** Only the main class, whose name is released. */
+package io.tenon.launcher;
