@@ -12,7 +12,7 @@
 
   <artifactId>tenon-cli</artifactId>
   <name>Tenon distribution: command line</name>
-  <description>The process of a server: etcd's command line and configuration file, logging, signals and exit codes.</description>
+  <description>The process of a server: etcd's command line and configuration file, profiles, logging, signals and exit codes.</description>
 
   <properties>
     <!-- Whoever builds a release sets this property from git. -->
@@ -73,13 +73,6 @@
     <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.annotation.bundle</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.annotation.versioning</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
-    <dependency>
-      <groupId>io.tenon</groupId>
-      <artifactId>tenon-launcher</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>

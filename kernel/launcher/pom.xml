@@ -12,7 +12,7 @@
 
   <artifactId>tenon-launcher</artifactId>
   <name>Tenon kernel: launcher</name>
-  <description>A plain jar that embeds Felix: the framework of a node, its class path, and the choice of its bundles.</description>
+  <description>A plain jar that embeds Felix: the framework of a node, and its class path.</description>
 
   <properties>
     <bnd.skip>true</bnd.skip>
@@ -53,15 +53,6 @@
         <configuration>
           <archive combine.self="override"/>
         </configuration>
-        <executions>
-          <execution>
-            <id>test-flags</id>
-            <goals><goal>test-jar</goal></goals>
-            <configuration>
-              <includes><include>io/tenon/launcher/ShippedFlags*</include></includes>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>

@@ -5,7 +5,7 @@ import io.tenon.api.config.NodeConfig;
 import io.tenon.cli.log.RuntimeLogLevels;
 import io.tenon.cli.process.Signals;
 import io.tenon.cli.process.SystemdNotifier;
-import io.tenon.launcher.classpath.BundlePackages;
+import io.tenon.cli.profile.MissingPackages;
 import io.tenon.launcher.classpath.ClassPathConnector;
 import io.tenon.launcher.framework.NodeFramework;
 import java.nio.file.Path;
@@ -158,7 +158,7 @@ final class FrameworkLauncher {
         var failures = Collections.synchronizedList(new ArrayList<String>());
         framework.getBundleContext().addFrameworkListener(event -> {
             if (event.getType() == FrameworkEvent.ERROR && isOfNode(event.getBundle())) {
-                failures.add("bundle " + BundlePackages.name(event.getBundle()) + ": " + event.getThrowable().getMessage());
+                failures.add("bundle " + MissingPackages.name(event.getBundle()) + ": " + event.getThrowable().getMessage());
             }
         });
         for (Image.StartLevel level : levels) {
@@ -168,8 +168,8 @@ final class FrameworkLauncher {
             }
         }
         // The runtime installs deployed bundles before those that may need them.
-        Set<String> deployed = BundlePackages.exportedIn(Path.of(framework.getBundleContext().getProperty(DEPLOY_FOLDER)));
-        List<String> missing = BundlePackages.missing(framework.getBundleContext().getBundles(), deployed, FrameworkLauncher::isOfNode);
+        Set<String> deployed = MissingPackages.exportedIn(Path.of(framework.getBundleContext().getProperty(DEPLOY_FOLDER)));
+        List<String> missing = MissingPackages.missing(framework.getBundleContext().getBundles(), deployed, FrameworkLauncher::isOfNode);
         if (!missing.isEmpty()) {
             return missing;
         }

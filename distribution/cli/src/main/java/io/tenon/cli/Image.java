@@ -1,8 +1,8 @@
 package io.tenon.cli;
 
 import io.tenon.api.deploy.BundleName;
-import io.tenon.launcher.profile.BundleSelection;
-import io.tenon.launcher.profile.BundleSelection.ProfileException;
+import io.tenon.cli.profile.BundleSelection;
+import io.tenon.cli.profile.BundleSelection.ProfileException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

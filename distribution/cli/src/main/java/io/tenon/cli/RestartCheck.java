@@ -12,8 +12,7 @@ import io.tenon.cli.command.StartupAction;
 import io.tenon.cli.compat.CompatChoice;
 import io.tenon.cli.process.FileStamps;
 import io.tenon.cli.process.ProcessRestart;
-import io.tenon.launcher.profile.BundleSelection;
-import io.tenon.launcher.profile.BundleSelection.ProfileException;
+import io.tenon.cli.profile.BundleSelection.ProfileException;
 import io.tenon.tls.TlsFileCheck;
 import io.tenon.tls.TlsFlags;
 import io.tenon.tls.TlsSettings;
@@ -88,7 +87,7 @@ final class RestartCheck {
             }
             requireSameSettings(settingsFor(running.compat().clusterVersion()));
             NodeConfig next = settingsFor(clusterVersion);
-            image.startLevels(next.text("profile"), shipped(BundleSelection.neededBy(next)));
+            image.startLevels(next.text("profile"), shipped(DeclaredFlags.neededBundles(next)));
             requireLogFiles(next);
             requireTlsFiles(next);
             return Optional.empty();

@@ -21,7 +21,7 @@ import io.tenon.cli.process.MemoryLock;
 import io.tenon.cli.process.ProcessRestart;
 import io.tenon.cli.process.Signals;
 import io.tenon.cli.process.SystemdNotifier;
-import io.tenon.launcher.profile.BundleSelection.ProfileException;
+import io.tenon.cli.profile.BundleSelection.ProfileException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

@@ -3,7 +3,7 @@ package io.tenon.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.tenon.launcher.profile.BundleSelection.ProfileException;
+import io.tenon.cli.profile.BundleSelection.ProfileException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.tenon.api.config.DataVersions;
 import io.tenon.cli.command.BuildInfo;
 import io.tenon.cli.command.StartupAction;
-import io.tenon.launcher.ShippedFlags;
 import io.tenon.tls.Tls;
 import io.tenon.tls.TlsFlags;
 import java.io.IOException;

@@ -5,7 +5,6 @@ import io.tenon.api.config.BundleFlags;
 import io.tenon.api.config.DeclaredFlags;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.deploy.BundleName;
-import io.tenon.launcher.profile.BundleSelection;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URLClassLoader;
@@ -158,7 +157,7 @@ public final class InstalledFlags {
      * @throws BadFlagException a flag starts a bundle whose jar was removed
      */
     public Set<String> neededBy(NodeConfig config) {
-        Set<String> needed = new HashSet<>(BundleSelection.neededBy(config));
+        Set<String> needed = new HashSet<>(DeclaredFlags.neededBundles(config));
         needed.removeIf(bundle -> deployedBundles.contains(bundle) && !present.contains(bundle));
         DeclaredFlags.startedBundles(config).forEach((bundle, flag) -> {
             if (needed.contains(bundle) && missing.contains(bundle)) {

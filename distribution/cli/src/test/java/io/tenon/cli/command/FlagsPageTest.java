@@ -10,7 +10,7 @@ import io.tenon.api.config.Flag;
 import io.tenon.api.config.Flag.Group;
 import io.tenon.api.config.Flag.Standing;
 import io.tenon.api.config.FlagTable;
-import io.tenon.launcher.ShippedFlags;
+import io.tenon.cli.ShippedFlags;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

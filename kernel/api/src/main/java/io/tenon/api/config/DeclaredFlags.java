@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The flags that bundles have declared, which {@link FlagTable} lists after its own. The table belongs to the process, as its command line does. A server
@@ -122,6 +124,13 @@ public final class DeclaredFlags {
             case DURATION -> config.duration(flag).isPositive();
             case TEXT, URLS, COMMA_LIST, STATE, FALLBACK, PROXY, PHASE -> !config.flags().get(flag).isBlank();
         };
+    }
+
+    /** The names of the bundles that run whatever the profile has: those of {@code --tenon-bundles}, and those that flags start. */
+    public static Set<String> neededBundles(NodeConfig config) {
+        Set<String> bundles = new HashSet<>(startedBundles(config).keySet());
+        Stream.of(config.text("tenon-bundles").split(",", -1)).map(String::strip).filter(name -> !name.isEmpty()).forEach(bundles::add);
+        return bundles;
     }
 
     /** The names of the bundles that the flags start, each with the flag that asks for it. */

@@ -2,6 +2,7 @@ package io.tenon.embedded.host;
 
 import io.tenon.api.ClientAddresses;
 import io.tenon.api.Slot;
+import io.tenon.api.config.DeclaredFlags;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.consensus.ConsensusStatus;
 import io.tenon.api.deploy.BundleName;
@@ -12,7 +13,6 @@ import io.tenon.api.status.NodeStatus;
 import io.tenon.api.status.StatusBoard;
 import io.tenon.launcher.classpath.ClassPathConnector;
 import io.tenon.launcher.framework.NodeFramework;
-import io.tenon.launcher.profile.BundleSelection;
 import io.tenon.spi.transport.LocalMember;
 import io.tenon.spi.transport.PeerCalls;
 import io.tenon.spi.transport.PeerInbox;
@@ -210,7 +210,7 @@ final class HostedMember {
     }
 
     private List<Path> jars(Surroundings around) throws IOException {
-        Set<String> asked = BundleSelection.neededBy(config);
+        Set<String> asked = DeclaredFlags.neededBundles(config);
         try (Stream<Path> files = Files.walk(around.home.resolve("bundles"), 2)) {
             return files.filter(file -> file.toString().endsWith(".jar")).sorted().filter(jar -> {
                 String name = BundleName.ofFile(jar.getFileName().toString());

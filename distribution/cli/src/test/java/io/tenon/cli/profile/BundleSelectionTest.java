@@ -1,12 +1,12 @@
-package io.tenon.launcher.profile;
+package io.tenon.cli.profile;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.api.deploy.BundleName;
-import io.tenon.launcher.ShippedFlags;
-import io.tenon.launcher.profile.BundleSelection.ProfileException;
+import io.tenon.cli.ShippedFlags;
+import io.tenon.cli.profile.BundleSelection.ProfileException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,2 +1,2 @@
 /** Selects the bundles of the image that a node runs. */
-package io.tenon.launcher.profile;
+package io.tenon.cli.profile;

@@ -1,12 +1,11 @@
-package io.tenon.launcher.profile;
+package io.tenon.cli.profile;
 
 import io.tenon.api.config.BundleFlags;
 import io.tenon.api.config.DeclaredFlags;
-import io.tenon.api.config.NodeConfig;
 import io.tenon.api.config.SmallTextFile;
 import io.tenon.api.contract.Contracts;
 import io.tenon.api.deploy.BundleName;
-import io.tenon.launcher.profile.BundleSelection.ProfileException;
+import io.tenon.cli.profile.BundleSelection.ProfileException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +21,6 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Selects the bundles that a node runs, by a profile. If a selected bundle needs one that was not selected, this reports both by name, before the framework
@@ -73,14 +71,6 @@ public final class BundleSelection {
             throw new ProfileException("profile " + profile + " is incomplete (" + conf + "): " + String.join("; ", complaints));
         }
         return chosen;
-    }
-
-    /** Bundles that the flags need, whatever the profile has. */
-    public static Set<String> neededBy(NodeConfig config) {
-        Set<String> bundles = new HashSet<>();
-        Stream.of(config.text("tenon-bundles").split(",", -1)).map(String::strip).filter(name -> !name.isEmpty()).forEach(bundles::add);
-        bundles.addAll(DeclaredFlags.startedBundles(config).keySet());
-        return bundles;
     }
 
     private static List<String> lacking(ImageBundles bundles, Set<Path> chosen, Set<String> also) throws IOException {

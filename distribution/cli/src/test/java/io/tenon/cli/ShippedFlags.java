@@ -1,4 +1,4 @@
-package io.tenon.launcher;
+package io.tenon.cli;
 
 import io.tenon.api.config.BundleFlags;
 import io.tenon.api.config.DeclaredFlags;

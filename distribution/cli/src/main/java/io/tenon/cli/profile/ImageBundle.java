@@ -1,4 +1,4 @@
-package io.tenon.launcher.profile;
+package io.tenon.cli.profile;
 
 import io.tenon.api.deploy.BundleName;
 import java.io.IOException;

@@ -1,0 +1,90 @@
+package io.tenon.cli.profile;
+
+import io.tenon.api.deploy.BundleName;
+import io.tenon.launcher.classpath.BundlePackages;
+import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.Constants;
+import org.osgi.framework.wiring.BundleRequirement;
+import org.osgi.framework.wiring.BundleRevision;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Finds the bundles of an installation that import a package whose jar was removed, so that the start can say this in one line. */
+public final class MissingPackages {
+    private static final Logger LOG = LoggerFactory.getLogger(MissingPackages.class);
+
+    private MissingPackages() {
+    }
+
+    /** The packages that the jars of a folder export; empty if there is no such folder. */
+    public static Set<String> exportedIn(Path folder) {
+        Set<String> exported = new HashSet<>();
+        try (DirectoryStream<Path> jars = Files.newDirectoryStream(folder, "*.jar")) {
+            jars.forEach(jar -> exported.addAll(exportedBy(jar)));
+        } catch (IOException | DirectoryIteratorException none) {
+            LOG.debug("no deployed bundles in {}: {}", folder, none.getMessage());
+        }
+        return exported;
+    }
+
+    private static Set<String> exportedBy(Path jar) {
+        try {
+            return ImageBundle.read(jar).packages();
+        } catch (IOException incomplete) {
+            LOG.debug("packages of {} are not counted: {}", jar, incomplete.getMessage());
+            return Set.of();
+        }
+    }
+
+    /**
+     * A line for each bundle that must start and cannot.
+     *
+     * @param deployed packages that are exported later
+     */
+    public static List<String> missing(Bundle[] bundles, Set<String> deployed, Predicate<Bundle> mustStart) {
+        Set<String> exported = new HashSet<>(deployed);
+        for (Bundle bundle : bundles) {
+            BundlePackages.exportedBy(bundle, exported);
+        }
+        List<String> lines = new ArrayList<>();
+        for (Bundle bundle : bundles) {
+            List<String> missing = lacking(bundle, exported);
+            if (!missing.isEmpty() && mustStart.test(bundle)) {
+                String more = missing.size() > 1 ? " and " + (missing.size() - 1) + " more" : "";
+                lines.add(name(bundle) + " needs the package " + missing.getFirst() + more
+                        + ", and no bundle of this installation exports it: a jar is missing below bundles/");
+            }
+        }
+        return lines;
+    }
+
+    private static List<String> lacking(Bundle bundle, Set<String> exported) {
+        List<String> missing = new ArrayList<>(0);
+        for (BundleRequirement need : bundle.adapt(BundleRevision.class).getDeclaredRequirements(BundleRevision.PACKAGE_NAMESPACE)) {
+            if (isMandatory(need) && !exported.contains(BundlePackages.nameOf(need))) {
+                missing.add(BundlePackages.nameOf(need));
+            }
+        }
+        return missing;
+    }
+
+    private static boolean isMandatory(BundleRequirement need) {
+        String resolution = need.getDirectives().get(Constants.RESOLUTION_DIRECTIVE);
+        return resolution == null || resolution.equals(Constants.RESOLUTION_MANDATORY);
+    }
+
+    /** The name of a bundle for operators. */
+    public static String name(Bundle bundle) {
+        return BundleName.of(bundle.getHeaders("")::get, bundle.getLocation()).text();
+    }
+}
