@@ -123,6 +123,8 @@ class LifecycleIT {
             host.release();
             String bundles = CommandResult.of("sh", "-c", shell + " -c bundles").ok();
             assertTrue(bundles.lines().anyMatch(line -> line.matches(".* console .* active .*")), bundles);
+            String config = CommandResult.of("sh", "-c", shell + " -c 'config --all'").ok();
+            assertTrue(config.contains("tenon-recycle-bin-age"), config);
         }
     }
 
@@ -131,6 +133,7 @@ class LifecycleIT {
             --nope                          | there is no flag --nope
             --data-dir=/a                   | --data-dir cannot be set
             --election-timeout=1            | should be at least as 5 times
+            --tenon-backup-buffer-bytes=1   | must be 0 or at least
             --tenon-storage-engine=rocksdb  | memory and mvstore
             --auth-token=jwt,priv-key=/none | The last lines of the log
             """)

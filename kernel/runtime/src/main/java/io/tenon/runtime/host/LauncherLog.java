@@ -25,7 +25,8 @@ final class LauncherLog implements LogLevels {
 
     @Override
     public SortedMap<String, String> levels() {
-        return call("", "");
+        // An embedded server logs through its application.
+        return service().isEmpty() ? new TreeMap<>() : call("", "");
     }
 
     @Override

@@ -23,6 +23,7 @@ public final class ClusterHost implements Function<List<String>, List<String>> {
     private static final Duration LONGEST_SHUTDOWN = Duration.ofSeconds(30);
 
     private final Path home;
+    private final BundleDeclarations declarations;
     private final Map<String, HostedCluster> clusters = new ConcurrentHashMap<>();
 
     /**
@@ -36,6 +37,7 @@ public final class ClusterHost implements Function<List<String>, List<String>> {
     /** @param applicationEnded when the JVM ends, clusters serve until this completes, for {@link #LONGEST_SHUTDOWN} at most */
     ClusterHost(Path home, BiConsumer<String, String> log, CompletableFuture<Void> applicationEnded) {
         this.home = home;
+        declarations = BundleDeclarations.declare(home);
         ForwardingLog.forwardTo(log);
         ForwardingLog.dropClientErrors();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
@@ -74,7 +76,7 @@ public final class ClusterHost implements Function<List<String>, List<String>> {
     }
 
     private List<String> start(String name, ClusterSettings settings) throws IOException, BundleException, InterruptedException {
-        var cluster = new HostedCluster(home, settings);
+        var cluster = new HostedCluster(home, declarations, settings);
         clusters.put(name, cluster);
         try {
             synchronized (cluster) {

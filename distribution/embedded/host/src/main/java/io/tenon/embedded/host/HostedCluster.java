@@ -3,7 +3,6 @@ package io.tenon.embedded.host;
 import io.tenon.api.ReplyFuture;
 import io.tenon.api.auth.NodeOwner;
 import io.tenon.api.cluster.Cluster;
-import io.tenon.api.config.DeclaredFlags;
 import io.tenon.api.config.Flags;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.consensus.ConsensusStatus;
@@ -63,11 +62,12 @@ final class HostedCluster implements AutoCloseable {
     private Optional<ClientAuthority> authority = Optional.empty();
     private volatile boolean closing;
 
-    HostedCluster(Path home, ClusterSettings settings) throws IOException {
+    HostedCluster(Path home, BundleDeclarations declarations, ClusterSettings settings) throws IOException {
         this.settings = settings;
         scratch = new ScratchFolder(settings.temporaryRoot());
-        around = new HostedMember.Surroundings(home, scratch.path(), settings.directory().isPresent() ? NodeFramework.TOOLS_LEVEL : NodeFramework.NODE_LEVEL,
-                new ControlledClock(), new ElectionClock(), new MemberNetwork(members, scratch.path()));
+        int topLevel = settings.directory().isPresent() ? NodeFramework.TOOLS_LEVEL : NodeFramework.NODE_LEVEL;
+        around = new HostedMember.Surroundings(home, declarations, scratch.path(), topLevel, new ControlledClock(), new ElectionClock(),
+                new MemberNetwork(members, scratch.path()));
         content = new ClusterContent(settings.users());
     }
 
@@ -112,7 +112,7 @@ final class HostedCluster implements AutoCloseable {
                 "initial-cluster", cluster, "initial-advertise-peer-urls", peerUrl(number), "listen-client-urls", scheme + "://127.0.0.1:0",
                 "advertise-client-urls", scheme + "://127.0.0.1:" + ports.getLast().number()));
         NodeConfig config = Flags.parse(flags);
-        DeclaredFlags.bundles().forEach(declared -> declared.check(config, HostedCluster.class.getClassLoader()::loadClass));
+        around.declarations().check(config);
         if (!List.of("memory", "mvstore").contains(config.storage().engine())) {
             throw new IllegalArgumentException("an embedded server has the storage engines memory and mvstore, not " + config.storage().engine());
         }

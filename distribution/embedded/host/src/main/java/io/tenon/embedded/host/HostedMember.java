@@ -52,8 +52,6 @@ import org.slf4j.LoggerFactory;
  */
 final class HostedMember {
     private static final Logger LOG = LoggerFactory.getLogger(HostedMember.class);
-    /** Bundles that run only if a flag asks for them. */
-    private static final Set<String> ON_DEMAND = Set.of("api-v2", "delete-limit", "tracing", "backup", "backup-directory", "root-account");
     private static final Duration STOP_LIMIT = Duration.ofSeconds(30);
 
     private final int number;
@@ -78,7 +76,8 @@ final class HostedMember {
      * @param scratch    a temporary folder
      * @param topLevel   the highest start level of the bundles that run
      */
-    record Surroundings(Path home, Path scratch, int topLevel, ControlledClock clock, ElectionClock elections, MemberNetwork network) {
+    record Surroundings(Path home, BundleDeclarations declarations, Path scratch, int topLevel, ControlledClock clock, ElectionClock elections,
+                        MemberNetwork network) {
     }
 
     HostedMember(int number, NodeConfig config, ClientPort port) {
@@ -215,7 +214,7 @@ final class HostedMember {
             return files.filter(file -> file.toString().endsWith(".jar")).sorted().filter(jar -> {
                 String name = BundleName.ofFile(jar.getFileName().toString());
                 return name.startsWith("storage-") ? name.equals("storage-" + config.storage().engine()) || around.topLevel > NodeFramework.NODE_LEVEL
-                        : ON_DEMAND.contains(name) ? asked.contains(name) : level(jar) <= around.topLevel;
+                        : around.declarations.isOnDemand(jar) ? asked.contains(name) : level(jar) <= around.topLevel;
             }).toList();
         }
     }

@@ -45,7 +45,7 @@ public final class NodeFlags {
     public NodeFlags(Function<String, Optional<String>> properties, Function<String, Map<String, String>> lateValues) {
         this.properties = properties;
         this.lateValues = lateValues;
-        // An embedded server has the declarations of its class path.
+        // The host of an embedded server has declared them already.
         shipped = properties.apply("tenon.flags.shipped").map(DeclaredFlags::parse).orElseGet(() -> List.copyOf(DeclaredFlags.bundles()));
         List<BundleFlags> deployed = properties.apply("tenon.flags.deployed").map(DeclaredFlags::parse).orElse(List.of());
         DeclaredFlags.replace(withShipped(deployed));
