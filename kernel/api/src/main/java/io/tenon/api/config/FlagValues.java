@@ -60,7 +60,7 @@ final class FlagValues {
 
     private static void checkDefault(Flag flag, String value) {
         if (!sameValue(flag, value)) {
-            throw BadFlagException.refused("--" + flag.name() + "=" + value + " is not available in this version of Tenon (only the default, "
+            throw BadFlagException.refused("--" + flag.name() + "=" + Secrets.shown(flag.name(), value) + " is not available in this version of Tenon (only the default, "
                     + (flag.defaultValue().isEmpty() ? "empty" : flag.defaultValue()) + ")" + (flag.wayOut().isEmpty() ? "" : ": " + flag.wayOut()));
         }
     }

@@ -21,7 +21,7 @@ public final class Secrets {
 
     /** The value as it may be shown. */
     public static String shown(String flag, String value) {
-        return isSecret(flag) && !value.isEmpty() || DeclaredFlags.owner(flag).isPresent() && BackupUrl.hasCredentials(value) ? HIDDEN : value;
+        return isSecret(flag) && !value.isEmpty() || BackupUrl.hasCredentials(value) ? HIDDEN : value;
     }
 
     private static boolean isSecret(String flag) {

@@ -79,6 +79,12 @@ class FlagsOfAllVersionsTest {
                 + "or put a TCP proxy before them", refusal(Map.of("tenon-compat", "3.6", "proxy", "on")));
     }
 
+    @Test
+    void refusalHidesThePasswordOfAUrl() {
+        String refusal = refusal(Map.of("discovery-proxy", "http://user:sesame@127.0.0.1:3128"));
+        assertTrue(refusal.startsWith("--discovery-proxy=******** is not available"), refusal);
+    }
+
     /** Their refusals need no more words. */
     private static final List<String> OF_OTHERS = FlagTable.of(Compat.V3_5).values().stream().filter(flag -> flag.standing() == Standing.DEFAULT_ONLY)
             .filter(flag -> flag.group() == Flag.Group.SECURITY || flag.group() == Flag.Group.MONITORING && flag.wayOut().isEmpty() || flag.name()
