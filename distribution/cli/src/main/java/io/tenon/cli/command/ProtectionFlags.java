@@ -43,6 +43,8 @@ final class ProtectionFlags {
     private static final List<String> OF_ROOT_PASSWORD = List.of(ROOT_PASSWORD, ROOT_PASSWORD + "-file");
     /** Variables of clients that resemble a flag with a path, and may be in the same file. */
     private static final Set<String> OF_CLIENTS = Set.of("client-ca-file");
+    private static final String FALSE_WORDS = "false|f|0|disabled?";
+    private static final String BOOLEAN_WORDS = "true|t|1|required?|enabled?|" + FALSE_WORDS;
     /** A name of fewer letters may have one wrong letter, and a longer one two. */
     private static final int MIN_LETTERS_FOR_TWO_ERRORS = 12;
 
@@ -82,7 +84,7 @@ final class ProtectionFlags {
      */
     Optional<String> askedBy(String name, String value) {
         boolean exact = flags.containsKey(letters(name));
-        return meantBy(name).filter(flag -> asks(flag, value)).filter(flag -> exact || !isBoolean(flag) || truth(value).matches("true|t|1|false|f|0"));
+        return meantBy(name).filter(flag -> asks(flag, value)).filter(flag -> exact || !isBoolean(flag) || truth(value).matches(BOOLEAN_WORDS));
     }
 
     private static boolean isBoolean(String name) {
@@ -112,6 +114,6 @@ final class ProtectionFlags {
             return !truth.matches("true|t|1");
         }
         Flag flag = FlagTable.find(name).orElseThrow();
-        return flag.kind() == FlagKind.BOOL ? !truth.matches("false|f|0") : !text.equals(flag.defaultValue());
+        return flag.kind() == FlagKind.BOOL ? !truth.matches(FALSE_WORDS) : !text.equals(flag.defaultValue());
     }
 }

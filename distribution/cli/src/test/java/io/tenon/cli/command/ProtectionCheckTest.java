@@ -112,7 +112,8 @@ class ProtectionCheckTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"ETCD_CLIENT_CERT_AUHT=1", "ETCD_CLIENT_CERT_AUHT='Yes'", "ETCD_CLIENT_AUTH=required", "ETCD_CLIENT_CERT_AUTH=ture file name: a"})
+    @ValueSource(strings = {"ETCD_CLIENT_CERT_AUHT=1", "ETCD_CLIENT_CERT_AUHT='Yes'", "ETCD_CLIENT_AUTH=required", "ETCD_CLIENT_CERT_AUTH=ture file name: a",
+        "ETCD_CLIENT_CERTS_AUTH=required", "ETCD_CLIENT_CERTS_AUTH=Enabled"})
     void trueValueOrExactNameEndsTheStart(String settings) throws IOException {
         assertTrue(refusal(settings).contains("--client-cert-auth "));
     }
