@@ -1,11 +1,11 @@
 package io.tenon.cli.profile;
 
 import io.tenon.api.deploy.BundleName;
+import io.tenon.api.deploy.ManifestClause;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
-import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.jar.Attributes;
@@ -24,9 +24,8 @@ import java.util.stream.Stream;
  */
 public record ImageBundle(BundleName name, Path jar, Set<String> needs, Set<String> offers) {
     private static final String PACKAGE = "the package ";
-    private static final Pattern SERVICE_NEED = Pattern.compile("filter:=\"\\(objectClass=([^)]+)\\)\"");
+    private static final Pattern SERVICE_NEED = Pattern.compile("\\(objectClass=([^)]+)\\)");
     private static final Pattern EXTENDER_NEED = Pattern.compile("osgi\\.extender=([^)]+)\\)");
-    private static final Pattern QUOTED = Pattern.compile("\"([^\"]*)\"");
 
     public static ImageBundle read(Path jar) throws IOException {
         try (JarFile file = new JarFile(jar.toFile())) {
@@ -34,8 +33,8 @@ public record ImageBundle(BundleName name, Path jar, Set<String> needs, Set<Stri
             Set<String> needs = new LinkedHashSet<>();
             Set<String> offers = new LinkedHashSet<>();
             clauses(main, "Import-Package").filter(ImageBundle::isMandatory)
-                    .forEach(clause -> paths(clause).forEach(name -> needs.add(PACKAGE + name)));
-            clauses(main, "Export-Package").forEach(clause -> paths(clause).forEach(name -> offers.add(PACKAGE + name)));
+                    .forEach(clause -> clause.paths().forEach(name -> needs.add(PACKAGE + name)));
+            clauses(main, "Export-Package").forEach(clause -> clause.paths().forEach(name -> offers.add(PACKAGE + name)));
             clauses(main, "Require-Capability").filter(ImageBundle::isMandatory).forEach(clause -> needOf(clause).ifPresent(needs::add));
             clauses(main, "Provide-Capability").forEach(clause -> addOffers(clause, offers));
             return new ImageBundle(BundleName.of(main::getValue, jar.toString()), jar, needs, offers);
@@ -47,52 +46,30 @@ public record ImageBundle(BundleName name, Path jar, Set<String> needs, Set<Stri
         return offers.stream().filter(offer -> offer.startsWith(PACKAGE)).map(offer -> offer.substring(PACKAGE.length())).collect(Collectors.toSet());
     }
 
-    private static boolean isMandatory(String clause) {
-        return !clause.contains("resolution:=optional");
+    private static boolean isMandatory(ManifestClause clause) {
+        return !"optional".equals(clause.directives().get("resolution"));
     }
 
-    private static Optional<String> needOf(String clause) {
-        Matcher service = SERVICE_NEED.matcher(clause);
-        if (clause.startsWith("osgi.service") && service.find()) {
+    private static Optional<String> needOf(ManifestClause clause) {
+        String filter = clause.directives().getOrDefault("filter", "");
+        Matcher service = SERVICE_NEED.matcher(filter);
+        if (clause.paths().contains("osgi.service") && service.matches()) {
             return Optional.of("the service " + service.group(1));
         }
-        Matcher extender = EXTENDER_NEED.matcher(clause);
-        return clause.startsWith("osgi.extender") && extender.find() ? Optional.of("the extender " + extender.group(1)) : Optional.empty();
+        Matcher extender = EXTENDER_NEED.matcher(filter);
+        return clause.paths().contains("osgi.extender") && extender.find() ? Optional.of("the extender " + extender.group(1)) : Optional.empty();
     }
 
-    private static void addOffers(String clause, Set<String> offers) {
-        for (String part : split(clause, ';')) {
-            Matcher value = QUOTED.matcher(part);
-            if (clause.startsWith("osgi.service") && part.startsWith("objectClass") && value.find()) {
-                Stream.of(value.group(1).split(",")).forEach(name -> offers.add("the service " + name.strip()));
-            } else if (clause.startsWith("osgi.extender") && part.startsWith("osgi.extender=")) {
-                offers.add("the extender " + (value.find() ? value.group(1) : part.substring(part.indexOf('=') + 1)));
-            }
+    private static void addOffers(ManifestClause clause, Set<String> offers) {
+        Map<String, String> attributes = clause.attributes();
+        if (clause.paths().contains("osgi.service") && attributes.containsKey("objectClass")) {
+            Stream.of(attributes.get("objectClass").split(",")).forEach(name -> offers.add("the service " + name.strip()));
+        } else if (clause.paths().contains("osgi.extender") && attributes.containsKey("osgi.extender")) {
+            offers.add("the extender " + attributes.get("osgi.extender"));
         }
     }
 
-    /** The names before the attributes of a clause. */
-    private static List<String> paths(String clause) {
-        return split(clause, ';').stream().takeWhile(part -> !part.contains("=")).toList();
-    }
-
-    private static Stream<String> clauses(Attributes main, String header) {
-        return split(Optional.ofNullable(main.getValue(header)).orElse(""), ',').stream().filter(clause -> !clause.isEmpty());
-    }
-
-    /** At separators outside quotes. */
-    private static List<String> split(String text, char separator) {
-        List<String> parts = new ArrayList<>();
-        boolean quoted = false;
-        int from = 0;
-        for (int at = 0; at <= text.length(); at++) {
-            if (at == text.length() || text.charAt(at) == separator && !quoted) {
-                parts.add(text.substring(from, at).strip());
-                from = at + 1;
-            } else if (text.charAt(at) == '"') {
-                quoted = !quoted;
-            }
-        }
-        return parts;
+    private static Stream<ManifestClause> clauses(Attributes main, String header) {
+        return ManifestClause.parse(Optional.ofNullable(main.getValue(header)).orElse("")).stream();
     }
 }

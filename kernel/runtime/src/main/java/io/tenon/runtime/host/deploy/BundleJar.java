@@ -3,6 +3,7 @@ package io.tenon.runtime.host.deploy;
 import io.tenon.api.config.BadFlagException;
 import io.tenon.api.config.BundleFlags;
 import io.tenon.api.deploy.BundleName;
+import io.tenon.api.deploy.ManifestClause;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -1,5 +1,6 @@
 package io.tenon.runtime.host.deploy;
 
+import io.tenon.api.deploy.ManifestClause;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -3,6 +3,7 @@ package io.tenon.runtime.host.deploy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.tenon.api.deploy.BundleName;
+import io.tenon.api.deploy.ManifestClause;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -1,4 +1,4 @@
-package io.tenon.runtime.host.deploy;
+package io.tenon.api.deploy;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -9,10 +9,10 @@ import java.util.Map;
  * One clause of a manifest header such as {@code Import-Package}: {@code path;path;attribute=value;directive:=value}. Commas and semicolons within
  * quotes belong to the value.
  */
-record ManifestClause(List<String> paths, Map<String, String> attributes, Map<String, String> directives) {
+public record ManifestClause(List<String> paths, Map<String, String> attributes, Map<String, String> directives) {
 
     /** All clauses of a header; none of an empty one. */
-    static List<ManifestClause> parse(String header) {
+    public static List<ManifestClause> parse(String header) {
         List<ManifestClause> clauses = new ArrayList<>();
         for (String text : split(header, ',')) {
             if (!text.isBlank()) {

@@ -1,4 +1,4 @@
-package io.tenon.runtime.host.deploy;
+package io.tenon.api.deploy;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
