@@ -40,6 +40,8 @@
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-watch</artifactId></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-cluster</artifactId></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-membership</artifactId></dependency>
+    <dependency><groupId>io.tenon</groupId><artifactId>tenon-backup</artifactId></dependency>
+    <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-bolt</artifactId></dependency>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
