@@ -2,7 +2,9 @@ package io.tenon.backup.directory;
 
 import io.tenon.api.disk.DurableFiles;
 import io.tenon.spi.backup.BackupTarget;
+import io.tenon.spi.backup.BackupTarget.Space;
 import io.tenon.spi.backup.BackupTarget.StoredObject;
+import io.tenon.spi.backup.TargetFullException;
 import io.tenon.spi.storage.session.DiskSpace;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -24,22 +26,38 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Stores each object as a file, for its owner alone. Several members may share the directory. Thread-safe. */
 final class DirectoryTarget implements BackupTarget {
     /** The disk may be that of a member, which needs space for its log. */
     private static final long MIN_FREE_BYTES = 256L << 20;
+    /** The part of {@link #MIN_FREE_BYTES} that {@link #putUsingReserve} may use. */
+    private static final long RESERVE_BYTES = 128L << 20;
+    /** Java gives ENOSPC and EDQUOT only as text. The free space of a disk does not show a user's quota. */
+    private static final Pattern FULL = Pattern.compile("(?i)No space left on device|quota exceeded");
     /** Has the files that are being written. No name of an object begins with a dot. */
     private static final String UNFINISHED = ".unfinished";
     private static final Duration LEFTOVER_AGE = Duration.ofHours(1);
     private static final FileAttribute<?> OWNER_ONLY = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
 
     private final Path root;
+    private final Disk disk;
     private final AtomicBoolean hasRemovedLeftovers = new AtomicBoolean();
 
+    /** Tells the free space of the disk that has a folder. */
+    interface Disk {
+        long usableBytes(Path folder) throws IOException;
+    }
+
     DirectoryTarget(Path root) {
+        this(root, folder -> DiskSpace.of(folder).usableBytes());
+    }
+
+    DirectoryTarget(Path root, Disk disk) {
         this.root = root;
+        this.disk = disk;
     }
 
     private Path file(String name) throws IOException {
@@ -51,15 +69,44 @@ final class DirectoryTarget implements BackupTarget {
 
     @Override
     public void put(String name, byte[] content) throws IOException {
-        Path file = file(name);
+        putLeaving(MIN_FREE_BYTES, file(name), content);
+    }
+
+    @Override
+    public void putUsingReserve(String name, byte[] content) throws IOException {
+        putLeaving(MIN_FREE_BYTES - RESERVE_BYTES, file(name), content);
+    }
+
+    @Override
+    public Optional<Space> space() throws IOException {
+        Path existing = root;
+        while (Files.notExists(existing) && existing.getParent() != null) {
+            existing = existing.getParent();
+        }
+        long beyondMinimum = disk.usableBytes(existing) - MIN_FREE_BYTES;
+        return Optional.of(new Space(Math.max(beyondMinimum, 0), Math.clamp(beyondMinimum + RESERVE_BYTES, 0, RESERVE_BYTES)));
+    }
+
+    private void putLeaving(long minFreeBytes, Path file, byte[] content) throws IOException {
+        try {
+            write(minFreeBytes, file, content);
+        } catch (IOException failure) {
+            if (FULL.matcher(String.valueOf(failure.getMessage())).find()) {
+                throw new TargetFullException("the disk of " + root + " is full: " + failure.getMessage());
+            }
+            throw failure;
+        }
+    }
+
+    private void write(long minFreeBytes, Path file, byte[] content) throws IOException {
         Path unfinished = createFolder(root.resolve(UNFINISHED));
         if (!hasRemovedLeftovers.getAndSet(true)) {
             removeLeftovers(unfinished);
         }
-        long freeBytes = DiskSpace.of(root).usableBytes();
-        if (freeBytes - content.length < MIN_FREE_BYTES) {
-            throw new IOException("the disk of " + root + " is full: it has " + (freeBytes >> 20) + " MiB free, and a backup leaves "
-                    + (MIN_FREE_BYTES >> 20));
+        long freeBytes = disk.usableBytes(root);
+        if (freeBytes - content.length < minFreeBytes) {
+            throw new TargetFullException("the disk of " + root + " is full: it has " + (freeBytes >> 20) + " MiB free, and a backup leaves "
+                    + (minFreeBytes >> 20) + " MiB for other uses");
         }
         Path part = Files.createTempFile(unfinished, "object", "");
         try {
@@ -124,7 +171,7 @@ final class DirectoryTarget implements BackupTarget {
             if (entry.isPresent() && entry.get().isDirectory()) {
                 collect(name + "/", after, found);
             } else if (entry.isPresent() && name.compareTo(after) > 0) {
-                found.add(new StoredObject(name, entry.get().size()));
+                found.add(new StoredObject(name, entry.get().size(), Optional.of(entry.get().lastModifiedTime().toInstant())));
             }
         }
     }

@@ -2,6 +2,7 @@ package io.tenon.backup.s3;
 
 import io.tenon.spi.backup.BackupTarget;
 import io.tenon.spi.backup.BackupTarget.StoredObject;
+import io.tenon.spi.backup.TargetFullException;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -42,6 +43,7 @@ final class S3Target implements BackupTarget {
     private static final int MAX_ATTEMPTS = 3;
     private static final int MAX_MESSAGE_CHARACTERS = 300;
     private static final int NOT_FOUND = 404;
+    private static final int INSUFFICIENT_STORAGE = 507;
 
     private final S3Location location;
     private final S3Client client;
@@ -85,11 +87,18 @@ final class S3Target implements BackupTarget {
             return request.get();
         } catch (SdkException | UncheckedIOException | IllegalArgumentException | IllegalStateException failure) {
             // Without the cause, whose text may quote a request or a file of credentials.
-            throw new IOException("cannot " + action + " the bucket " + location.bucket() + location.endpoint().map(server -> " at " + server).orElse("")
-                    + ": " + describe(failure));
+            String message = "cannot " + action + " the bucket " + location.bucket() + location.endpoint().map(server -> " at " + server).orElse("")
+                    + ": " + describe(failure);
+            throw isFull(failure) ? new TargetFullException(message) : new IOException(message);
         } finally {
             Thread.currentThread().setContextClassLoader(before);
         }
+    }
+
+    /** AWS has no limit. Compatible servers answer 507 Insufficient Storage, or have codes of their own for a quota. */
+    private static boolean isFull(RuntimeException failure) {
+        return failure instanceof AwsServiceException refused && (refused.statusCode() == INSUFFICIENT_STORAGE || Optional.ofNullable(refused.awsErrorDetails())
+                .map(AwsErrorDetails::errorCode).filter(code -> code.endsWith("QuotaExceeded")).isPresent());
     }
 
     private static String describe(RuntimeException failure) {
@@ -172,7 +181,8 @@ final class S3Target implements BackupTarget {
             }
             // A server may send short pages, and some list their folders as objects.
             return client.listObjectsV2Paginator(request.build()).contents().stream().filter(object -> !object.key().endsWith("/")).limit(MAX_LISTED)
-                    .map(object -> new StoredObject(object.key().substring(location.prefix().length()), object.size())).toList();
+                    .map(object -> new StoredObject(object.key().substring(location.prefix().length()), object.size(),
+                            Optional.ofNullable(object.lastModified()))).toList();
         });
     }
 

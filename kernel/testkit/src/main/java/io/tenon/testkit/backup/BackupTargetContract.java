@@ -2,12 +2,16 @@ package io.tenon.testkit.backup;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.spi.backup.BackupTarget;
 import io.tenon.spi.backup.BackupTarget.StoredObject;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -45,7 +49,30 @@ public abstract class BackupTargetContract {
         target.put("a/one", content);
         assertArrayEquals(content, target.get("a/one", BackupTarget.MAX_OBJECT_BYTES));
         assertThrows(IOException.class, () -> target.get("a/one", content.length - 1));
-        assertEquals(List.of(new StoredObject("a/one", content.length)), target.list("a/", "a/"));
+        assertEquals(List.of("a/one"), names("a/", "a/"));
+        assertEquals(content.length, target.list("a/", "a/").getFirst().sizeBytes());
+    }
+
+    /** The tolerance of an hour is for a target on another machine, and still shows a wrong unit. */
+    @Test
+    final void knownModificationTimesFollowThePuts() throws IOException {
+        target.put("a/1", new byte[1]);
+        target.put("a/2", new byte[1]);
+        List<Instant> times = target.list("a/", "a/").stream().flatMap(object -> object.modified().stream()).toList();
+        assertEquals(times.stream().sorted().toList(), times);
+        times.forEach(time -> assertTrue(Duration.between(time, Instant.now()).abs().toHours() < 1, time.toString()));
+    }
+
+    @Test
+    final void objectInTheReserveIsLikeAnyOther() throws IOException {
+        target.putUsingReserve("a/one", new byte[] {7});
+        assertArrayEquals(new byte[] {7}, target.get("a/one", 1));
+        assertEquals(List.of("a/one"), names("a/", "a/"));
+    }
+
+    @Test
+    final void knownSpaceOfANewTargetIsNotUsedUp() throws IOException {
+        target.space().ifPresent(space -> assertFalse(space.freeBytes() <= 0 || space.reserveBytes() < 0, space.toString()));
     }
 
     @Test
