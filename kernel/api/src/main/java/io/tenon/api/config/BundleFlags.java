@@ -150,7 +150,7 @@ public record BundleFlags(String bundle, List<Declared> flags, Map<Setting, Stri
     /**
      * Runs the bundle's {@link FlagCheck}, if it has one and a flag differs from its default.
      *
-     * @throws BadFlagException the check refuses the flags, or cannot run
+     * @throws BadFlagException the check refuses the flags, or cannot run; only in the second case it has a cause
      */
     public void check(NodeConfig config, Classes classes) {
         if (!settings.containsKey(Setting.CHECK) || changed(config).isEmpty()) {
@@ -160,9 +160,10 @@ public record BundleFlags(String bundle, List<Declared> flags, Map<Setting, Stri
         try {
             classes.load(name).asSubclass(FlagCheck.class).getConstructor().newInstance().check(config);
         } catch (BadFlagException refused) {
-            throw refused;
-        } catch (ReflectiveOperationException | RuntimeException | LinkageError failure) {
-            BadFlagException refused = BadFlagException.refused("the bundle " + bundle + " cannot check its flags with " + name + ": " + failure);
+            throw new BadFlagException(refused.reason(), Secrets.message(String.valueOf(refused.getMessage()), config));
+        } catch (ReflectiveOperationException | RuntimeException | Error failure) {
+            BadFlagException refused = BadFlagException.refused("the bundle " + bundle + " cannot check its flags with " + name + ": "
+                    + Secrets.message(failure.toString(), config));
             refused.initCause(failure);
             throw refused;
         }

@@ -2,6 +2,7 @@ package io.tenon.api.config;
 
 import io.tenon.api.backup.BackupUrl;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -14,7 +15,7 @@ public final class Secrets {
     private static final Set<String> FLAGS = Set.of("discovery-user", "discovery-password");
     private static final Pattern ARGUMENT = Pattern.compile("(--?([^=]+))(=.*)?", Pattern.DOTALL);
     /** Words in the names of variables that are no flags, such as {@code ETCD_ROOT_PASSWORD} of container images. */
-    private static final Pattern VARIABLE = Pattern.compile(".*(PAS[SW]|SECRET|TOKEN|CREDENTIAL).*", Pattern.CASE_INSENSITIVE);
+    private static final Pattern VARIABLE = Pattern.compile(".*(PAS[SW]|SECRET|TOKEN|CREDENTIAL|KEY$).*", Pattern.CASE_INSENSITIVE);
 
     private Secrets() {
     }
@@ -41,8 +42,23 @@ public final class Secrets {
         for (String each : given) {
             var secret = ARGUMENT.matcher(each);
             boolean named = !follows && secret.matches() && isSecret(secret.group(2));
-            shown.add(follows ? HIDDEN : named && secret.group(3) != null ? secret.group(1) + "=" + HIDDEN : each);
+            shown.add(follows ? HIDDEN : argument(each));
             follows = named && secret.group(3) == null;
+        }
+        return shown;
+    }
+
+    private static String argument(String word) {
+        var flag = ARGUMENT.matcher(word);
+        return flag.matches() && flag.group(3) != null ? flag.group(1) + "=" + shown(flag.group(2), flag.group(3).substring(1)) : shown("", word);
+    }
+
+    /** The message of a bundle's code, which may quote a value, as it may be shown. */
+    static String message(String text, NodeConfig config) {
+        String shown = text;
+        // The longest first, because one value may be a part of another.
+        for (var flag : config.flags().entrySet().stream().sorted(Comparator.comparingInt(each -> -each.getValue().length())).toList()) {
+            shown = shown.replace(flag.getValue(), shown(flag.getKey(), flag.getValue()));
         }
         return shown;
     }

@@ -137,4 +137,15 @@ class BundleFlagsTest {
         String message = assertThrows(BadFlagException.class, () -> BundleFlags.parse("mail", lines.replace(';', '\n'))).getMessage();
         assertTrue(message.startsWith(BundleFlags.RESOURCE + ", line " + line + ": "), message);
     }
+
+    @Test
+    void messagesOfACheckHideSecrets() {
+        BundleFlags flags = declare("check = " + Refusing.class.getName() + "\n[mail-server]\nhelp = x\n[mail-login]\nhelp = x\nsecret = true");
+        NodeConfig config = Flags.parse(Map.of("mail-server", "sesame", "mail-login", "sesame"));
+        assertEquals("no mail to ********", assertThrows(BadFlagException.class, () -> flags.check(config, Class::forName)).getMessage());
+        String crash = assertThrows(BadFlagException.class, () -> flags.check(config, _ -> {
+            throw new AssertionError("cannot use sesame");
+        })).getMessage();
+        assertTrue(crash.endsWith("AssertionError: cannot use ********"), crash);
+    }
 }
