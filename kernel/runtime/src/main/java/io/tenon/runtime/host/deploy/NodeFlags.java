@@ -128,7 +128,7 @@ public final class NodeFlags {
 
     /** The flags for which a deployed bundle waits; empty if it runs. Copying a jar of the installation to the folder starts it without its flag. */
     List<String> awaitedBy(BundleFlags version) {
-        boolean runs = !version.isOnDemand() || version.startedBy(config).isPresent()
+        boolean runs = !version.isOnDemand() || DeclaredFlags.neededBundles(config).contains(version.bundle())
                 || shipped.stream().anyMatch(other -> other.bundle().equals(version.bundle()));
         return runs ? List.of() : version.startingFlags();
     }

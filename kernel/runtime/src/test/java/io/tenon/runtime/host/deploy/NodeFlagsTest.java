@@ -76,4 +76,13 @@ class NodeFlagsTest {
         assertEquals(List.of("post-office"), flags.awaitedBy(other));
         assertEquals(List.of(), flags.awaitedBy(BundleFlags.parse("mail", FIRST)));
     }
+
+    @Test
+    void bundleThatTenonBundlesNamesDoesNotWait() {
+        NodeFlags named = new NodeFlags(name -> Optional.ofNullable(Map.of("tenon.flags.shipped", "", "tenon.flag.tenon-bundles", "mail").get(name)),
+                _ -> late);
+        BundleFlags mail = BundleFlags.parse("mail", FIRST);
+        named.declare(Optional.of(mail));
+        assertEquals(List.of(), named.awaitedBy(mail));
+    }
 }
