@@ -1,5 +1,6 @@
 package io.tenon.runtime.host.deploy;
 
+import io.tenon.api.config.BadFlagException;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -30,18 +31,19 @@ final class BundleStarter {
         }
     }
 
-    /** Starts a new version. */
-    void start(Bundle bundle) throws BundleException {
-        start(bundle, limit);
+    /** Starts a new version. The check of its flags is its code, too, so it runs within the same limit. */
+    void start(Bundle bundle, Runnable flagCheck) throws BundleException {
+        start(bundle, flagCheck, limit);
     }
 
     /** Starts the version that ran before a failed update. */
     void startKnown(Bundle bundle) throws BundleException {
-        start(bundle, limit.compareTo(KNOWN_VERSION_TIMEOUT) > 0 ? limit : KNOWN_VERSION_TIMEOUT);
+        start(bundle, () -> { }, limit.compareTo(KNOWN_VERSION_TIMEOUT) > 0 ? limit : KNOWN_VERSION_TIMEOUT);
     }
 
-    private static void start(Bundle bundle, Duration timeout) throws BundleException {
+    private static void start(Bundle bundle, Runnable flagCheck, Duration timeout) throws BundleException {
         FutureTask<Void> start = new FutureTask<>(() -> {
+            flagCheck.run();
             bundle.start(Bundle.START_TRANSIENT);
             return null;
         });
@@ -56,7 +58,8 @@ final class BundleStarter {
             if (failed.getCause() instanceof BundleException cause) {
                 throw cause;
             }
-            throw new BundleException("its start failed", failed.getCause());
+            throw failed.getCause() instanceof BadFlagException refused ? new BundleException(refused.getMessage())
+                    : new BundleException("its start failed", failed.getCause());
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new BundleException("the node stops", interrupted);

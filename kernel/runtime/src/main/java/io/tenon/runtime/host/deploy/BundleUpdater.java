@@ -1,6 +1,5 @@
 package io.tenon.runtime.host.deploy;
 
-import io.tenon.api.config.BadFlagException;
 import io.tenon.api.deploy.BundleName;
 import io.tenon.api.deploy.DeployOutcome;
 import io.tenon.runtime.host.deploy.BundleStarter.StuckException;
@@ -187,15 +186,12 @@ final class BundleUpdater {
     private Optional<BundleException> startAndCheck(Update update) {
         trialVersions.begin(update.bundle.getBundleId());
         try {
-            update.next.jar().flags().ifPresent(declared -> declared.check(flags.config(), update.bundle::loadClass));
-            starter.start(update.bundle);
+            starter.start(update.bundle, () -> update.next.jar().flags().ifPresent(declared -> declared.check(flags.config(), update.bundle::loadClass)));
             // Before the check, which may wait for this member to be elected.
             node.stayAfterUpdate();
             return check.complaint(update.bundle, update.before).map(BundleException::new);
         } catch (BundleException failure) {
             return Optional.of(failure);
-        } catch (BadFlagException refused) {
-            return Optional.of(new BundleException(refused.getMessage()));
         } catch (RuntimeException gone) {
             // The bundle was stopped or removed meanwhile.
             return Optional.of(new BundleException("it cannot be checked", gone));

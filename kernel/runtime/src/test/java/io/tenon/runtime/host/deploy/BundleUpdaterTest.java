@@ -7,10 +7,15 @@ import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.tenon.api.config.BundleFlags;
+import io.tenon.api.config.NodeConfig;
 import io.tenon.api.deploy.DeployOutcome;
 import io.tenon.runtime.host.deploy.BundleContent.Origin;
+import io.tenon.spi.node.FlagCheck;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,10 +25,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.apache.felix.framework.FrameworkFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
@@ -38,6 +45,7 @@ class BundleUpdaterTest {
     private static final Duration LIMIT = Duration.ofMillis(300);
     /** For starts that are to succeed, however busy the machine is. */
     private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final String CHECK_PACKAGES = "io.tenon.api.config,io.tenon.spi.node";
 
     @TempDir
     Path temp;
@@ -95,7 +103,7 @@ class BundleUpdaterTest {
     @BeforeEach
     void startFramework() throws BundleException, IOException {
         felix = new FrameworkFactory().newFramework(Map.of(Constants.FRAMEWORK_STORAGE, temp.resolve("cache").toString(),
-                Constants.FRAMEWORK_BEGINNING_STARTLEVEL, "4", "felix.service.urlhandlers", "false"));
+                Constants.FRAMEWORK_BEGINNING_STARTLEVEL, "4", "felix.service.urlhandlers", "false", Constants.FRAMEWORK_SYSTEMPACKAGES_EXTRA, CHECK_PACKAGES));
         felix.start();
         bundles = felix.getBundleContext();
         bundleUpdater = updater(PATIENCE);
@@ -106,7 +114,7 @@ class BundleUpdaterTest {
         framework = new FrameworkBundles(bundles);
         contents = new BundleContents(framework, new JarStore(temp.resolve("copies")));
         return new BundleUpdater(framework, contents, check, trialVersions, new BundleStarter(startLimit), node,
-                new NodeFlags(_ -> Optional.empty(), _ -> Map.of()));
+                new NodeFlags(_ -> Optional.empty(), _ -> Map.of("mail-server", "a")));
     }
 
     @AfterEach
@@ -231,6 +239,34 @@ class BundleUpdaterTest {
         Bundle bundle = imageOne();
         assertEquals("org.a 2.0.0 failed: its start takes longer than 2000 ms; 1.0.0 runs again",
                 rolledBack(bundleUpdater.deploy(content(jar("2.0.0", TestActivators.Hanging.class)))));
+        assertRuns("1.0.0", bundle);
+    }
+
+    /** Never returns. */
+    public static final class HangingCheck implements FlagCheck {
+        @Override
+        public void check(NodeConfig config) {
+            while (!Thread.currentThread().isInterrupted()) {
+                LockSupport.park();
+            }
+            throw new IllegalStateException("interrupted");
+        }
+    }
+
+    @Test
+    @Timeout(60)
+    void hangingFlagCheckIsRolledBack() throws BundleException, IOException {
+        bundleUpdater = updater(Duration.ofSeconds(2));
+        Bundle bundle = imageOne();
+        Map<String, String> headers = TestJars.headers(NAME, "2.0.0");
+        headers.put(Constants.IMPORT_PACKAGE, CHECK_PACKAGES);
+        Path jar = TestJars.write(temp.resolve("checked.jar"), TestJars.bytes(headers, HangingCheck.class));
+        try (FileSystem entries = FileSystems.newFileSystem(jar)) {
+            Path resource = entries.getPath(BundleFlags.RESOURCE);
+            Files.createDirectories(resource.getParent());
+            Files.writeString(resource, "check = " + HangingCheck.class.getName() + "\n[mail-server]\nhelp = x");
+        }
+        assertEquals("org.a 2.0.0 failed: its start takes longer than 2000 ms; 1.0.0 runs again", rolledBack(bundleUpdater.deploy(content(jar))));
         assertRuns("1.0.0", bundle);
     }
 
