@@ -63,6 +63,7 @@ public final class Kernel {
     private final LoopThreads threads;
     private final Lifecycle lifecycle;
     private final PauseMonitor pauses;
+    private final ProxySlots proxies;
     private final SynchronousBundleListener stopListener;
 
     /** @param trialVersions bundles on trial, whose failures do not end the node */
@@ -75,7 +76,7 @@ public final class Kernel {
         threads = new LoopThreads(plan, shutdown::loopFailed);
         ProposalService proposals = new ProposalService();
         Slots slots = new Slots();
-        ProxySlots proxies = new ProxySlots(bundles, slots.services().keySet());
+        proxies = new ProxySlots(bundles, slots.services().keySet());
         pauses = new PauseMonitor(config.timing().election().toMillis() / 2, () -> {
             slots.expire(System.nanoTime());
             proxies.expire(System.nanoTime());
@@ -171,6 +172,7 @@ public final class Kernel {
 
     public void stop() {
         lifecycle.stop();
+        proxies.close();
         workers.close();
         pauses.close();
         bundles.removeBundleListener(stopListener);

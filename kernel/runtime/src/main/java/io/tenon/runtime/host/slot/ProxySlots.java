@@ -27,6 +27,7 @@ public final class ProxySlots implements Contracts {
     private final BundleContext bundles;
     private final Set<Class<?>> handWritten;
     private final Map<String, Tracker> trackers = new ConcurrentHashMap<>();
+    private volatile boolean closed;
 
     /** @param handWritten the contracts that have a slot in {@link Slots} */
     public ProxySlots(BundleContext bundles, Set<Class<?>> handWritten) {
@@ -84,6 +85,11 @@ public final class ProxySlots implements Contracts {
         return trackers.computeIfAbsent(contract.getName(), this::tracker).opened();
     }
 
+    /** No provider comes back after this, so nothing waits. */
+    private boolean isEnding() {
+        return closed || bundles.getBundle(0).getState() == Bundle.STOPPING;
+    }
+
     private Tracker tracker(String name) {
         try {
             return new Tracker(name);
@@ -107,20 +113,28 @@ public final class ProxySlots implements Contracts {
         trackers.values().forEach(tracker -> tracker.slot.queue.expire(nowNanos));
     }
 
-    /** Tells one slot of its providers, on the thread that starts or stops their bundle. The framework removes the tracker when the kernel stops. */
+    /** Called while the kernel's context is still valid: providers may stop after the kernel. */
+    public void close() {
+        closed = true;
+        trackers.values().forEach(Tracker::close);
+    }
+
+    /** Tells one slot of its providers, on the thread that starts or stops their bundle. */
     private final class Tracker extends ServiceTracker<Object, ProxySlot.ProvidedService> {
         private final ProxySlot slot;
         private final Object opening = new Object();
 
         Tracker(String name) throws InvalidSyntaxException {
             super(bundles, bundles.createFilter("(&(objectClass=" + name + ")(!(" + Slot.PROPERTY + "=true)))"), null);
-            slot = new ProxySlot(name, System::nanoTime, id -> bundles.getBundle(id) != null);
+            slot = new ProxySlot(name, System::nanoTime, id -> !isEnding() && bundles.getBundle(id) != null);
         }
 
         /** Returns when the slot has the providers that are registered already, also if another thread opens the tracker. */
         ProxySlot opened() {
             synchronized (opening) {
-                open(true);
+                if (!closed) {
+                    open(true);
+                }
             }
             return slot;
         }
@@ -138,7 +152,7 @@ public final class ProxySlots implements Contracts {
 
         @Override
         public void removedService(ServiceReference<Object> reference, ProxySlot.ProvidedService provider) {
-            slot.remove(provider, bundles.getBundle(0).getState() == Bundle.STOPPING ? 0 : ProxySlot.DRAIN_TIMEOUT_NANOS);
+            slot.remove(provider, isEnding() ? 0 : ProxySlot.DRAIN_TIMEOUT_NANOS);
             bundles.ungetService(reference);
         }
     }
