@@ -6,7 +6,7 @@ import java.util.Optional;
  * A check that must pass before the node serves clients. Registered by the bundle that makes the check, without a slot, once the node knows
  * its identity. If the check fails, the bundle calls {@link io.tenon.api.NodeControl#fail} and the check never passes. A provider that goes
  * away is not waited for; its replacement starts over. The exception is a bundle whose flags declare {@code holds-start}: without its check the node
- * waits ten seconds, and then stops. Such a bundle registers its check when it starts, and the check is asked after the others have passed.
+ * stops ten seconds after its bundles have started. Such a bundle registers its check when it starts, and the check is asked after the others have passed.
  */
 public interface StartCheck {
 

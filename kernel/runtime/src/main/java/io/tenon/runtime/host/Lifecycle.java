@@ -124,10 +124,10 @@ final class Lifecycle implements ProviderTracker.Listener {
         gate = new StartGate(node, providerTracker, new StartGate.Inputs(startKind, services.databaseFiles(), services.options()));
         status = new StatusService(config, services, gate::lacks);
         authRequirement = new AuthRequirement(config, services.slots().service(Gate.class));
-        startChecks = new StartChecks(config, () -> providerTracker.withBundleNames(StartCheck.class), shutdown::fail);
-        // A gate without a provider looks like enabled authentication. Providers leave on the thread of the checks.
-        readiness = new Readiness(thread, nowNanos -> services.slots().isProvided(Gate.class) && startChecks.passed(nowNanos),
-                services.slots().cluster()::clusterVersion, this::isEnding);
+        var progress = new StartChecks.Progress(() -> services.slots().isProvided(Gate.class),
+                () -> bundles.getBundle(0).getState() == Bundle.STARTING || !trialVersions.isEmpty());
+        startChecks = new StartChecks(config, () -> providerTracker.withBundleNames(StartCheck.class), progress, shutdown::fail);
+        readiness = new Readiness(thread, startChecks::passed, services.slots().cluster()::clusterVersion, this::isEnding);
         versions = new VersionsFile(config, services.slots().cluster(), thread);
         engineSwaps = new EngineSwapService(thread, () -> providerTracker.all(StorageEngine.class), this::handOver);
         registries = registries();

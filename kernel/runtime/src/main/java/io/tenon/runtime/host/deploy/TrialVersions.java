@@ -28,6 +28,10 @@ public final class TrialVersions {
         }
     }
 
+    public boolean isEmpty() {
+        return bundles.isEmpty();
+    }
+
     /** Records that the node could not use a provider. False if no version is on trial: then it is the node's own failure. */
     public synchronized boolean recordFailure(Throwable failure) {
         if (bundles.isEmpty()) {

@@ -14,6 +14,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -28,13 +29,19 @@ public final class StartChecks {
     private final NodeConfig config;
     private final boolean comparesFirst;
     private final Supplier<Map<StartCheck, String>> present;
+    private final Progress progress;
     private final Consumer<String> fail;
     /** The bundles that hold the start, each with its flag. None is removed: the flag of a bundle that is uninstalled meanwhile was given nevertheless. */
     private final Map<String, String> holding = new ConcurrentSkipListMap<>();
     private OptionalLong awaitedSinceNanos = OptionalLong.empty();
 
+    /** Whether the slot of the gate has a provider, and whether the framework or the deploy thread is still starting a bundle. */
+    public record Progress(BooleanSupplier hasGate, BooleanSupplier startsBundles) {
+    }
+
     /** @param present the checks that are registered now, each with the name of its bundle; thread-safe */
-    public StartChecks(NodeConfig config, Supplier<Map<StartCheck, String>> present, Consumer<String> fail) {
+    public StartChecks(NodeConfig config, Supplier<Map<StartCheck, String>> present, Progress progress, Consumer<String> fail) {
+        this.progress = progress;
         this.config = config;
         this.present = present;
         this.fail = fail;
@@ -53,6 +60,10 @@ public final class StartChecks {
     /** The checks of bundles that hold the start come last, so that a member whose data differs from its peers' changes nothing. */
     public boolean passed(long nowNanos) {
         noteHolding();
+        // A gate without a provider looks like enabled authentication. Providers leave on this thread.
+        if (!progress.hasGate.getAsBoolean()) {
+            return false;
+        }
         Map<StartCheck, String> checks = present.get();
         Set<String> late = new HashSet<>(holding.keySet());
         declaredAsHolding().forEach(declared -> late.add(declared.bundle()));
@@ -78,7 +89,7 @@ public final class StartChecks {
     }
 
     private void await(long nowNanos, String missing) {
-        if (awaitedSinceNanos.isEmpty()) {
+        if (awaitedSinceNanos.isEmpty() || progress.startsBundles.getAsBoolean()) {
             awaitedSinceNanos = OptionalLong.of(nowNanos);
         }
         if (nowNanos - awaitedSinceNanos.getAsLong() >= PROVIDER_AWAITED_NANOS) {

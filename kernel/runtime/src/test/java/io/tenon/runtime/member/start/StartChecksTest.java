@@ -26,6 +26,8 @@ class StartChecksTest {
 
     private final List<HandCheck> present = new ArrayList<>();
     private final List<String> failures = new ArrayList<>();
+    private boolean hasGate = true;
+    private boolean startsBundles;
 
     @BeforeEach
     void declareGuard() {
@@ -38,7 +40,8 @@ class StartChecksTest {
     }
 
     private StartChecks checks(Map<String, String> flags) {
-        return new StartChecks(Flags.parse(flags), () -> present.stream().collect(Collectors.toMap(check -> check, check -> check.bundle)), failures::add);
+        return new StartChecks(Flags.parse(flags), () -> present.stream().collect(Collectors.toMap(check -> check, check -> check.bundle)),
+                new StartChecks.Progress(() -> hasGate, () -> startsBundles), failures::add);
     }
 
     private HandCheck passedCheckOf(String bundle) {
@@ -101,6 +104,31 @@ class StartChecksTest {
         assertFalse(checks.passed(0));
         assertFalse(checks.passed(StartChecks.PROVIDER_AWAITED_NANOS));
         assertEquals(List.of("--guard-file requires the start check of the bundle guard, which does not run"), failures);
+    }
+
+    @Test
+    void timeDoesNotCountWhileBundlesStart() {
+        StartChecks checks = checks(Map.of("guard-file", "a"));
+        startsBundles = true;
+        assertFalse(checks.passed(0));
+        assertFalse(checks.passed(2 * StartChecks.PROVIDER_AWAITED_NANOS));
+        startsBundles = false;
+        assertFalse(checks.passed(3 * StartChecks.PROVIDER_AWAITED_NANOS - 1));
+        assertEquals(List.of(), failures);
+        assertFalse(checks.passed(3 * StartChecks.PROVIDER_AWAITED_NANOS));
+        assertEquals(1, failures.size());
+    }
+
+    @Test
+    void noCheckIsAskedWhileAuthIsReplaced() {
+        StartChecks checks = checks(Map.of("guard-file", "a"));
+        HandCheck guard = passedCheckOf(GUARD);
+        hasGate = false;
+        assertFalse(checks.passed(0));
+        assertFalse(checks(Map.of()).passed(0), "--tenon-require-auth is judged next");
+        assertEquals(0, guard.asked);
+        hasGate = true;
+        assertTrue(checks.passed(1));
     }
 
     @Test
