@@ -85,14 +85,18 @@ public final class ServerMain {
 
     /** @return the exit code */
     private static int serve(List<String> arguments) {
-        InstalledFlags bundles;
         try {
-            bundles = InstalledFlags.declare(Image.current().home());
+            InstalledFlags all = InstalledFlags.declare(Image.current().home());
+            StartupAction asked = invocation(arguments, System.getenv());
+            // The list of failed jars is in the data directory, which only the flags name.
+            Optional<InstalledFlags> working = asked instanceof StartupAction.Start start ? all.withoutFailed(start.config().dataDirectory()) : Optional.empty();
+            InstalledFlags bundles = working.orElse(all);
+            StartupAction counted = working.isPresent() ? invocation(arguments, System.getenv()) : asked;
+            return answer(counted.checkedBy(bundles), start -> run(start, arguments, bundles));
         } catch (IOException e) {
             log(new LogLine(Severity.FATAL, "cannot start").with("error", e.getMessage()));
             return 1;
         }
-        return answer(invocation(arguments, System.getenv()).checkedBy(bundles), start -> run(start, arguments, bundles));
     }
 
     private static StartupAction invocation(List<String> arguments, Map<String, String> environment) {

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -25,6 +26,8 @@ import java.util.jar.Manifest;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
+import org.osgi.framework.Constants;
+import org.osgi.framework.Version;
 
 /** The flags that the jars of an installation declare (ADR 59). Not changed once it is made. */
 public final class InstalledFlags {
@@ -42,8 +45,17 @@ public final class InstalledFlags {
     private final Set<String> present = new HashSet<>();
     private final Set<String> missing = new HashSet<>();
     private final Map<Path, String> refused;
+    private final Path home;
+    private final InstalledJars installed;
 
-    private InstalledFlags(Path home, InstalledJars installed) throws IOException {
+    /** A jar of the folder that declares flags. */
+    private record Deployed(Path jar, Version version, BundleFlags flags) {
+    }
+
+    /** @param failed the jars of the folder that the node leaves out */
+    private InstalledFlags(Path home, InstalledJars installed, Set<Path> failed) throws IOException {
+        this.home = home;
+        this.installed = installed;
         refused = new TreeMap<>(installed.refused());
         for (Path jar : installed.shipped()) {
             present.add(BundleName.ofFile(jar.getFileName().toString()));
@@ -52,7 +64,9 @@ public final class InstalledFlags {
             }
         }
         addMissing(home);
-        installed.deployed().forEach(this::addDeployed);
+        List<Deployed> versions = new ArrayList<>();
+        installed.deployed().forEach(jar -> readDeployed(jar, versions).ifPresent(versions::add));
+        addDeployed(versions, failed);
     }
 
     /**
@@ -61,13 +75,27 @@ public final class InstalledFlags {
      * @throws IOException a jar below {@code bundles} or its declaration cannot be used; the message names it
      */
     public static InstalledFlags declare(Path home) throws IOException {
-        InstalledFlags flags = new InstalledFlags(home, InstalledJars.of(home));
+        return new InstalledFlags(home, InstalledJars.of(home), Set.of()).declared();
+    }
+
+    /**
+     * Declares the flags again if the node will leave out jars of the folder because they have failed. Their flags stay valid, but their defaults and their
+     * checks do not count.
+     *
+     * @return empty if no jar is left out
+     */
+    public Optional<InstalledFlags> withoutFailed(Path dataDirectory) throws IOException {
+        Set<Path> failed = installed.failedIn(dataDirectory);
+        return failed.isEmpty() ? Optional.empty() : Optional.of(new InstalledFlags(home, installed, failed).declared());
+    }
+
+    private InstalledFlags declared() throws IOException {
         try {
-            DeclaredFlags.replace(flags.all());
+            DeclaredFlags.replace(all());
         } catch (BadFlagException conflict) {
             throw new IOException(conflict.getMessage() + "; remove its jar from " + home.resolve("bundles"), conflict);
         }
-        return flags;
+        return this;
     }
 
     private List<BundleFlags> all() {
@@ -77,7 +105,7 @@ public final class InstalledFlags {
     private void addShipped(Path jar, Path home) throws IOException {
         String name = BundleName.ofFile(jar.getFileName().toString());
         try (ZipFile file = new ZipFile(jar.toFile())) {
-            Optional<BundleFlags> own = file.getEntry(BundleFlags.RESOURCE) == null ? Optional.empty() : BundleFlags.read(nameOf(jar, file), file);
+            Optional<BundleFlags> own = file.getEntry(BundleFlags.RESOURCE) == null ? Optional.empty() : BundleFlags.read(nameOf(jar, headersOf(file)), file);
             own.ifPresent(flags -> jars.put(flags.bundle(), jar));
             own.ifPresent(flags -> present.add(flags.bundle()));
             own.ifPresent(shipped::add);
@@ -120,29 +148,48 @@ public final class InstalledFlags {
     }
 
     /** A jar of the folder never keeps the node from starting: the node refuses it later, for the same reason. */
-    private void addDeployed(Path jar) {
+    private Optional<Deployed> readDeployed(Path jar, List<Deployed> earlier) {
         try (ZipFile file = new ZipFile(jar.toFile())) {
-            String name = nameOf(jar, file);
+            Attributes headers = headersOf(file);
+            Version version = Version.parseVersion(headers.getValue(Constants.BUNDLE_VERSION));
+            String name = nameOf(jar, headers);
             Optional<BundleFlags> flags = BundleFlags.read(name, file);
             if (flags.isPresent()) {
-                DeclaredFlags.requireCompatible(Stream.concat(all().stream(), flags.stream()).toList());
-                deployed.add(flags.get());
-                jars.put(name, jar);
+                DeclaredFlags.requireCompatible(Stream.of(shipped.stream(), earlier.stream().map(Deployed::flags), flags.stream()).flatMap(all -> all).toList());
             }
             deployedBundles.add(name);
-        } catch (IOException | BadFlagException unusable) {
+            return flags.map(declared -> new Deployed(jar, version, declared));
+        } catch (IOException | IllegalArgumentException unusable) {
             refused.put(jar, "cannot be used: " + unusable.getMessage());
+            return Optional.empty();
         }
     }
 
-    private static String nameOf(Path jar, ZipFile file) throws IOException {
-        Attributes headers = new Attributes();
-        ZipEntry manifest = file.getEntry(JarFile.MANIFEST_NAME);
-        if (manifest != null) {
-            try (InputStream content = file.getInputStream(manifest)) {
-                headers = new Manifest(content).getMainAttributes();
+    /** The last declaration of a bundle counts, so the version that the node runs comes last: the newest that has not failed, or the installation's. */
+    private void addDeployed(List<Deployed> byName, Set<Path> failed) {
+        for (Deployed version : byName) {
+            if (failed.contains(version.jar)) {
+                deployed.add(version.flags);
+                shipped.stream().filter(flags -> flags.bundle().equals(version.flags.bundle())).forEach(deployed::add);
             }
         }
+        for (Deployed version : byName.reversed().stream().filter(each -> !failed.contains(each.jar)).sorted(Comparator.comparing(Deployed::version)).toList()) {
+            deployed.add(version.flags);
+            jars.put(version.flags.bundle(), version.jar);
+        }
+    }
+
+    private static Attributes headersOf(ZipFile file) throws IOException {
+        ZipEntry manifest = file.getEntry(JarFile.MANIFEST_NAME);
+        if (manifest == null) {
+            return new Attributes();
+        }
+        try (InputStream content = file.getInputStream(manifest)) {
+            return new Manifest(content).getMainAttributes();
+        }
+    }
+
+    private static String nameOf(Path jar, Attributes headers) {
         return BundleName.of(headers::getValue, jar.toString()).text();
     }
 
@@ -189,9 +236,19 @@ public final class InstalledFlags {
         neededBy(config);
         for (BundleFlags flags : DeclaredFlags.bundles()) {
             if (jars.containsKey(flags.bundle()) && flags.setting(BundleFlags.Setting.CHECK).isPresent() && !flags.changed(config).isEmpty()) {
-                try (URLClassLoader classes = InstalledJars.loaderFor(jars.get(flags.bundle()))) {
-                    flags.check(config, classes::loadClass);
-                }
+                check(flags, jars.get(flags.bundle()), config);
+            }
+        }
+    }
+
+    /** A deployed jar may need classes that only another one exports. The node runs its check again, and rolls the jar back if they are missing there, too. */
+    private void check(BundleFlags flags, Path jar, NodeConfig config) throws IOException {
+        try (URLClassLoader classes = InstalledJars.loaderFor(jar)) {
+            flags.check(config, classes::loadClass);
+        } catch (BadFlagException refusal) {
+            boolean lacksClass = refusal.getCause() instanceof ClassNotFoundException || refusal.getCause() instanceof LinkageError;
+            if (!lacksClass || !installed.deployed().contains(jar)) {
+                throw refusal;
             }
         }
     }

@@ -1,18 +1,26 @@
 package io.tenon.cli.image;
 
 import io.tenon.api.deploy.DeploySettings;
+import io.tenon.api.deploy.FailedJarsFile;
 import io.tenon.api.deploy.FileMetadata;
 import io.tenon.api.deploy.TrustPolicy;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.DigestInputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -44,6 +52,29 @@ public record InstalledJars(List<Path> shipped, List<Path> deployed, Map<Path, S
 
     public static Path deployFolder(Path home) {
         return Path.of(System.getProperty(DEPLOY_FOLDER, home.resolve("deploy").toString()));
+    }
+
+    /** The deployed jars that the node with this data directory leaves out, because they have failed before. */
+    Set<Path> failedIn(Path dataDirectory) {
+        try {
+            Set<String> digests = deployed.isEmpty() ? Set.of() : FailedJarsFile.read(FailedJarsFile.in(dataDirectory)).keySet();
+            return digests.isEmpty() ? Set.of() : deployed.stream().filter(jar -> digestOf(jar).filter(digests::contains).isPresent()).collect(Collectors.toSet());
+        } catch (IOException unreadable) {
+            // The node reports this, and tries all jars again.
+            return Set.of();
+        }
+    }
+
+    /** Empty if the jar cannot be read, which the node reports. */
+    private static Optional<String> digestOf(Path jar) {
+        try (var content = new DigestInputStream(Files.newInputStream(jar), MessageDigest.getInstance("SHA-256"))) {
+            content.transferTo(OutputStream.nullOutputStream());
+            return Optional.of(HexFormat.of().formatHex(content.getMessageDigest().digest()));
+        } catch (IOException unreadable) {
+            return Optional.empty();
+        } catch (NoSuchAlgorithmException impossible) {
+            throw new IllegalStateException("every Java has SHA-256", impossible);
+        }
     }
 
     private static Optional<String> complaint(Path home, Path jar) {

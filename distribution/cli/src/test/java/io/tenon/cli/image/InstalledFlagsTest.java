@@ -10,14 +10,23 @@ import io.tenon.api.config.BundleFlags;
 import io.tenon.api.config.DeclaredFlags;
 import io.tenon.api.config.Flags;
 import io.tenon.api.config.NodeConfig;
+import io.tenon.api.deploy.FailedJarsFile;
+import io.tenon.spi.node.FlagCheck;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.jar.JarFile;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.AfterEach;
@@ -105,5 +114,55 @@ class InstalledFlagsTest {
     void invalidShippedDeclarationEndsTheStart() throws IOException {
         Path jar = jar(SHIPPED, "[mail-from]");
         assertTrue(assertThrows(IOException.class, () -> InstalledFlags.declare(home)).getMessage().startsWith(jar + ": " + BundleFlags.RESOURCE));
+    }
+
+    /** Refuses every value. */
+    public static final class Refusing implements FlagCheck {
+        @Override
+        public void check(NodeConfig config) {
+            throw BadFlagException.refused("no mail");
+        }
+    }
+
+    private Path deployedVersion(String version, String flags) throws IOException {
+        Path jar = jar("deploy/mail-" + version + ".jar", flags);
+        try (FileSystem entries = FileSystems.newFileSystem(jar)) {
+            Files.writeString(entries.getPath(JarFile.MANIFEST_NAME), "Bundle-SymbolicName: mail\nBundle-Version: " + version + "\n");
+        }
+        return Files.setPosixFilePermissions(jar, PosixFilePermissions.fromString("rw-r--r--"));
+    }
+
+    @Test
+    void newestDeployedVersionGivesTheDefault() throws IOException {
+        deployedVersion("1.9", MAIL + "default = old");
+        deployedVersion("1.10", MAIL + "default = new");
+        InstalledFlags.declare(home);
+        assertEquals("new", Flags.parse(Map.of()).text("mail-from"));
+    }
+
+    @Test
+    void deployedCheckThatLacksAClassIsLeftToTheNode() throws IOException {
+        jar(SHIPPED, "check = of.another.Bundle\n" + MAIL);
+        InstalledFlags shipped = InstalledFlags.declare(home);
+        NodeConfig config = Flags.parse(Map.of("mail-server", "a"));
+        assertThrows(BadFlagException.class, () -> shipped.check(config));
+        deployedVersion("2.0", "check = of.another.Bundle\n" + MAIL);
+        InstalledFlags.declare(home).check(config);
+    }
+
+    @Test
+    void failedVersionGivesNeitherDefaultNorCheck() throws IOException, NoSuchAlgorithmException {
+        jar(SHIPPED, MAIL + "default = shipped");
+        Path jar = deployedVersion("2.0", "check = " + Refusing.class.getName() + "\n" + MAIL + "default = failed\n[mail-port]\nhelp = x");
+        Map<String, String> given = Map.of("mail-server", "a", "mail-port", "25");
+        InstalledFlags all = InstalledFlags.declare(home);
+        Path data = home.resolve("data");
+        assertEquals(Optional.empty(), all.withoutFailed(data));
+        assertThrows(BadFlagException.class, () -> all.check(Flags.parse(given)));
+
+        Files.createDirectories(FailedJarsFile.in(data).getParent());
+        Files.writeString(FailedJarsFile.in(data), HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(Files.readAllBytes(jar))) + " no mail\n");
+        all.withoutFailed(data).orElseThrow().check(Flags.parse(given));
+        assertEquals("shipped", Flags.parse(given).text("mail-from"));
     }
 }

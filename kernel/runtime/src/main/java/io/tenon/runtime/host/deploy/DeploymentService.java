@@ -4,6 +4,7 @@ import io.tenon.api.deploy.DeployOutcome;
 import io.tenon.api.deploy.DeploySettings;
 import io.tenon.api.deploy.DeployedFile;
 import io.tenon.api.deploy.Deployments;
+import io.tenon.api.deploy.FailedJarsFile;
 import io.tenon.runtime.host.deploy.BundleContent.Origin;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -37,7 +38,6 @@ public final class DeploymentService implements Deployments, AutoCloseable {
     /** Framework properties: the folder and the file of settings; without the first there is no folder. */
     static final String FOLDER_PROPERTY = "tenon.deploy.folder";
     static final String SETTINGS_PROPERTY = "tenon.deploy.conf";
-    private static final String DATA_PROPERTY = "tenon.flag.data-dir";
     private static final Logger LOG = LoggerFactory.getLogger(DeploymentService.class);
     private static final Duration END_MAX = Duration.ofSeconds(1);
 
@@ -74,7 +74,7 @@ public final class DeploymentService implements Deployments, AutoCloseable {
         contents = new BundleContents(framework, jars);
         SelfCheck check = new SelfCheck(new ComponentCheck(bundles), health, trialVersions, DeployClock.SYSTEM, settings.selfCheck());
         updater = new BundleUpdater(framework, contents, check, trialVersions, new BundleStarter(settings.selfCheck()), health, flags);
-        failedJars = new FailedJars(Path.of(Optional.ofNullable(bundles.getProperty(DATA_PROPERTY)).orElse("."), "member", "tenon", "deploy-failed"));
+        failedJars = new FailedJars(FailedJarsFile.in(flags.config().dataDirectory()));
         failedBefore = failedJars.read();
         String self = jars.self();
         folder = Optional.ofNullable(bundles.getProperty(FOLDER_PROPERTY)).filter(_ -> settings.watches())

@@ -1,10 +1,10 @@
 package io.tenon.runtime.host.deploy;
 
+import io.tenon.api.deploy.FailedJarsFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.slf4j.Logger;
@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The jars of the folder that were rolled back, or with which the node could not start, in a file of the data directory. The next start
- * leaves them out, so that a jar in the folder never keeps a node from starting. A line is the digest of a jar and the reason. A jar that
+ * leaves them out, so that a jar in the folder never keeps a node from starting. A jar that
  * changes, or is touched while the node runs, is tried again. Thread-safe.
  */
 final class FailedJars {
@@ -28,16 +28,12 @@ final class FailedJars {
 
     /** Reason by digest. */
     synchronized Map<String, String> read() {
-        Map<String, String> failed = new TreeMap<>();
         try {
-            for (String line : Files.exists(file) ? Files.readAllLines(file) : List.<String>of()) {
-                String[] halves = line.split(" ", 2);
-                failed.put(halves[0], halves.length > 1 ? halves[1] : "");
-            }
+            return FailedJarsFile.read(file);
         } catch (IOException unreadable) {
             LOG.warn("cannot read the list of failed jars, so they are tried again file=\"{}\" reason=\"{}\"", file, unreadable.getMessage());
+            return new TreeMap<>();
         }
-        return failed;
     }
 
     synchronized void add(Collection<String> digests, String reason) {
