@@ -39,6 +39,12 @@ final class Replay {
     private boolean isInBridge;
     private boolean hasEnded;
     private int objectNumber;
+    private int finishedFiles;
+    /** The state before the entry that is read, if the current file has led to it. The rows of an entry may continue in the next part. */
+    private Optional<BackupFile.State> lastStateWithinFile = Optional.empty();
+    private boolean hasUsedFile;
+    /** A damaged part that does no harm if the next entry is one to skip. */
+    private Optional<BadObjectException> unreadPart = Optional.empty();
 
     /** Receives the rows of the keyspace in the order of their revisions. */
     @FunctionalInterface
@@ -72,19 +78,39 @@ final class Replay {
         try (ObjectReader reader = new ObjectReader(timeline, objects, progress, "reading the backup")) {
             for (BackupFile file : files) {
                 finalTables = new Tables();
+                lastStateWithinFile = Optional.empty();
+                hasUsedFile = false;
                 for (int part = 0; part <= file.size().parts() && !hasEnded; part++) {
-                    readObject(reader.next());
+                    readObject(next(reader, file));
                     objectNumber++;
                 }
                 if (hasEnded) {
                     return;
+                }
+                if (unreadPart.isPresent()) {
+                    throw unreadPart.get();
                 }
                 if (revision != file.revision()) {
                     throw new BadObjectException(timeline.fullName(file.name()), "ends at revision " + revision + " and not at that of its name");
                 }
                 index = file.index();
                 term = file.end().term();
+                finishedFiles++;
             }
+        }
+    }
+
+    /** Changes may begin before the state that they continue, and their parts up to that state are not needed. */
+    private ByteBuffer next(ObjectReader reader, BackupFile file) throws IOException {
+        try {
+            return reader.next();
+        } catch (BadObjectException damage) {
+            if (file.kind() != BackupFile.Kind.CHANGES || hasUsedFile || file.fromIndex() >= index) {
+                throw damage;
+            }
+            unreadPart = Optional.of(damage);
+            skipsEntry = true;
+            return ByteBuffer.allocate(0);
         }
     }
 
@@ -114,7 +140,11 @@ final class Replay {
         // Files of several members overlap.
         skipsEntry = entryIndex == 0 ? entryRevision <= revision : entryIndex <= index;
         if (skipsEntry) {
+            unreadPart = Optional.empty();
             return;
+        }
+        if (unreadPart.isPresent()) {
+            throw unreadPart.get();
         }
         boolean isLate = (flags & Records.LATE) != 0;
         if (!point.includes(entryIndex, entryRevision, entryMillis)) {
@@ -128,6 +158,8 @@ final class Replay {
         if (entryRevision != revision && entryRevision != revision + 1) {
             throw malformed("continues with revision " + entryRevision + " after revision " + revision);
         }
+        lastStateWithinFile = hasUsedFile ? Optional.of(state()) : Optional.empty();
+        hasUsedFile = true;
         index = Math.max(index, entryIndex);
         revision = entryRevision;
         isInBridge = entryIndex == 0;
@@ -177,6 +209,16 @@ final class Replay {
     /** The state that was reached. */
     BackupFile.State state() {
         return new BackupFile.State(new Position(index, term, revision, 0), epochMillis);
+    }
+
+    /** The number of files that were read to their end. After a failure, the next one has caused it. */
+    int finishedFiles() {
+        return finishedFiles;
+    }
+
+    /** After a failure: the last complete state that the failed file has given. */
+    Optional<BackupFile.State> lastStateWithinFile() {
+        return lastStateWithinFile;
     }
 
     /** True if no entry after the point was found. */

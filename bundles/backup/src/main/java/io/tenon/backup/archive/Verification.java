@@ -44,9 +44,10 @@ public final class Verification {
         }
     }
 
-    /** Finds the changes that are missing after the first base. A recorded gap is no fault. */
+    /** Finds the changes that are missing after the first base. A recorded gap is no fault, nor is an old base that is kept without its changes. */
     public void checkHoles() throws IOException {
-        long firstIndex = catalog.bases().isEmpty() ? 0 : catalog.bases().getFirst().index();
+        long oldestChangesIndex = ChainFinder.oldestChangesIndex(timeline);
+        long firstIndex = catalog.bases().stream().mapToLong(BackupFile::index).filter(index -> index >= oldestChangesIndex).findFirst().orElse(0);
         for (Catalog.Run run : catalog.allRuns().stream().skip(1).limit(MAX_FAULTS).toList()) {
             if (!Catalog.isMarker(run.first()) && run.first().fromIndex() > firstIndex) {
                 try {

@@ -172,7 +172,7 @@ class RecoveryTest {
     /** What may happen to an object. */
     enum Damage { REMOVE, TRUNCATE, EMPTY, FLIP, REPLACE }
 
-    private void damage(Path file, Damage damage, Path other) throws IOException {
+    static void damage(Path file, Damage damage, Path other) throws IOException {
         byte[] bytes = Files.readAllBytes(file);
         bytes[bytes.length / 2] ^= (byte) (damage == Damage.FLIP ? 1 : 0);
         switch (damage) {
