@@ -16,6 +16,7 @@ import io.tenon.offline.convert.ConvertCommand;
 import io.tenon.offline.convert.DefragCommand;
 import io.tenon.offline.convert.MigrateCommand;
 import io.tenon.offline.convert.MigrateV2Command;
+import io.tenon.offline.recover.RecoverCommand;
 import io.tenon.offline.rescue.CheckCommand;
 import io.tenon.offline.rescue.RescueCommand;
 import io.tenon.offline.snapshot.BackupCommand;
@@ -44,7 +45,7 @@ import picocli.CommandLine.Spec;
 
 /** {@code tenon util}: the commands of etcdutl, for data directories of Tenon and of etcd. */
 @Command(name = "tenon util", scope = ScopeType.INHERIT, mixinStandardHelpOptions = true, version = "tenon util 0.1.0",
-        synopsisSubcommandLabel = "COMMAND", subcommands = {SnapshotCommand.class, HashKvCommand.class, DefragCommand.class,
+        synopsisSubcommandLabel = "COMMAND", subcommands = {RecoverCommand.class, SnapshotCommand.class, HashKvCommand.class, DefragCommand.class,
         MigrateCommand.class, ConvertCommand.class, MigrateV2Command.class, BackupCommand.class, RescueCommand.class,
         CheckCommand.class, Util.VersionCommand.class, CompletionCommand.class, Util.HelpCommand.class},
         description = "Works on snapshots, on continuous backups, and on data directories of stopped members of Tenon or etcd.")
@@ -89,6 +90,7 @@ public final class Util extends CommandGroup {
             logWarnings();
             CommandLine line = line();
             added.addTools(line);
+            line.getSubcommands().get("recover").<RecoverCommand>getCommand().useBundles(added.callWithoutArguments());
             if (EtcdutlSyntax.commandOf(line, arguments).filter(Util::needsNoBundle).isEmpty()) {
                 added.addBundles(line);
             }

@@ -3,6 +3,7 @@ package io.tenon.offline.added;
 import io.tenon.cli.image.InstalledFlags;
 import io.tenon.cli.image.InstalledJars;
 import io.tenon.offline.command.CommandGroup;
+import io.tenon.spi.command.CommandCall;
 import io.tenon.spi.command.OfflineCommand;
 import java.io.IOException;
 import java.io.InputStream;
@@ -109,6 +110,11 @@ public final class AddedCommands {
             }
         }
         return OptionalInt.empty();
+    }
+
+    /** For a command of this module that uses a contract of bundles. Their jars are read when it first asks for providers. */
+    public CommandCall callWithoutArguments() {
+        return new AddedCall(Map.of(), List.of(), streams, this::bundles);
     }
 
     /** Adds the commands of the tools to a parser. */

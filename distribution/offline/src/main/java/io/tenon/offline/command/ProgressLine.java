@@ -26,6 +26,11 @@ public final class ProgressLine {
         return new ProgressLine(System.err, System.console() != null && System.console().isTerminal());
     }
 
+    /** False without a terminal. */
+    public boolean isShown() {
+        return shown;
+    }
+
     /** For tests. */
     static ProgressLine on(PrintStream terminal) {
         return new ProgressLine(terminal, true);

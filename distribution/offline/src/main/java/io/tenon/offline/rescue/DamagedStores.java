@@ -318,13 +318,27 @@ final class DamagedStores implements Closeable {
      * been used again, and have rows that its entries would write a second time.
      */
     Choice best() throws IOException {
-        return choices().filter(Choice::isComplete).findFirst()
-                .or(() -> choices().filter(choice -> choice.size() > 0).max(Comparator.comparingLong(this::lastEntry)
-                        .thenComparing(choice -> choice.findings.isComplete()).thenComparingLong(choice -> choice.rest.first)
-                        .thenComparingLong(Choice::size)))
+        return bestOf(choices().toList())
                 .or(() -> unplacedSnapshot().map(this::choice))
                 .orElseThrow(() -> new CommandException("nothing can be read in " + folder.root() + unusable.stream().map(each -> "; " + each)
                         .reduce("", String::concat)));
+    }
+
+    /** As {@link #best}, but no snapshot that the log does not confirm; empty if the member's own files give no state. */
+    Optional<Choice> bestOfMember() {
+        return bestOf(choices().filter(choice -> choice.findings.isComplete()
+                || found.stream().anyMatch(store -> store.store == choice.store && store.snapshot.isEmpty())).toList());
+    }
+
+    private Optional<Choice> bestOf(List<Choice> choices) {
+        return choices.stream().filter(Choice::isComplete).findFirst()
+                .or(() -> choices.stream().filter(choice -> choice.size() > 0).max(Comparator.comparingLong(this::lastEntry)
+                        .thenComparing(choice -> choice.findings.isComplete()).thenComparingLong(choice -> choice.rest.first)
+                        .thenComparingLong(Choice::size)));
+    }
+
+    long lastKnownIndex() {
+        return lastKnownIndex;
     }
 
     private Optional<Found> unplacedSnapshot() {

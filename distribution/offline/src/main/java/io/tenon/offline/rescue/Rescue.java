@@ -24,6 +24,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Makes the most recent state that a damaged data directory still holds, and finds out what is missing from it. The base is the store or snapshot that
@@ -77,6 +78,28 @@ final class Rescue {
                 lostKeys = Optional.of(findLostKeys(base, log, database));
             }
             (base.findings().hasV2Keys() || hasV2Writes ? Optional.of(V2_KEYS) : v2KeysIn(damaged.snap())).ifPresent(missing::add);
+        }
+    }
+
+    /**
+     * As {@link #writeTo}, but a snapshot is only a base for the log's entries, or fills gaps. Writes nothing if the member's own files give no state.
+     */
+    RescuedMember writeOwnStateTo(Path database, Path scratch) throws IOException {
+        progress.begin("reading the log");
+        DamagedLog found = DamagedLog.read(damaged.wal());
+        try (Closeable _ = found.lock().orElse(() -> { }); DamagedStores stores = new DamagedStores(damaged, scratch, found)) {
+            progress.begin("reading the stores");
+            stores.readAll(snapshots, progress);
+            Optional<Choice> base = stores.bestOfMember();
+            if (base.isEmpty()) {
+                return new RescuedMember(Optional.empty(), stores.lastKnownIndex(), Stream.concat(stores.notUsed(List.of()).stream(),
+                        found.damage().stream()).toList());
+            }
+            write(base.get(), stores, database, scratch);
+            if (base.get().findings().hasV2Keys() || hasV2Writes || v2KeysIn(damaged.snap()).isPresent()) {
+                missing.add(V2_KEYS);
+            }
+            return RescuedMember.of(base.get(), used, stores, missing);
         }
     }
 

@@ -130,7 +130,7 @@ public final class Restoration {
     }
 
     /** The ids of this member and of the new cluster. */
-    LogIdentity identity() {
+    public LogIdentity identity() {
         return cluster.decide().identity();
     }
 
@@ -143,15 +143,20 @@ public final class Restoration {
      */
     public long run(Content content, long bump, Optional<StorageEngine> engine) throws IOException {
         try (RestoreTarget folders = RestoreTarget.claim(target)) {
-            MemberFolder unfinished = folders.unfinished();
-            content.database.writeTo(unfinished.database());
-            long revision = changeRowsOf(unfinished, content, bump);
-            writeLog(unfinished, content, engine);
+            long revision = build(folders.unfinished(), content, bump, engine);
             folders.putInPlace();
             return revision;
         } finally {
             progress.end();
         }
+    }
+
+    /** As {@link #run}, in the unfinished folder of a {@link RestoreTarget} that the caller has claimed and puts in place. */
+    public long build(MemberFolder unfinished, Content content, long bump, Optional<StorageEngine> engine) throws IOException {
+        content.database.writeTo(unfinished.database());
+        long revision = changeRowsOf(unfinished, content, bump);
+        writeLog(unfinished, content, engine);
+        return revision;
     }
 
     private long changeRowsOf(MemberFolder unfinished, Content content, long bump) throws IOException {

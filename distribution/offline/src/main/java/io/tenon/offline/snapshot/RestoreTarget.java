@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -20,7 +21,7 @@ import java.util.stream.Stream;
  * The folders in which a data directory is being made. The new member is built in {@code restore.unfinished} and renamed, so it is complete or
  * absent. A lock in that folder tells a restore that runs from one that was killed, whose files the next one removes. One thread.
  */
-final class RestoreTarget implements AutoCloseable {
+public final class RestoreTarget implements AutoCloseable {
     private static final String UNFINISHED = DataDirectory.UNFINISHED_RESTORE;
     /** A new ext4 volume has this folder, and only root can read it. */
     private static final String LOST_AND_FOUND = "lost+found";
@@ -32,12 +33,14 @@ final class RestoreTarget implements AutoCloseable {
 
     private final MemberFolder target;
     private final MemberFolder unfinished;
+    private final Predicate<Path> kept;
     private final FileChannel lock;
     private final boolean rootIsNew;
     private final boolean walIsNew;
     private boolean complete;
 
-    private RestoreTarget(MemberFolder target) throws IOException {
+    private RestoreTarget(MemberFolder target, Predicate<Path> kept) throws IOException {
+        this.kept = kept;
         this.target = target;
         unfinished = new MemberFolder(target.root().resolve(UNFINISHED), target.walElsewhere());
         rootIsNew = !Files.exists(target.root());
@@ -48,9 +51,14 @@ final class RestoreTarget implements AutoCloseable {
 
     /** Takes the folders for this process, and removes the files of a restore that was killed. */
     static RestoreTarget claim(MemberFolder given) throws IOException {
+        return claim(given, _ -> false);
+    }
+
+    /** @param kept further entries that the data directory may have */
+    public static RestoreTarget claim(MemberFolder given, Predicate<Path> kept) throws IOException {
         MemberFolder folder = withoutDefaultWal(given);
-        requireEmpty(folder);
-        RestoreTarget claimed = new RestoreTarget(folder);
+        requireEmpty(folder, kept);
+        RestoreTarget claimed = new RestoreTarget(folder, kept);
         if (!tryLock(claimed.lock)) {
             claimed.lock.close();
             throw new CommandException("data-dir \"" + folder.root() + "\" has a restore that still runs");
@@ -71,7 +79,7 @@ final class RestoreTarget implements AutoCloseable {
 
     private void prepare() throws IOException {
         // Another restore may have ended between the first check and the lock.
-        requireEmpty(target);
+        requireEmpty(target, kept);
         removeAllBut(unfinished.root(), Set.of(LOCK));
         PrivateFiles.create(unfinished.snap());
         DurableFiles.sync(target.root());
@@ -85,10 +93,14 @@ final class RestoreTarget implements AutoCloseable {
 
     /** Refuses folders that have data or files of others. Changes nothing. */
     static void requireEmpty(MemberFolder folder) throws IOException {
+        requireEmpty(folder, _ -> false);
+    }
+
+    private static void requireEmpty(MemberFolder folder, Predicate<Path> kept) throws IOException {
         if (folder.walElsewhere().isPresent() && absolute(folder.root()).startsWith(absolute(folder.wal()))) {
             throw new CommandException("wal-dir \"" + folder.wal() + "\" contains the data directory; give the log a folder of its own");
         }
-        if (!hasOnly(folder.root(), entry -> KEPT_FOLDERS.contains(name(entry)) && Files.isDirectory(entry)
+        if (!hasOnly(folder.root(), entry -> KEPT_FOLDERS.contains(name(entry)) && Files.isDirectory(entry) || kept.test(entry)
                 || entry.equals(folder.member()) && isOfRefusedStart(folder) || absolute(entry).equals(absolute(folder.wal())))) {
             throw new CommandException("data-dir \"" + folder.root() + "\" not empty or could not be read");
         }
@@ -104,7 +116,7 @@ final class RestoreTarget implements AutoCloseable {
     }
 
     /** True if {@code member} has only the folders and locks of a start that was refused, and no node runs on it. */
-    private static boolean isOfRefusedStart(MemberFolder folder) throws IOException {
+    public static boolean isOfRefusedStart(MemberFolder folder) throws IOException {
         return hasOnly(folder.member(), entry -> hasOnly(entry, file -> entry.equals(folder.engines()) && START_FILE.matcher(name(file)).matches()
                 && !isLocked(file)));
     }
@@ -127,12 +139,12 @@ final class RestoreTarget implements AutoCloseable {
     }
 
     /** Where the member is built. */
-    MemberFolder unfinished() {
+    public MemberFolder unfinished() {
         return unfinished;
     }
 
     /** Makes the built member that of the data directory; durable on return. */
-    void putInPlace() throws IOException {
+    public void putInPlace() throws IOException {
         DurableFiles.sync(unfinished.snap());
         DurableFiles.sync(unfinished.member());
         // A service manager may have tried to start the node meanwhile.
@@ -144,6 +156,14 @@ final class RestoreTarget implements AutoCloseable {
         complete = true;
         DurableFiles.sync(target.root());
         DurableFiles.sync(target.root().toAbsolutePath().getParent());
+    }
+
+    /** Undoes {@link #putInPlace}, if that has happened, because another member of the same cluster has failed. */
+    public void withdraw() throws IOException {
+        if (complete) {
+            DurableFiles.rename(target.member(), unfinished.member());
+            complete = false;
+        }
     }
 
     /** Without {@link #putInPlace}, removes all files and folders that the restore has made. */

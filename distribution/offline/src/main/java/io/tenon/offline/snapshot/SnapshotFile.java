@@ -77,7 +77,7 @@ public record SnapshotFile(Path path, long databaseBytes, boolean hashed) {
     }
 
     /** Copies the database alone into a new file; durable on return. */
-    void copyDatabase(Path target, ProgressLine progress, HashCheck check) throws IOException {
+    public void copyDatabase(Path target, ProgressLine progress, HashCheck check) throws IOException {
         if (!hashed && check == HashCheck.REQUIRED) {
             throw new CommandException("snapshot missing hash but --skip-hash-check=false");
         }

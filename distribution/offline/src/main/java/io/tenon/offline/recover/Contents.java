@@ -1,0 +1,91 @@
+package io.tenon.offline.recover;
+
+import io.tenon.api.cluster.ClusterMember;
+import io.tenon.api.cluster.MemberJson;
+import io.tenon.api.consensus.LogMark;
+import io.tenon.bolt.BoltBucket;
+import io.tenon.bolt.BoltFile;
+import io.tenon.spi.storage.Bucket;
+import io.tenon.spi.storage.RowKeys;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The facts of a database of etcd that a few pages tell.
+ *
+ * @param revision  the one that a member would serve
+ * @param compacted rows up to this revision may have been removed
+ * @param place     the last applied entry; zero if it is unknown
+ * @param memberIds of the members and of the removed ones, in hexadecimal digits
+ */
+record Contents(long revision, long compacted, LogMark place, List<ClusterMember> members, Set<String> memberIds) {
+    static final byte[] UNBOUNDED = {};
+    static final String SCHEDULED_COMPACTION = "scheduledCompactRev";
+
+    static Contents of(Path database) throws IOException {
+        try (BoltFile file = BoltFile.open(database)) {
+            List<ClusterMember> members = new ArrayList<>();
+            Set<String> ids = new HashSet<>();
+            scan(file, Bucket.MEMBERS, (id, member) -> {
+                members.add(MemberJson.read(new String(member, StandardCharsets.UTF_8)).member());
+                ids.add(new String(id, StandardCharsets.UTF_8));
+                return true;
+            });
+            scan(file, Bucket.MEMBERS_REMOVED, (id, _) -> {
+                ids.add(new String(id, StandardCharsets.UTF_8));
+                return true;
+            });
+            long compacted = Math.max(number(file, SCHEDULED_COMPACTION), number(file, "finishedCompactRev"));
+            return new Contents(Math.max(Math.max(1, compacted), newestRow(file)), compacted, new LogMark(number(file, "term"), number(file, "consistent_index")),
+                    members, ids);
+        } catch (IllegalArgumentException malformed) {
+            throw new IOException("a row of the database is malformed: " + malformed.getMessage(), malformed);
+        }
+    }
+
+    static void scan(BoltFile file, Bucket bucket, BoltBucket.Rows rows) throws IOException {
+        file.scan(bytes(bucket.bucketName()), UNBOUNDED, UNBOUNDED, rows);
+    }
+
+    static byte[] bytes(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static long number(BoltFile file, String name) throws IOException {
+        return file.value(bytes(Bucket.META.bucketName()), bytes(name)).filter(value -> value.length >= Long.BYTES)
+                .map(value -> ByteBuffer.wrap(value).getLong()).orElse(0L);
+    }
+
+    /** Found by bisection, because the file is only read forwards. */
+    private static long newestRow(BoltFile file) throws IOException {
+        long low = 0;
+        long high = Long.MAX_VALUE;
+        while (low < high) {
+            long middle = high - (high - low) / 2;
+            boolean[] found = {false};
+            file.scan(bytes(Bucket.KEY.bucketName()), RowKeys.first(middle), UNBOUNDED, (_, _) -> {
+                found[0] = true;
+                return false;
+            });
+            low = found[0] ? middle : low;
+            high = found[0] ? high : middle - 1;
+        }
+        return low;
+    }
+
+    /** True if the cluster has certainly begun with a restore: an entry makes at most one revision, and a restore begins a new log. */
+    boolean showsRestore() {
+        return place.index() > 0 && revision > place.index() + 1;
+    }
+
+    boolean sharesMemberWith(Contents other) {
+        return !Collections.disjoint(memberIds, other.memberIds);
+    }
+}

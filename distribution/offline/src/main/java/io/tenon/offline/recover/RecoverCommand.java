@@ -1,0 +1,173 @@
+package io.tenon.offline.recover;
+
+import io.tenon.api.config.BadFlagException;
+import io.tenon.api.text.Times;
+import io.tenon.offline.Util;
+import io.tenon.offline.recover.Decision.Chosen;
+import io.tenon.offline.recover.Destination.Plan;
+import io.tenon.spi.command.BackupReader.Limit;
+import io.tenon.spi.command.CommandCall;
+import io.tenon.spi.command.CommandException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Reads the sources ({@link Survey}), chooses a state ({@link Histories}, {@link Decision}), and makes a cluster of it ({@link Destination}). See ADR 65. */
+@Command(name = "recover", sortOptions = false, footer = "%nThe procedures are in docs/recovery.md.",
+        description = "Makes a lost cluster again from the newest state among its backups, snapshots and data directories. Without --data-dir, --data-dirs or "
+                + "--output, it only shows what each source has. No source is changed.")
+public final class RecoverCommand implements Callable<Integer> {
+    @Spec
+    private CommandSpec command;
+
+    @Parameters(paramLabel = "SOURCE", arity = "0..*", description = "The URL or directory of a continuous backup, a snapshot, a folder of snapshots, or the data "
+            + "directory of a stopped member of Tenon or etcd, even a damaged one.")
+    private List<String> given = List.of();
+
+    @Mixin
+    private Destination destination;
+
+    @Option(names = "--dry-run", description = "Only look, even with --data-dir, --data-dirs or --output.")
+    private boolean onlyLooks;
+
+    @Option(names = "--at", paramLabel = "TIME", description = "Take the newest state up to this time: " + Times.EXAMPLES + ". Without an offset it is local time.")
+    private Optional<String> time = Optional.empty();
+
+    @Option(names = "--revision", paramLabel = "N", description = "Take the newest state up to this revision.")
+    private Optional<Long> revision = Optional.empty();
+
+    @Option(names = "--key-file", paramLabel = "FILE", description = "The key of an encrypted backup.")
+    private Optional<Path> keyFile = Optional.empty();
+
+    @Option(names = "--timeline", paramLabel = "NAME", description = "Read only this timeline of the backup, and take the newest state of its history.")
+    private Optional<String> timeline = Optional.empty();
+
+    @Option(names = "--from", paramLabel = "NAME", description = "Take the state of this timeline, snapshot or directory, as the output names it.")
+    private Optional<String> from = Optional.empty();
+
+    @Option(names = "--skip-unreadable", description = "Go on although a source that may be newer cannot be read.")
+    private boolean skipsUnreadable;
+
+    @Option(names = "--bump-revision", paramLabel = "N", defaultValue = "1000000000", description = "Raise the revision by this much beyond the highest one of "
+            + "any source, and mark it as compacted; 0 keeps the revision and the history (default: ${DEFAULT-VALUE}).")
+    private long bump;
+
+    @Option(names = "--source-wal-dir", paramLabel = "SOURCE=DIR", description = "The --wal-dir of a data directory among the sources; may be repeated.")
+    private Map<Path, Path> logs = new LinkedHashMap<>();
+
+    @Option(names = "--temp-dir", paramLabel = "DIR", description = "For a copy of each timeline and data directory (default: beside the result).")
+    private Optional<Path> temp = Optional.empty();
+
+    private Optional<CommandCall> bundles = Optional.empty();
+
+    /** Lets the command read continuous backups, for which it needs a bundle. */
+    public void useBundles(CommandCall call) {
+        bundles = Optional.of(call);
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        Report report = new Report(command.commandLine().getOut(), Util.format(command));
+        try {
+            Optional<Path> kept = destination.keptDirectory();
+            if (kept.isPresent()) {
+                report.kept(kept.get());
+            } else {
+                recover(report);
+            }
+            return 0;
+        } catch (IOException | RuntimeException failure) {
+            report.failed(Workspace.reason(failure));
+            throw failure;
+        } finally {
+            report.finish();
+        }
+    }
+
+    private void recover(Report report) throws IOException {
+        if (given.isEmpty() || given.contains("")) {
+            throw CommandException.badArguments("recover needs at least one SOURCE, and none may be empty (see tenon util recover --help)");
+        }
+        Survey survey = new Survey(given, new Survey.Request(limit(), keyFile, timeline, logs), bundles);
+        destination.check(survey);
+        if (temp.isPresent()) {
+            Destination.requireOutside(temp.get(), survey);
+        }
+        boolean writes = destination.isGiven() && !onlyLooks;
+        try (Destination target = destination) {
+            Path beside = writes ? target.claim() : Path.of(System.getProperty("java.io.tmpdir"));
+            try (Workspace workspace = new Workspace(temp.orElse(beside), command.commandLine().getErr())) {
+                List<Source> sources = survey.read(workspace);
+                Chosen chosen = choose(sources, workspace, report);
+                long raised = RaisedState.revisionAfter(chosen.source(), sources, bump);
+                report.chosen(chosen, raised);
+                Plan plan = target.plan(chosen.source().usable().contents().members());
+                report.plan(plan);
+                if (writes) {
+                    Optional<String> clusterId = target.write(plan, raise(chosen, raised, workspace), workspace);
+                    workspace.progress().end();
+                    report.written(plan, clusterId);
+                } else {
+                    report.onlyLooked();
+                }
+            }
+        } catch (BadFlagException unfit) {
+            throw CommandException.badArguments("the members of the new cluster are unusable: " + unfit.getMessage());
+        }
+    }
+
+    private Chosen choose(List<Source> sources, Workspace workspace, Report report) throws IOException {
+        workspace.progress().begin("comparing the sources");
+        List<List<Source>> histories = Histories.of(sources, Overlap::of);
+        workspace.progress().end();
+        report.sources(sources, histories);
+        return switch (Decision.of(sources, histories, new Decision.Wishes(from, timeline, skipsUnreadable))) {
+            case Chosen chosen -> chosen;
+            case Decision.Refused(String reason) -> throw new CommandException(reason);
+        };
+    }
+
+    /** The next best state is only offered: the other members may not meet this failure, and have to take the same one. */
+    private static RaisedState raise(Chosen chosen, long raised, Workspace workspace) throws CommandException {
+        try {
+            return RaisedState.write(chosen.source(), raised, workspace);
+        } catch (IOException failure) {
+            throw new CommandException(chosen.source().name() + " cannot be copied: " + workspace.withOwnNames(Workspace.reason(failure))
+                    + chosen.history().stream().findFirst().map(next -> ". The next best state is " + Decision.offer(next)).orElse(""));
+        }
+    }
+
+    private Limit limit() throws CommandException {
+        if (time.isPresent() && revision.isPresent()) {
+            throw CommandException.badArguments("give --at or --revision, not both");
+        }
+        if (revision.filter(number -> number < 1).isPresent()) {
+            throw CommandException.badArguments("--revision must be 1 or more");
+        }
+        if (time.isEmpty()) {
+            return new Limit(Optional.empty(), revision.map(OptionalLong::of).orElse(OptionalLong.empty()));
+        }
+        ZonedDateTime now = ZonedDateTime.now(ZoneId.systemDefault());
+        Instant at = Times.parse(time.get(), now)
+                .orElseThrow(() -> CommandException.badArguments("--at does not know the time " + time.get() + "; a time is " + Times.EXAMPLES));
+        // A wrong time zone would otherwise recover the accident, too.
+        if (at.isAfter(now.toInstant())) {
+            throw CommandException.badArguments("--at " + Report.time(at) + " is in the future; it is now " + Report.time(now.toInstant()));
+        }
+        return new Limit(Optional.of(at), OptionalLong.empty());
+    }
+}

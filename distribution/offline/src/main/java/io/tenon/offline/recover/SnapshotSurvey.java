@@ -1,0 +1,122 @@
+package io.tenon.offline.recover;
+
+import io.tenon.api.backup.BackupStatus.Point;
+import io.tenon.bolt.BoltFile;
+import io.tenon.offline.recover.Source.Kind;
+import io.tenon.offline.recover.Source.Reach;
+import io.tenon.offline.recover.Source.State;
+import io.tenon.offline.recover.Source.Status;
+import io.tenon.offline.rescue.RescuedMember.Integrity;
+import io.tenon.offline.snapshot.SnapshotFile;
+import io.tenon.spi.command.BackupReader.Limit;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Reads a snapshot, or a folder of them. Of a file that precedes an intact one of the same cluster, only a few pages are read, and it is counted. Used once. */
+final class SnapshotSurvey {
+    private static final Pattern SCHEDULED = Pattern.compile(".*-(\\d{8}T\\d{6}Z)\\.db");
+    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
+
+    private final Limit limit;
+    private final Workspace workspace;
+    private final List<Source> failed = new ArrayList<>();
+    private final List<Newest> newest = new ArrayList<>();
+
+    /** An intact file, and the earlier ones that it makes needless. */
+    private record Newest(State state, boolean isWithinLimit, boolean isHashed, List<Path> earlier) {
+
+        boolean follows(Contents other) {
+            Contents own = state.contents();
+            return own.sharesMemberWith(other) && own.revision() >= other.revision() && own.place().index() >= other.place().index();
+        }
+    }
+
+    SnapshotSurvey(Limit limit, Workspace workspace) {
+        this.limit = limit;
+        this.workspace = workspace;
+    }
+
+    static List<Path> filesIn(Path folder) throws IOException {
+        try (Stream<Path> entries = Files.list(folder)) {
+            return entries.filter(file -> file.toString().endsWith(".db") && Files.isRegularFile(file)).toList();
+        }
+    }
+
+    /** A copy keeps the name of a scheduled snapshot, but not always its time of modification. */
+    private static Instant timeOf(Path file) {
+        Matcher name = SCHEDULED.matcher(file.getFileName().toString());
+        Instant modified = Instant.ofEpochMilli(file.toFile().lastModified());
+        try {
+            return name.matches() ? TIME.parse(name.group(1), Instant::from) : modified;
+        } catch (DateTimeParseException noTime) {
+            return modified;
+        }
+    }
+
+    List<Source> read(Path place) throws IOException {
+        List<Path> files = Files.isDirectory(place) ? filesIn(place) : List.of(place);
+        for (Path file : files.stream().sorted(Comparator.comparing(SnapshotSurvey::timeOf).thenComparing(Path::getFileName).reversed()).toList()) {
+            readFile(file);
+        }
+        return Stream.concat(newest.stream().map(SnapshotSurvey::sourceOf), failed.stream()).toList();
+    }
+
+    private void readFile(Path file) {
+        SnapshotFile snapshot;
+        try {
+            Files.newInputStream(file).close();
+            snapshot = SnapshotFile.of(file);
+        } catch (IOException unreadable) {
+            failed.add(Source.without(file.toString(), Kind.SNAPSHOT, Status.UNREADABLE, Workspace.reason(unreadable)));
+            return;
+        }
+        try {
+            Contents contents = Contents.of(file);
+            Instant time = timeOf(file);
+            boolean isWithinLimit = limit.includes(new Point(contents.revision(), time));
+            Optional<Newest> later = newest.stream().filter(each -> each.isWithinLimit == isWithinLimit && each.follows(contents)).findFirst();
+            if (later.isPresent()) {
+                later.get().earlier.add(file);
+                return;
+            }
+            workspace.step("checking " + file);
+            snapshot.check(workspace.progress());
+            try (BoltFile database = BoltFile.open(file)) {
+                database.check();
+            }
+            newest.add(new Newest(new State(file, contents, time, time, Integrity.INTACT, 0), isWithinLimit, snapshot.hashed(), new ArrayList<>()));
+        } catch (IOException damaged) {
+            String reason = Workspace.reason(damaged);
+            failed.add(Source.without(file.toString(), Kind.SNAPSHOT, Status.DAMAGED, reason.startsWith("expected sha256") ? "its hash does not match" : reason));
+        }
+    }
+
+    private static Source sourceOf(Newest file) {
+        State state = file.state;
+        List<String> notes = new ArrayList<>();
+        if (!file.isWithinLimit) {
+            notes.add("it is later than the chosen point");
+        }
+        if (!file.isHashed) {
+            notes.add("it has no hash, so a changed value would not be noticed");
+        }
+        if (!file.earlier.isEmpty()) {
+            notes.add("earlier snapshots of this cluster in the folder: " + file.earlier.size());
+        }
+        return new Source(state.file().toString(), Kind.SNAPSHOT, file.isWithinLimit ? Status.USABLE : Status.EXCLUDED,
+                Optional.of(state).filter(_ -> file.isWithinLimit), new Reach(OptionalLong.empty(), state.contents().revision(), 0, Optional.of(state.time())), notes);
+    }
+}

@@ -1,0 +1,88 @@
+package io.tenon.offline.recover;
+
+import io.tenon.api.disk.DurableFiles;
+import io.tenon.offline.command.ProgressLine;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** The temporary files of a recovery, and its progress. Closing it removes the files. One thread. */
+final class Workspace implements Closeable {
+    private final Path folder;
+    private final ProgressLine progress = ProgressLine.onTerminal();
+    private final PrintWriter log;
+    /** The source that each temporary path stands for. */
+    private final Map<Path, String> names = new LinkedHashMap<>();
+
+    /** @param log gets a line for each step if there is no terminal */
+    Workspace(Path parent, PrintWriter log) throws IOException {
+        folder = Files.createTempDirectory(parent.toAbsolutePath(), "tenon-recover");
+        this.log = log;
+    }
+
+    ProgressLine progress() {
+        return progress;
+    }
+
+    void step(String work) {
+        progress.begin(work);
+        if (!progress.isShown()) {
+            log.println(work + " ...");
+        }
+    }
+
+    /** The path for a state of this source. */
+    Path newFile(String source) {
+        Path file = folder.resolve(names.size() + ".db");
+        names.put(file, source);
+        return file;
+    }
+
+    /** A data directory whose folder {@code member} is a link to this one, which may have any name. */
+    Path directoryOf(Path member) throws IOException {
+        Path root = Files.createDirectory(folder.resolve(names.size() + ".etcd"));
+        names.put(Files.createSymbolicLink(root.resolve("member"), member.toAbsolutePath()), member.toString());
+        return root;
+    }
+
+    /** Removes the states of the sources, except this one. */
+    void keepOnly(Path file) throws IOException {
+        for (Path other : names.keySet()) {
+            if (!other.equals(file)) {
+                Files.deleteIfExists(other);
+            }
+        }
+    }
+
+    /** A message with the sources in the place of their temporary paths. */
+    String withOwnNames(String message) {
+        String text = message;
+        for (Map.Entry<Path, String> name : names.entrySet()) {
+            text = text.replace(name.getKey().toString(), name.getValue());
+        }
+        return text;
+    }
+
+    /** The JDK's exceptions of files name the file alone. */
+    static String reason(Exception failure) {
+        return switch (failure) {
+            case UncheckedIOException wrapper -> reason(wrapper.getCause());
+            case NoSuchFileException missing -> missing.getFile() + " does not exist";
+            case AccessDeniedException denied -> denied.getFile() + ": permission denied";
+            default -> failure.getMessage() == null ? failure.toString() : failure.getMessage();
+        };
+    }
+
+    @Override
+    public void close() throws IOException {
+        progress.end();
+        DurableFiles.deleteTree(folder);
+    }
+}
