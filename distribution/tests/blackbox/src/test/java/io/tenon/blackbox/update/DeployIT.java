@@ -173,6 +173,21 @@ class DeployIT {
         assertEquals("0.1.0", versionOf("io.tenon.lease"));
     }
 
+    /** By name, {@code api-grpc} comes before the listener, whose service it needs, and the transport before the log, without which there is no member. */
+    @Test
+    void jarsThatNeedEachOtherAllRunAfterAStart(@TempDir Path own) throws IOException {
+        ImageCopy copy = ImageCopy.in(own);
+        Files.writeString(copy.conf("deploy.conf"), Files.readString(image.conf("deploy.conf")));
+        List<String> bundles = List.of("api-grpc", "cluster", "corruption", "listener", "mvcc", "transport-http", "v2store", "wal");
+        for (String bundle : bundles) {
+            copy.deploy(bundle + ".jar", ImageCopy.version(ImageCopy.jar(bundle), "0.2.0"));
+        }
+        try (TenonServer node = TenonServer.startFrom(copy.home(), own.resolve("node.etcd"))) {
+            assertFalse(node.log().contains("bundle rolled back"), node.log());
+            bundles.forEach(bundle -> node.awaitPrinted("\"text\":\"" + bundle + " 0.2.0 runs\""));
+        }
+    }
+
     @Test
     void brokenJarDoesNotPreventStart() throws IOException {
         server.stop();

@@ -162,21 +162,20 @@ public final class DeploymentService implements Deployments, AutoCloseable {
 
     /** Starts those of the {@link #loaded} bundles whose start level is reached. */
     private void startLoaded() {
-        for (String name : List.copyOf(loaded)) {
-            if (framework.find(name).filter(framework::mayStart).isPresent()) {
-                loaded.remove(name);
-                BundleJar jar = jar(name);
-                DeployOutcome outcome = updater.startLoaded(name);
-                if (thread.isShutdown()) {
-                    return; // it was interrupted, which says nothing about the jar
-                }
-                if (outcome instanceof DeployOutcome.RolledBack back) {
-                    // A jar that passes may still keep the node from starting; the thread that finds this records it.
-                    failedJars.add(List.of(jar.digest()), back.text());
-                }
-                restartIfNeeded();
-                folder.ifPresent(watcher -> watcher.started(name, outcome));
+        for (Optional<String> next = framework.nextToStart(loaded); next.isPresent(); next = framework.nextToStart(loaded)) {
+            String name = next.get();
+            loaded.remove(name);
+            BundleJar jar = jar(name);
+            DeployOutcome outcome = updater.startLoaded(name);
+            if (thread.isShutdown()) {
+                return; // it was interrupted, which says nothing about the jar
             }
+            if (outcome instanceof DeployOutcome.RolledBack back) {
+                // A jar that passes may still keep the node from starting; the thread that finds this records it.
+                failedJars.add(List.of(jar.digest()), back.text());
+            }
+            restartIfNeeded();
+            folder.ifPresent(watcher -> watcher.started(name, outcome));
         }
     }
 

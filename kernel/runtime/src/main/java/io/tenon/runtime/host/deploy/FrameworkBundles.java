@@ -7,12 +7,14 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
@@ -23,6 +25,7 @@ import org.osgi.framework.namespace.PackageNamespace;
 import org.osgi.framework.startlevel.BundleStartLevel;
 import org.osgi.framework.startlevel.FrameworkStartLevel;
 import org.osgi.framework.wiring.BundleCapability;
+import org.osgi.framework.wiring.BundleRequirement;
 import org.osgi.framework.wiring.BundleRevision;
 import org.osgi.framework.wiring.BundleWire;
 import org.osgi.framework.wiring.BundleWiring;
@@ -37,6 +40,7 @@ final class FrameworkBundles {
     /** Location of bundles that the image does not have. */
     private static final String LOCATION_PREFIX = "tenon-deploy:";
     private static final String REFERENCE = "reference:";
+    private static final Pattern SERVICE_TYPE = Pattern.compile("\\(objectClass=([\\w.$]+)\\)");
 
     private final BundleContext bundles;
 
@@ -68,6 +72,23 @@ final class FrameworkBundles {
     /** The framework has reached the start level of this bundle. */
     boolean mayStart(Bundle bundle) {
         return level(bundle) <= bundles.getBundle(0).adapt(FrameworkStartLevel.class).getStartLevel();
+    }
+
+    /**
+     * The first of these bundles that {@link #mayStart}. A bundle that lacks a service comes after the others: they may provide it, as the listener does
+     * for {@code api-grpc}, and its self-check would wait in vain.
+     */
+    Optional<String> nextToStart(Collection<String> symbolicNames) {
+        return symbolicNames.stream().flatMap(name -> find(name).stream()).filter(this::mayStart).min(Comparator.comparing(this::lacksService))
+                .map(Bundle::getSymbolicName);
+    }
+
+    /** For each reference of a component, bnd writes a requirement with the filter {@code (objectClass=TYPE)}. A bundle provides its own types itself. */
+    private boolean lacksService(Bundle bundle) {
+        return Stream.ofNullable(bundle.adapt(BundleRevision.class)).flatMap(revision -> revision.getDeclaredRequirements("osgi.service").stream())
+                .map(BundleRequirement::getDirectives).filter(need -> !Constants.RESOLUTION_OPTIONAL.equals(need.get(Constants.RESOLUTION_DIRECTIVE)))
+                .flatMap(need -> SERVICE_TYPE.matcher(need.getOrDefault(Constants.FILTER_DIRECTIVE, "")).results()).map(match -> match.group(1))
+                .anyMatch(type -> bundle.getEntry(type.replace('.', '/') + ".class") == null && bundles.getServiceReference(type) == null);
     }
 
     /**
