@@ -17,6 +17,8 @@ final class BundleInfo {
     private static final String SERVICES = "osgi.service";
     private static final String TYPES = "objectClass";
     private static final String BY_REFERENCE = "reference:";
+    /** How the kernel begins the location of a bundle that the installation does not have. */
+    private static final String ADDED = "tenon-deploy:";
 
     private BundleInfo() {
     }
@@ -33,6 +35,11 @@ final class BundleInfo {
 
     static boolean isTenons(Bundle bundle) {
         return symbolicName(bundle).startsWith(OWN);
+    }
+
+    /** Whether an operator has added the bundle, by the folder {@code deploy} or the shell. */
+    static boolean isAdded(Bundle bundle) {
+        return bundle.getLocation().startsWith(ADDED);
     }
 
     /** The parent of all loggers of the bundle: its root package, which has no "lib" if the bundle is one of Tenon's own libraries. */
@@ -60,7 +67,9 @@ final class BundleInfo {
     static String folder(Bundle bundle) {
         String location = bundle.getLocation();
         String plain = location.startsWith(BY_REFERENCE) ? location.substring(BY_REFERENCE.length()) : location;
-        if (!plain.startsWith("file:")) {
+        if (isAdded(bundle)) {
+            return "deployed";
+        } else if (!plain.startsWith("file:")) {
             return bundle.getBundleId() == 0 ? "lib" : location;
         }
         return Optional.ofNullable(Path.of(URI.create(plain).getPath()).getParent()).map(Path::getFileName).map(Path::toString).orElse("/");

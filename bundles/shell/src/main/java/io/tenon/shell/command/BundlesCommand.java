@@ -20,7 +20,7 @@ import org.osgi.service.component.annotations.Reference;
 public final class BundlesCommand extends Command {
     private static final String ALL = "--all";
     private static final Help HELP = new Help("bundles, with version, state and contracts", List.of(
-            "bundles          Tenon's own bundles, the contracts they offer, the folder they came from; files in the folder deploy",
+            "bundles          Tenon's and your bundles, the contracts they offer, where they came from; files in the folder deploy",
             "bundles --all    libraries, too"), "bundles");
 
     private final BundleContext bundles;
@@ -40,7 +40,8 @@ public final class BundlesCommand extends Command {
         Table table = new Table(Column.of("id"), Column.of("bundle"), Column.forPrograms("name"), Column.of("version"), Column.of("state"), Column.of("from"),
                 Column.of("contracts"));
         BundleNames names = new BundleNames(bundles);
-        Arrays.stream(bundles.getBundles()).filter(bundle -> all || BundleInfo.isTenons(bundle)).forEach(bundle -> row(table, bundle, names.name(bundle)));
+        Arrays.stream(bundles.getBundles()).filter(bundle -> all || BundleInfo.isTenons(bundle) || BundleInfo.isAdded(bundle))
+                .forEach(bundle -> row(table, bundle, names.name(bundle)));
         Table files = Table.of("file in deploy", "state", "what became of it");
         deployments.files().forEach(file -> files.row(Cell.of(file.name()), Cell.of(file.state()), Cell.of(file.text())));
         return arguments.answer(new Report().table("bundles", table, "no bundles").table("files", files, ""));

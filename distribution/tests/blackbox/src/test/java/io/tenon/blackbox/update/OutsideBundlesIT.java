@@ -93,6 +93,8 @@ class OutsideBundlesIT {
                 "--greeter-word=moin", "--greeter-pin", GREETER_PIN);
         awaitGreetings("moin", 0, 0);
         assertConfigShows("greeter-word +moin +hello");
+        String bundles = server.shell().run("bundles").ok();
+        assertTrue(Pattern.compile("[0-9]+ +\\S*greeter +1.0.0 +active +deployed").matcher(bundles).find(), bundles);
         assertOnlyTheBundlesSeeTheirPins();
     }
 
