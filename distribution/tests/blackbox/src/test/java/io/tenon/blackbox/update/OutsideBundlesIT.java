@@ -111,6 +111,7 @@ class OutsideBundlesIT {
         Files.writeString(file, settings + "greeter-marks: many\n");
         image.deploy("greeter.jar", ImageCopy.version(greeterWithMarks, version(1)));
         server.awaitPrinted("greeter 1.0.1 cannot use its flags");
+        assertTrue(server.log().contains("correct that or remove the jar before the next start"), server.log());
         assertTrue(ask().contains("greeter 1.0.0 says ciao to the shell"));
         assertFalse(config().contains("greeter-marks"));
         Files.writeString(file, settings + "greeter-marks: 3\n");

@@ -65,7 +65,9 @@ final class BundleUpdater {
         try {
             before = flags.declare(jar.flags());
         } catch (IllegalArgumentException refused) {
-            return new DeployOutcome.Refused(jar.text() + UNUSABLE_FLAGS + OneLine.of(refused.getMessage()));
+            // A start reads the flags of this jar too: a value that does not fit ends it, and the jar may get a flag that a running bundle has now.
+            String advice = next.origin() == BundleContent.Origin.FOLDER ? "; correct that or remove the jar before the next start" : "";
+            return new DeployOutcome.Refused(jar.text() + UNUSABLE_FLAGS + OneLine.of(refused.getMessage()) + advice);
         }
         DeployOutcome outcome = bundle.isPresent() ? replace(bundle.get(), next) : install(next);
         if (!outcome.isDone()) {
