@@ -28,6 +28,8 @@ import java.util.Optional;
 public final class RecoveredState implements Closeable {
     /** For a lease that began and ended while no member uploaded, so that only its id is known. */
     private static final long UNKNOWN_TTL_SECONDS = 60;
+    /** That of a new store, which has no row. */
+    private static final long FIRST_REVISION = 1;
 
     private final Timeline timeline;
     private final Replay replay;
@@ -138,7 +140,7 @@ public final class RecoveredState implements Closeable {
         return hash;
     }
 
-    /** Writes etcd's database, compacted at the revision and without alarms. */
+    /** Writes etcd's database, compacted at the revision and without alarms. Its newest row has that revision. */
     public void writeDatabase(OutputStream stream) throws IOException {
         Tables tables = replay.tables();
         if (replay.laterTables().isPresent()) {
@@ -147,7 +149,6 @@ public final class RecoveredState implements Closeable {
         tables.of(Bucket.ALARM).clear();
         Position position = replay.state().position();
         Map<byte[], byte[]> meta = tables.of(Bucket.META);
-        // This also keeps the revision if its rows are all deletions.
         meta.put(KeyRows.SCHEDULED_COMPACTION, RowKeys.put(position.revision(), 0));
         meta.put(KeyRows.FINISHED_COMPACTION, RowKeys.put(position.revision(), 0));
         meta.put("consistent_index".getBytes(StandardCharsets.US_ASCII), longBytes(position.index()));
@@ -191,21 +192,37 @@ public final class RecoveredState implements Closeable {
         @Override
         public void rows(byte[] name, Rows rows) throws IOException {
             if (!writeTable(name, rows)) {
+                long lastRevision = FIRST_REVISION;
                 try (Keys all = keys()) {
                     for (Optional<Key> key = all.next(); key.isPresent(); key = all.next()) {
                         rows.row(RowKeys.put(key.get().revision, key.get().sub), key.get().kv);
+                        lastRevision = key.get().revision;
                     }
                 }
+                endAtRevision(rows, lastRevision);
             }
         }
 
         @Override
         public void rowsForLayout(byte[] name, Rows rows) throws IOException {
             if (!writeTable(name, rows)) {
+                long lastRevision = FIRST_REVISION;
                 RowIndex.Cursor heads = index.new Cursor();
                 for (Optional<RowIndex.Head> head = heads.next(); head.isPresent(); head = heads.next()) {
                     rows.row(RowKeys.put(head.get().revision(), head.get().sub()), new byte[head.get().length()]);
+                    lastRevision = head.get().revision();
                 }
+                endAtRevision(rows, lastRevision);
+            }
+        }
+
+        /**
+         * etcdutl takes the revision of a snapshot from its newest row, also for {@code --bump-revision}. If no key has the recovered revision, this adds the
+         * row of no key that etcdutl itself leaves when it raises one.
+         */
+        private void endAtRevision(Rows rows, long lastRevision) throws IOException {
+            if (lastRevision < point().revision()) {
+                rows.row(RowKeys.put(point().revision(), 0), new byte[0]);
             }
         }
 

@@ -59,6 +59,7 @@ public final class Restoration {
     private final NewCluster cluster;
     private final Optional<Compat> askedVersion;
     private final ProgressLine progress;
+    private Optional<String> warning = Optional.empty();
 
     /**
      * @param flags those of the member, by name
@@ -129,6 +130,11 @@ public final class Restoration {
         return cluster.members();
     }
 
+    /** After {@link #run}: a sentence, if etcdutl would give the data another revision. */
+    Optional<String> warning() {
+        return warning;
+    }
+
     /** The ids of this member and of the new cluster. */
     public LogIdentity identity() {
         return cluster.decide().identity();
@@ -178,8 +184,13 @@ public final class Restoration {
             try (EngineView view = session.view()) {
                 deleteAll(changes, view, Bucket.MEMBERS);
                 deleteAll(changes, view, Bucket.MEMBERS_REMOVED);
-                revision = RevisionBump.newest(view);
+                long newestRow = RevisionBump.newestRow(view);
+                revision = Math.max(newestRow, RevisionBump.compacted(view));
                 if (bump > 0) {
+                    if (newestRow < revision) {
+                        warning = Optional.of("the revision " + revision + " of " + content.name + " is only a compaction mark, and etcdutl would raise that "
+                                + "of its newest row, " + newestRow + "; restore every member with this command, or their revisions will differ");
+                    }
                     RevisionBump.add(changes, revision, bump);
                 }
                 if (content.entries == Entries.NONE) {
@@ -278,8 +289,14 @@ public final class Restoration {
             changes.put(Bucket.META, SCHEDULED, row);
         }
 
+        /** A compaction of etcd before 3.5.16 may remove all rows of the newest revision. The server then has that of the compaction. */
+        static long compacted(EngineView view) {
+            return SnapshotStatus.COMPACTION_MARKS.stream().flatMap(name -> view.get(Bucket.META, utf8(name)).stream())
+                    .mapToLong(SnapshotStatus::revisionOfMark).max().orElse(0);
+        }
+
         /** Found by bisection: a store is only read forwards. */
-        static long newest(EngineView view) {
+        static long newestRow(EngineView view) {
             long low = 0;
             long high = Long.MAX_VALUE;
             while (low < high) {

@@ -228,6 +228,7 @@ public final class SnapshotCommand extends CommandGroup {
         /** Prints to the standard error, where etcdutl logs. Scripts search for its texts "added member" and "restored snapshot". */
         private void report(Restoration restoration, Content content, MemberFolder target, long revision) {
             PrintWriter err = command.commandLine().getErr();
+            restoration.warning().ifPresent(warning -> err.println("Warning: " + warning));
             LogIdentity self = restoration.identity();
             for (ClusterMember member : restoration.members()) {
                 err.println("added member name=" + member.name() + " id=" + MemberIds.hex(member.id()) + " peer-urls=" + String.join(",", member.peerUrls()));

@@ -19,11 +19,18 @@ import java.util.zip.CRC32C;
  * The status of a snapshot, as etcdutl prints it.
  *
  * @param hash      CRC-32C of all buckets, their names, keys and values
- * @param revision  the newest
+ * @param revision  the newest. Unlike etcdutl's, it is that of the last compaction if no row is as new
  * @param totalKeys rows of all buckets
  * @param sizeBytes of the pages in use
  */
 record SnapshotStatus(int hash, long revision, long totalKeys, long sizeBytes) {
+    /** The rows of the bucket {@code meta} that have the revision of a compaction. */
+    static final List<String> COMPACTION_MARKS = List.of("scheduledCompactRev", "finishedCompactRev");
+
+    /** 0 if the value is no revision. */
+    static long revisionOfMark(byte[] value) {
+        return RowKeys.isWellFormed(value) ? RowKeys.uncheckedMain(value) : 0;
+    }
 
     /** Reads and checks the whole database in the memory of a few pages. */
     static SnapshotStatus of(Path file, ProgressLine progress) throws IOException {
@@ -31,7 +38,7 @@ record SnapshotStatus(int hash, long revision, long totalKeys, long sizeBytes) {
             progress.begin("reading", database.sizeBytes());
             Reader reader = new Reader(progress);
             database.read(reader);
-            return new SnapshotStatus((int) reader.crc.getValue(), reader.revision, reader.rows, database.sizeBytes());
+            return new SnapshotStatus((int) reader.crc.getValue(), Math.max(reader.revision, reader.compacted), reader.rows, database.sizeBytes());
         } catch (BoltException damage) {
             throw new IOException(file + ": " + damage.getMessage(), damage);
         } finally {
@@ -47,11 +54,14 @@ record SnapshotStatus(int hash, long revision, long totalKeys, long sizeBytes) {
 
     private static final class Reader implements BoltVisitor {
         private static final byte[] KEYS = Bucket.KEY.bucketName().getBytes(StandardCharsets.US_ASCII);
+        private static final byte[] META = Bucket.META.bucketName().getBytes(StandardCharsets.US_ASCII);
         private final ProgressLine progress;
         private final CRC32C crc = new CRC32C();
         private long rows;
         private long revision;
+        private long compacted;
         private boolean inKeys;
+        private boolean inMeta;
 
         Reader(ProgressLine progress) {
             this.progress = progress;
@@ -60,6 +70,7 @@ record SnapshotStatus(int hash, long revision, long totalKeys, long sizeBytes) {
         @Override
         public void bucket(int depth, byte[] name) {
             inKeys = Arrays.equals(name, KEYS);
+            inMeta = Arrays.equals(name, META);
             crc.update(name);
         }
 
@@ -69,6 +80,9 @@ record SnapshotStatus(int hash, long revision, long totalKeys, long sizeBytes) {
                 throw new IOException("bucket key has a row that is not a revision");
             }
             revision = inKeys ? RowKeys.uncheckedMain(key) : revision;
+            if (inMeta && COMPACTION_MARKS.contains(new String(key, StandardCharsets.US_ASCII))) {
+                compacted = Math.max(compacted, revisionOfMark(value));
+            }
             rows++;
             crc.update(key);
             crc.update(value);

@@ -9,10 +9,12 @@ import io.tenon.api.consensus.LogMark;
 import io.tenon.offline.UtilResult;
 import io.tenon.offline.store.MemberFolder;
 import io.tenon.offline.store.MemberStore;
+import io.tenon.offline.store.RowChanges;
 import io.tenon.offline.store.StoredVersion;
 import io.tenon.runtime.member.folder.DataDirectory;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineView;
+import io.tenon.spi.storage.RowKeys;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -194,6 +196,18 @@ class RestorationTest {
         assertTrue(refused.err().startsWith("Error: expected sha256 ["), refused.err());
         assertFalse(Files.exists(data));
         assertFalse(Files.exists(folder.resolve("wal")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"scheduledCompactRev", "finishedCompactRev"})
+    void revisionThatIsOnlyACompactionMarkIsShownAndBumped(String mark) throws IOException {
+        RowChanges rows = new RowChanges();
+        rows.put(Bucket.META, TestSnapshots.utf8(mark), RowKeys.put(5_000, 0));
+        snapshot = TestSnapshots.snapshot(Files.createDirectory(folder.resolve("marked")), "3.5.0", rows);
+        assertEquals("5000", UtilResult.of("snapshot", "status", snapshot).ok().split(", ")[1]);
+        String report = restore("--bump-revision", 1000, "--mark-compacted").err();
+        assertTrue(report.startsWith("Warning: the revision 5000 of ") && report.contains(" revision=6000 "), report);
+        assertEquals("6000", UtilResult.of("hashkv", data).ok().split(", ")[1]);
     }
 
     @Test

@@ -31,9 +31,13 @@ public final class TestSnapshots {
     }
 
     public static Path snapshot(Path folder, String clusterVersion) throws IOException {
+        return snapshot(folder, clusterVersion, new RowChanges());
+    }
+
+    /** @param rows are in the snapshot, too */
+    static Path snapshot(Path folder, String clusterVersion, RowChanges rows) throws IOException {
         Path file = folder.resolve("snapshot.db");
         try (EngineSession session = new MemoryEngine().open(folder.resolve("store"), Engines.OPTIONS)) {
-            RowChanges rows = new RowChanges();
             long[] created = new long[NAMES];
             long[] version = new long[NAMES];
             for (int revision = 2; revision < 2 + KEYS; revision++) {
