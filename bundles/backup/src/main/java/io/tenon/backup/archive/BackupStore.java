@@ -27,7 +27,7 @@ import java.util.concurrent.TimeoutException;
  * thread that reads the storage engine would close the engine's file. Thread-safe; methods block.
  */
 public final class BackupStore implements Closeable {
-    private static final String TIMELINES = "timelines/";
+    static final String TIMELINES = "timelines/";
     /** For a target without timeouts of its own, such as a network file system that hangs. */
     private static final Duration CALL_TIMEOUT = Duration.ofMinutes(3);
     private static final int MAX_THREADS = 64;

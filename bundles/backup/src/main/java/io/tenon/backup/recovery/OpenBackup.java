@@ -2,7 +2,9 @@ package io.tenon.backup.recovery;
 
 import io.tenon.api.backup.BackupStatus;
 import io.tenon.api.backup.BackupUrl;
+import io.tenon.api.text.JsonStrings;
 import io.tenon.api.text.Sizes;
+import io.tenon.backup.archive.BackupFile;
 import io.tenon.backup.archive.BackupKey;
 import io.tenon.backup.archive.BackupStore;
 import io.tenon.backup.archive.Catalog;
@@ -19,6 +21,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -57,6 +60,44 @@ final class OpenBackup implements AutoCloseable {
         store = new BackupStore(() -> target, key);
     }
 
+    BackupStore store() {
+        return store;
+    }
+
+    /** The timeline of {@code --timeline}, for a command that takes none by default. */
+    Timeline namedTimeline() throws IOException {
+        if (chosen.isEmpty()) {
+            throw CommandException.badArguments("give the timeline with --timeline; \"backup list\" shows them");
+        }
+        return timelines().getFirst();
+    }
+
+    /** A state, and its timeline. */
+    record Choice(Timeline timeline, RecoveryPoint point) {
+    }
+
+    /**
+     * The state that {@link #describe} shows with exactly this time, if one timeline has it. Several revisions may have the same millisecond, and the clocks
+     * of members differ, so a search by the time could end elsewhere.
+     */
+    Optional<Choice> listedAt(Instant time) throws IOException {
+        List<Choice> found = new ArrayList<>();
+        for (Timeline timeline : timelines()) {
+            Catalog.of(timeline).ranges().stream().flatMap(range -> Stream.of(range.first(), range.last())).filter(point -> point.time().equals(time))
+                    .reduce((_, later) -> later).ifPresent(point -> found.add(new Choice(timeline, new RecoveryPoint.Revision(point.revision()))));
+        }
+        return found.size() == 1 ? Optional.of(found.getFirst()) : Optional.empty();
+    }
+
+    /** The highest revision in any timeline of the target, whichever is chosen: a restored cluster may have another id. */
+    long highestRevision() throws IOException {
+        long highest = 0;
+        for (Timeline.Name name : store.timelines()) {
+            highest = Math.max(highest, store.open(name).head().map(BackupFile::revision).orElse(0L));
+        }
+        return highest;
+    }
+
     /** The chosen timeline, or all; at least one. */
     List<Timeline> timelines() throws IOException {
         if (chosen.isPresent()) {
@@ -87,6 +128,12 @@ final class OpenBackup implements AutoCloseable {
         for (Timeline timeline : all) {
             catalogs.add(Catalog.of(timeline));
         }
+        Optional<Catalog> oldest = catalogs.stream().filter(catalog -> !catalog.ranges().isEmpty())
+                .min(Comparator.comparing(catalog -> catalog.ranges().getFirst().first().time()));
+        if (point instanceof RecoveryPoint.Time(Instant time) && oldest.isPresent() && time.isBefore(oldest.get().ranges().getFirst().first().time())) {
+            throw new CommandException("the backup begins later, at " + Recovery.text(oldest.get().ranges().getFirst().first()) + " of the timeline "
+                    + oldest.get().timeline().name());
+        }
         if (point instanceof RecoveryPoint.Time(Instant time) && all.stream().map(timeline -> timeline.name().clusterId()).distinct().count() == 1) {
             List<Catalog> begun = catalogs.stream().filter(catalog -> catalog.ranges().stream().anyMatch(range -> !range.first().time().isAfter(time)))
                     .toList();
@@ -107,13 +154,32 @@ final class OpenBackup implements AutoCloseable {
                 + (catalog.bases().size() == 1 ? " base" : " bases") + (keyId.isEmpty() ? "" : keyFile.isEmpty() ? ", encrypted"
                 : keyId.equals(store.keyId()) ? ", encrypted with this key" : ", encrypted with ANOTHER key"));
         for (BackupStatus.Range range : catalog.ranges()) {
-            lines.add("  recoverable from " + Recovery.text(range.first()) + " to " + Recovery.text(range.last()));
+            lines.add(range.first().equals(range.last()) ? "  recoverable at " + Recovery.text(range.first())
+                    : "  recoverable from " + Recovery.text(range.first()) + " to " + Recovery.text(range.last()));
             catalog.gaps().stream().filter(gap -> gap.after().equals(range.last())).forEach(gap -> lines.add("  GAP: " + gap.reason()));
         }
         if (catalog.ranges().isEmpty()) {
             lines.add("  nothing is recoverable: there is no complete base");
         }
         return String.join("\n", lines);
+    }
+
+    /** An object of JSON with what {@link #describe} shows. */
+    static String json(Catalog catalog) {
+        Timeline.Name name = catalog.timeline().name();
+        return "{\"timeline\":\"" + name + "\",\"encrypted\":" + !name.keyId().isEmpty() + ",\"sizeBytes\":" + catalog.sizeBytes() + ",\"bases\":"
+                + catalog.bases().size() + ",\"ranges\":" + array(catalog.ranges().stream()
+                .map(range -> "{\"from\":" + json(range.first()) + ",\"to\":" + json(range.last()) + "}")) + ",\"gaps\":" + array(catalog.gaps().stream()
+                .map(gap -> "{\"from\":" + json(gap.after()) + ",\"to\":" + gap.until().map(OpenBackup::json).orElse("null") + ",\"reason\":"
+                        + JsonStrings.MINIMAL.quote(gap.reason()) + "}")) + "}";
+    }
+
+    private static String json(BackupStatus.Point point) {
+        return "{\"revision\":" + point.revision() + ",\"time\":\"" + Recovery.text(point.time()) + "\"}";
+    }
+
+    private static String array(Stream<String> items) {
+        return items.collect(Collectors.joining(",", "[", "]"));
     }
 
     @Override

@@ -24,9 +24,11 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The commands below {@code tenon util backup} that read a continuous backup. None of them changes it. */
@@ -54,10 +56,17 @@ public final class RecoveryCommands {
 
         @Override
         public int run(CommandCall call) throws IOException {
+            boolean isJson = call.outputFormat().equals("json");
+            if (!isJson && !call.outputFormat().equals("simple")) {
+                throw CommandException.unsupported("unsupported output format; backup list writes simple or json");
+            }
             try (OpenBackup backup = new OpenBackup(call)) {
+                List<String> texts = new ArrayList<>();
                 for (Timeline timeline : backup.timelines()) {
-                    call.out().println(backup.describe(Catalog.of(timeline)));
+                    Catalog catalog = Catalog.of(timeline);
+                    texts.add(isJson ? OpenBackup.json(catalog) : backup.describe(catalog));
                 }
+                call.out().println(isJson ? "{\"timelines\":[" + String.join(",", texts) + "]}" : String.join("\n", texts));
             }
             return 0;
         }
@@ -69,6 +78,10 @@ public final class RecoveryCommands {
         private static final CommandArgument AT = CommandArgument.option("--at", "TIME", "The time to recover: " + Times.EXAMPLES
                 + ". Without an offset it is local time (default: the newest state).");
         private static final CommandArgument REVISION = CommandArgument.option("--revision", "N", "The revision to recover, in the place of --at.");
+        /** Only a time with milliseconds is looked up among those of "backup list", because that lists all objects. */
+        private static final Pattern MILLISECONDS = Pattern.compile(":\\d\\d\\.\\d");
+        /** The value of {@code --bump-revision} that the manual gives. */
+        private static final long USUAL_BUMP = 1_000_000_000;
 
         @Override
         public String name() {
@@ -100,22 +113,42 @@ public final class RecoveryCommands {
             if (time.isEmpty()) {
                 return revision.isPresent() ? revision(revision.get()) : new RecoveryPoint.Newest();
             }
-            ZonedDateTime now = ZonedDateTime.now(ZoneId.systemDefault());
-            Instant at = Times.parse(time.get(), now)
-                    .orElseThrow(() -> CommandException.badArguments("--at does not know the time " + time.get() + "; a time is " + Times.EXAMPLES));
-            // A wrong time zone would otherwise recover the accident, too.
-            if (at.isAfter(now.toInstant())) {
-                throw CommandException.badArguments("--at " + Recovery.text(at) + " is in the future; it is now " + Recovery.text(now.toInstant()));
+            return new RecoveryPoint.Time(Times.parse(time.get(), ZonedDateTime.now(ZoneId.systemDefault()))
+                    .orElseThrow(() -> CommandException.badArguments("--at does not know the time " + time.get() + "; a time is " + Times.EXAMPLES)));
+        }
+
+        private static OpenBackup.Choice choose(CommandCall call, OpenBackup backup, RecoveryPoint point) throws IOException {
+            if (point instanceof RecoveryPoint.Time(Instant at)) {
+                Optional<OpenBackup.Choice> listed = MILLISECONDS.matcher(call.value(AT).orElseThrow()).find() ? backup.listedAt(at) : Optional.empty();
+                if (listed.isPresent()) {
+                    return listed.get();
+                }
+                // A wrong time zone would otherwise recover the accident, too.
+                Instant now = Instant.now();
+                if (at.isAfter(now)) {
+                    throw CommandException.badArguments("--at " + Recovery.text(at) + " is in the future; it is now " + Recovery.text(now));
+                }
             }
-            return new RecoveryPoint.Time(at);
+            return new OpenBackup.Choice(backup.timelineOf(point), point);
+        }
+
+        /** After an earlier restore with a raised revision, the usual amount would give its revisions again. */
+        private static void warnOfLaterRevisions(CommandCall call, long recovered, long highest) {
+            if (highest - recovered > USUAL_BUMP / 2) {
+                call.err().println("Warning: a timeline of this backup has reached revision " + highest + ". If clients have seen that, restore with "
+                        + "--bump-revision " + (highest - recovered + USUAL_BUMP) + " --mark-compacted");
+            }
         }
 
         @Override
         public int run(CommandCall call) throws IOException {
-            RecoveryPoint point = point(call.value(AT), call.value(REVISION));
+            RecoveryPoint asked = point(call.value(AT), call.value(REVISION));
             Path output = Path.of(call.value(OUTPUT).orElseThrow());
             try (OpenBackup backup = new OpenBackup(call); OutputFile snapshot = OutputFile.at(output)) {
-                Timeline timeline = backup.timelineOf(point);
+                OpenBackup.Choice choice = choose(call, backup, asked);
+                Timeline timeline = choice.timeline();
+                RecoveryPoint point = choice.point();
+                long highestRevision = backup.highestRevision();
                 Recovery recovery = new Recovery(timeline, output.toAbsolutePath().getParent(), new Progress(call::progress));
                 try (RecoveredState state = recovery.stateAt(point, ByteString.EMPTY)) {
                     SnapshotTrailer.write(state::writeDatabase, snapshot.stream());
@@ -127,6 +160,7 @@ public final class RecoveryCommands {
                         call.err().println("Warning: the backup ends before that time; either nothing was written since, or it was not "
                                 + "uploaded");
                     }
+                    warnOfLaterRevisions(call, state.point().revision(), highestRevision);
                     call.out().printf(Locale.ROOT, "Recovered %s of timeline %s: %,d keys, %s%nSnapshot saved at %s%n",
                             Recovery.text(state.point()), timeline.name(), state.keyCount(), Sizes.format(Files.size(output)), output);
                 }

@@ -12,6 +12,9 @@ import java.util.function.Supplier;
 
 /** One run of an added command. Closing it clears the progress line and flushes the streams. */
 final class AddedCall implements CommandCall, AutoCloseable {
+    /** Among the values, stands for the option of the root command. */
+    static final CommandArgument WRITE_OUT = CommandArgument.option("--write-out", "FORMAT", "");
+
     private final Map<CommandArgument, Optional<String>> values;
     private final List<String> words;
     private final AddedCommands.Streams streams;
@@ -31,6 +34,11 @@ final class AddedCall implements CommandCall, AutoCloseable {
             throw new IllegalArgumentException("the command has not declared the argument " + (argument.names().isEmpty() ? argument.label() : argument.names()));
         }
         return values.get(argument);
+    }
+
+    @Override
+    public String outputFormat() {
+        return values.getOrDefault(WRITE_OUT, Optional.empty()).orElseGet(CommandCall.super::outputFormat);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.tenon.offline.added;
 import io.tenon.cli.image.InstalledFlags;
 import io.tenon.cli.image.InstalledJars;
 import io.tenon.offline.command.CommandGroup;
+import io.tenon.spi.command.CommandArgument;
 import io.tenon.spi.command.CommandCall;
 import io.tenon.spi.command.OfflineCommand;
 import java.io.IOException;
@@ -140,7 +141,12 @@ public final class AddedCommands {
     private boolean add(CommandLine root, AddedCommand command) {
         try {
             requireFreeNames(root, command);
-            CommandSpec spec = command.spec((values, words) -> new AddedCall(values, words, streams, this::bundles));
+            CommandSpec spec = command.spec((values, words) -> {
+                Map<CommandArgument, Optional<String>> all = new HashMap<>(values);
+                all.put(AddedCall.WRITE_OUT, Optional.ofNullable(root.getCommandSpec().findOption(AddedCall.WRITE_OUT.names().getFirst()))
+                        .map(option -> option.<String>getValue()));
+                return new AddedCall(all, words, streams, this::bundles);
+            });
             CommandLine parser = new CommandLine(spec);
             (command.name().size() == 1 ? root : group(root, command)).addSubcommand(spec.name(), parser);
             owners.put(command.name(), command.jar());

@@ -22,6 +22,11 @@ public interface CommandCall {
         return value(toggle).filter(Boolean::parseBoolean).isPresent();
     }
 
+    /** The value of {@code --write-out}, an option of {@code tenon util} itself. It is not checked, because a command may ignore it. */
+    default String outputFormat() {
+        return "simple";
+    }
+
     /** All words behind the name of a command that {@link OfflineCommand#readsOwnArguments() reads its own arguments}; none for other commands. */
     List<String> words();
 
