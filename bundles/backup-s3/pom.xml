@@ -20,6 +20,7 @@
   </properties>
 
   <dependencies>
+    <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-tls</artifactId></dependency>
     <!-- Embedded by bnd.bnd. STS is for the roles of Kubernetes service accounts and of profiles. -->
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>sts</artifactId><scope>provided</scope></dependency>

@@ -57,7 +57,7 @@ class S3TargetIT extends BackupTargetContract {
     void missingBucketIsNamed() throws IOException {
         try (BackupTarget target = new S3Provider().open(BackupUrl.parse(server.orElseThrow().url("x").replace("backups", "absent")))) {
             String message = assertThrows(IOException.class, () -> target.list("a/", "a/")).getMessage();
-            assertTrue(message.matches("cannot list the bucket absent at .*NoSuchBucket; create the bucket first"), message);
+            assertTrue(message.matches("cannot list the bucket absent at .*NoSuchBucket \\(.+\\); create the bucket first"), message);
         }
     }
 }

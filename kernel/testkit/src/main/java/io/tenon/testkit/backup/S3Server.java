@@ -24,7 +24,7 @@ public final class S3Server implements AutoCloseable {
     public static final String SECRET_KEY = "tenon-test-secret-key";
     /** For processes that use the server. They ask no metadata service. */
     public static final Map<String, String> ENVIRONMENT = Map.of("AWS_ACCESS_KEY_ID", ACCESS_KEY, "AWS_SECRET_ACCESS_KEY", SECRET_KEY,
-            "AWS_EC2_METADATA_DISABLED", "true");
+            "AWS_REGION", "us-east-1", "AWS_EC2_METADATA_DISABLED", "true");
 
     private final int port = FreePorts.next();
     private final ServerProcess process;
@@ -44,11 +44,18 @@ public final class S3Server implements AutoCloseable {
                 .forEach(flag -> words.add("-" + flag + "=" + FreePorts.next()));
         process = new ServerProcess(words, Map.of(), folder.resolve("weed.log"));
         process.launch();
-        System.setProperty("aws.accessKeyId", ACCESS_KEY);
-        System.setProperty("aws.secretAccessKey", SECRET_KEY);
+        setCredentials();
         // A bucket is a folder of the filer. The file has a volume allocated, so that the first upload does not wait for that.
         Await.until("the bucket", () -> status("POST", filerPort, "/buckets/backups/") < 500 && status("PUT", filerPort, "/buckets/backups/ready") == 201);
         Await.until("the S3 port", () -> status("GET", port, "/status") == 200);
+    }
+
+    /** Does for the SDK in this JVM what {@link #ENVIRONMENT} does for a process. */
+    public static void setCredentials() {
+        System.setProperty("aws.accessKeyId", ACCESS_KEY);
+        System.setProperty("aws.secretAccessKey", SECRET_KEY);
+        System.setProperty("aws.region", "us-east-1");
+        System.setProperty("aws.disableEc2Metadata", "true");
     }
 
     /** Above all codes if the port is closed. */
