@@ -36,7 +36,7 @@ import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
 import org.osgi.framework.Constants;
-import org.osgi.framework.startlevel.BundleStartLevel;
+import org.osgi.framework.startlevel.FrameworkStartLevel;
 import org.osgi.framework.wiring.BundleWiring;
 
 /** Bundles in a framework of their own, installed, replaced and rolled back. */
@@ -136,8 +136,9 @@ class BundleUpdaterTest {
     }
 
     private Bundle ofImage(Path jar, int level) throws BundleException {
+        // As the launcher does. A change of the bundle's own level is asynchronous, and could start a later version on the framework's thread.
+        bundles.getBundle(0).adapt(FrameworkStartLevel.class).setInitialBundleStartLevel(level);
         Bundle bundle = bundles.installBundle("reference:" + jar.toUri());
-        bundle.adapt(BundleStartLevel.class).setStartLevel(level);
         bundle.start();
         contents.copyNext();
         return bundle;
