@@ -133,7 +133,7 @@ final class Destination implements Closeable {
     /** @param former the members of the chosen state */
     Plan plan(List<ClusterMember> former) throws CommandException {
         if (dataDirectory.isEmpty() && dataDirectories.isEmpty()) {
-            return new Plan(new TreeMap<>(), new TreeMap<>(), output, List.of());
+            return new Plan(voters(former), new TreeMap<>(), output, List.of());
         }
         SortedMap<String, List<String>> members = initialCluster.isPresent() ? parse(initialCluster.get()) : voters(former);
         SortedMap<String, Path> directories = new TreeMap<>();
@@ -170,7 +170,7 @@ final class Destination implements Closeable {
         List<ClusterMember> voters = former.stream().filter(member -> !member.learner() && member.started()).toList();
         SortedMap<String, List<String>> members = new TreeMap<>();
         voters.forEach(member -> members.put(member.name(), member.peerUrls()));
-        if (!isAlone && (voters.isEmpty() || members.size() < voters.size())) {
+        if (!isAlone && (dataDirectory.isPresent() || dataDirectories.isPresent()) && (voters.isEmpty() || members.size() < voters.size())) {
             throw CommandException.badArguments("the chosen state has no list of members with different names; give --initial-cluster, or --alone");
         }
         return members;

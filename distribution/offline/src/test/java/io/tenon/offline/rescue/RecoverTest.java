@@ -213,7 +213,8 @@ class RecoverTest {
     @Test
     void snapshotAsOutputIsRaisedAlready() throws IOException {
         String json = succeeds(original.resolve("late"), "--output", folder.resolve("out.db"), "-w", "json");
-        assertTrue(json.startsWith("{\"sources\":[{") && json.contains("\"newRevision\":" + (late.revision() + BUMP) + ",\"lost\":[],\"result\":\"recovered\""), json);
+        assertTrue(json.startsWith("{\"sources\":[{") && json.contains("\"newRevision\":" + (late.revision() + BUMP) + ",\"lost\":[],")
+                && json.contains("\"result\":\"recovered\""), json);
         UtilResult.of("snapshot", "restore", folder.resolve("out.db"), "--data-dir", target()).ok();
         assertServes(late, late.revision() + BUMP);
     }
