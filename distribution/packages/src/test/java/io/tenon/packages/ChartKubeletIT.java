@@ -81,7 +81,7 @@ class ChartKubeletIT extends ChartStory {
         etcdctl(List.of("put", "kept", "no")).ok();
 
         upgrade(options, "maintenance=true", "foundCluster=false");
-        first("sh", "-ec", "mv data data.old; etcdutl snapshot restore saved.db --data-dir data --initial-cluster-token restored").ok();
+        first("sh", "-ec", "mv data data.old; tenon util recover saved.db --data-dir data --name tenon-0 --alone").ok();
         helm(options, "replicaCount=2", "foundCluster=false").ok();
         // A rolling update would wait for pod 1, which waits for pod 0.
         restartAll();
