@@ -52,7 +52,8 @@ final class WalRecovery implements InspectedLog {
         snapshots = new SnapshotFiles(disk, location.snapshotDirectory());
         segments = Segment.in(disk, location.walDirectory());
         if (segments.isEmpty()) {
-            throw new LogException("there is no log in " + location.walDirectory() + "; give --wal-dir if it is elsewhere, or run \"tenon util rescue\"");
+            throw new LogException("there is no log in " + location.walDirectory() + "; give --wal-dir if it is elsewhere, or run "
+                    + "\"tenon util recover\" (docs/recovery.md)");
         }
         try {
             // A process that uses the log holds the lock of its last segment: take it before reading or repairing anything.

@@ -38,7 +38,8 @@ final class Founding {
         if (!mayFound) {
             return Optional.of(Notice.forOperator("no member answers, and no new cluster is founded, because " + address + (formerClusterId == 0
                     ? " has --initial-cluster-state existing" : " keeps data of cluster " + MemberIds.hex(formerClusterId) + " in its folder member.removed-"
-                    + MemberIds.hex(formerClusterId)) + ". Start a member of the existing cluster, restore a backup, or remove that obstacle"));
+                    + MemberIds.hex(formerClusterId))
+                    + ". Start a member of the existing cluster, restore a backup (docs/recovery.md), or remove that obstacle"));
         }
         if (!peer.isAt(address)) {
             return Optional.of(Notice.forOperator("the peer at " + address + " advertises " + peer.urls() + "; the list must have the advertised URLs"));

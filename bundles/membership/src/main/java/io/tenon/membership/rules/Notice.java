@@ -48,7 +48,8 @@ public record Notice(String text, boolean needsOperator) {
         String newest = survey.running(cluster.clusterId()).stream().filter(state -> voters.stream().anyMatch(voter -> voter.id() == state.peer().id()))
                 .max(Comparator.comparingLong(PeerState.Running::applied)).map(state -> state.peer().name()).orElse("");
         return Optional.of(forOperator("cluster " + MemberIds.hex(cluster.clusterId()) + " has no quorum, because " + lost.size() + " of its " + voters.size()
-                + " voters have lost their data: " + String.join(", ", lost) + ". If their volumes still exist, attach them again. Otherwise restore a backup, "
+                + " voters have lost their data: " + String.join(", ", lost) + ". If their volumes still exist, attach them again. Otherwise "
+                + "run \"tenon util recover\" with all disks and backups (docs/recovery.md), "
                 + (!newest.isEmpty() && silent.isEmpty() ? "or accept that the last writes may be lost: create the empty file force-new-cluster in the data directory of " + newest
                 + " alone, and restart that member" : "or start all other voters, so that this message can name the one to go on with; without an answer: "
                 + silent)));

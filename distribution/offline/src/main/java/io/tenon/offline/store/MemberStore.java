@@ -93,7 +93,7 @@ public final class MemberStore implements AutoCloseable {
         if (manifest.isEmpty() && !Files.isRegularFile(folder.database())) {
             throw new CommandException(folder.root() + " is not a data directory: it has neither " + folder.root().relativize(folder.database()) + " nor "
                     + folder.root().relativize(folder.engines().resolve("MANIFEST"))
-                    + (Files.isDirectory(folder.member()) ? "; if it is a damaged one, run \"tenon util rescue\"" : ""));
+                    + (Files.isDirectory(folder.member()) ? "; if it is a damaged one, run \"tenon util recover\" (docs/recovery.md)" : ""));
         }
         return manifest;
     }

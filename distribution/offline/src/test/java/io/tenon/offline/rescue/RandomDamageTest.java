@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Damages a stopped member at random, and runs the steps of {@code docs/troubleshooting.md} in random order, with starts in between. Each result is
+ * Damages a stopped member at random, and runs the steps of {@code docs/recovery.md} in random order, with starts in between. Each result is
  * complete, or is reported as incomplete. {@code -Dtenon.damage.seeds=2000} runs more seeds, and {@code -Dtenon.damage.first=N} begins at another one.
  * A seed decides requests and damage. The members run on real threads, so their files may differ between two runs of a seed.
  */
@@ -193,7 +193,7 @@ class RandomDamageTest {
         private void inspect(Object... command) throws IOException {
             UtilResult result = unchanged(command);
             outcomes.merge(result.exit() == 0 ? "inspection passed" : "inspection failed", 1, Integer::sum);
-            assertTrue(result.exit() == 0 || result.err().contains("tenon util rescue"), result.err());
+            assertTrue(result.exit() == 0 || result.err().contains("docs/recovery.md"), result.err());
         }
 
         private void start() throws IOException {

@@ -52,7 +52,7 @@ public final class StoreErrors {
 
     private static String withRemedy(String damage, Path store) {
         return damage + "; the store " + store + " is damaged: check the disk. If other members serve, remove this member and add it again with an empty "
-                + "data directory. Otherwise run \"tenon util rescue\" on the data directory, or restore a snapshot. If the member has a --wal-dir, empty "
-                + "that too when you add it again, and give it to rescue";
+                + "data directory. Otherwise restore a snapshot, a backup or this directory with \"tenon util recover\". If the member has a --wal-dir, empty "
+                + "that too when you add it again, and give it to recover. See docs/recovery.md";
     }
 }

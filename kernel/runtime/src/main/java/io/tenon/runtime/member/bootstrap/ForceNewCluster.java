@@ -60,7 +60,7 @@ public final class ForceNewCluster {
     public HardState begin(ConfState applied, Set<Long> removed, long appliedIndex, HardState before) throws LogException, StartRefusedException {
         if (log.lastIndex() == 0) {
             throw new StartRefusedException("--force-new-cluster needs the data of a member, but this one has joined and received none: "
-                    + "use the flag on another member, or restore a snapshot");
+                    + "use the flag on another member, or run \"tenon util recover\" (docs/recovery.md)");
         }
         Members members = new Members(applied, removed);
         read(appliedIndex + 1, before.commit(), members::follow);

@@ -31,8 +31,9 @@ public final class MembershipAdvice {
         String id = MemberIds.hex(self.id());
         return "member " + id + " has already been bootstrapped, but " + DataDirectory.of(config).wal() + " has no log. If a volume is not mounted, or "
                 + "--data-dir or --wal-dir is wrong, correct that. Otherwise its data is lost, and its vote could undo acknowledged writes, so replace it: "
-                + "etcdctl member remove " + id + "; " + addition(self.learner() ? " --learner" : "") + ". If the cluster has no quorum for that, see --"
-                + FirstStart.REJOIN_FLAG + " in docs/troubleshooting.md";
+                + "etcdctl member remove " + id + "; " + addition(self.learner() ? " --learner" : "") + ". If the cluster has no quorum for that, see "
+                + "\"tenon util recover\" and --"
+                + FirstStart.REJOIN_FLAG + " in docs/recovery.md";
     }
 
     /** The member has no log, and its flags give it an id that the running cluster has removed. */

@@ -58,7 +58,7 @@ public final class EngineOpener {
         Optional<Path> other = directory.folders().stream().findFirst();
         if (other.isPresent()) {
             throw new StartRefusedException("MANIFEST is missing in " + folder.getParent() + ", but there is data in " + other.get()
-                    + " and not in " + folder + "; restore MANIFEST from a backup, or run \"tenon util rescue\" on the data directory");
+                    + " and not in " + folder + "; restore MANIFEST from a backup, or run \"tenon util recover\" (docs/recovery.md)");
         }
     }
 
@@ -261,7 +261,7 @@ public final class EngineOpener {
         if (!directory.exists(folder)) {
             if (there.isPresent()) {
                 throw new StartRefusedException("MANIFEST names " + folder + ", which is not there; restore it from a backup, replace the member, or run "
-                        + "\"tenon util rescue\" on the data directory");
+                        + "\"tenon util recover\" (docs/recovery.md)");
             }
             refuseOtherFolders(folder);
             directory.create(folder);

@@ -155,7 +155,7 @@ public final class EtcdDatabaseFiles {
             form().read(database, rows);
         } catch (IOException unreadable) {
             throw new IOException("etcd's database " + database + " cannot be read: " + unreadable.getMessage()
-                    + "; remove it if it was copied there by mistake, or run \"tenon util rescue\" on the data directory", unreadable);
+                    + "; remove it if it was copied there by mistake, or run \"tenon util recover\" (docs/recovery.md)", unreadable);
         }
     }
 

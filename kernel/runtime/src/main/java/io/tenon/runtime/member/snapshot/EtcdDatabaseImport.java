@@ -55,7 +55,7 @@ public final class EtcdDatabaseImport {
             LOG.info("imported etcd's database file={} applied-index={} applied-term={}", file, mark.index(), mark.term());
         } catch (IOException | EngineCorruptException refused) {
             throw new IOException("etcd's database " + file + " cannot be imported: " + refused.getMessage()
-                    + "; \"tenon util rescue\" reads what is left of a damaged data directory", refused);
+                    + "; \"tenon util recover\" reads what is left of a damaged data directory (docs/recovery.md)", refused);
         }
     }
 

@@ -36,7 +36,7 @@ public record Manifest(String engine, int formatVersion, long generation) {
         int crcLine = text.lastIndexOf("crc32c=");
         if (!text.startsWith(FIRST_LINE + "\n") || crcLine < 0 || !text.substring(crcLine).strip().equals("crc32c=" + crc(text.substring(0, crcLine)))) {
             throw new IOException(file + " is damaged: its checksum does not match. It names the storage engine and its folder; "
-                    + "restore it from a backup, write a new one if the folders beside it leave only one choice, or run \"tenon util rescue\"");
+                    + "restore it from a backup, write a new one if the folders beside it leave only one choice, or run \"tenon util recover\" (docs/recovery.md)");
         }
         return Optional.of(parse(file, text));
     }
