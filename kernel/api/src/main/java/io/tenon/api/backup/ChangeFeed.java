@@ -7,6 +7,7 @@ import io.tenon.spi.storage.EngineView;
 import io.tenon.spi.storage.RowDigest;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
@@ -22,6 +23,14 @@ public interface ChangeFeed {
 
     /** The state after an entry; empty if that is before {@link Backlog#start}, or not applied yet. */
     Optional<Position> position(long index);
+
+    /**
+     * The CRC-32C of the last entry with data up to an index, also a released one. Entries contain the ids of their requests, so two clusters differ in it
+     * even after equal writes. Empty for an entry that is not applied yet, precedes the origin, or is not among the last 262,144.
+     */
+    default OptionalInt checksum(long index) {
+        return OptionalInt.empty();
+    }
 
     /**
      * The entries after an index that have written rows: all, or the first ones that reach {@code maxBytes}.

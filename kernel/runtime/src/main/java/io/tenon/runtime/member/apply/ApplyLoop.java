@@ -516,7 +516,7 @@ public final class ApplyLoop implements Loop, CommitSink {
             }
             applied = mark;
             appliedBytes += entry.data().size();
-            storage.changes().applied(mark);
+            storage.changes().applied(mark, entry.data());
         }
         return done;
     }

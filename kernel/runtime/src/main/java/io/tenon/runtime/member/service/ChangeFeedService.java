@@ -10,6 +10,7 @@ import io.tenon.runtime.member.storage.ChangeBuffer;
 import io.tenon.runtime.member.storage.StorageCoordinator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Supplier;
 
 /** The changes of this node. They stay readable after the node has stopped, so that the backup can upload the last ones. Thread-safe. */
@@ -37,6 +38,11 @@ public final class ChangeFeedService implements ChangeFeed {
     @Override
     public Optional<Position> position(long index) {
         return changes().position(index);
+    }
+
+    @Override
+    public OptionalInt checksum(long index) {
+        return changes().checksum(index);
     }
 
     @Override

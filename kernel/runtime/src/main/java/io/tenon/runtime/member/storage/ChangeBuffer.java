@@ -1,5 +1,6 @@
 package io.tenon.runtime.member.storage;
 
+import com.google.protobuf.ByteString;
 import io.tenon.api.backup.ChangeFeed.Backlog;
 import io.tenon.api.backup.ChangeFeed.Entry;
 import io.tenon.api.backup.ChangeFeed.Position;
@@ -17,12 +18,15 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
+import java.util.zip.CRC32C;
 
 /**
  * The rows of applied entries that a continuous backup has not released yet: see {@link io.tenon.api.backup.ChangeFeed}. It refers to the arrays that the
@@ -34,6 +38,8 @@ public final class ChangeBuffer {
     private static final int ROW_BYTES = 80;
     /** A view keeps the engine from reusing space, and the bundle that takes it may be missing. */
     private static final long ORIGIN_TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(1);
+    /** Seconds of the highest load, in 2 MiB. */
+    private static final int MAX_CHECKSUMS = 1 << 18;
     private static final byte[] SCHEDULED_COMPACTION = "scheduledCompactRev".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] FINISHED_COMPACTION = "finishedCompactRev".getBytes(StandardCharsets.US_ASCII);
 
@@ -44,6 +50,8 @@ public final class ChangeBuffer {
     private final ConcurrentNavigableMap<Long, Recorded> entries = new ConcurrentSkipListMap<>();
     private final AtomicLong sizeBytes = new AtomicLong();
     private final AtomicReference<Optional<StoreView>> origin = new AtomicReference<>(Optional.empty());
+    /** A ring by index. The high half of a slot has the {@link #lap} of its index, and the low half the checksum. */
+    private final AtomicLongArray checksums;
     /** Changed with the lock of this object, before the entry leaves {@link #entries}. Empty until {@link #begin}. */
     private volatile Optional<Recorded> start = Optional.empty();
     /** Written after the entry was added. */
@@ -54,6 +62,7 @@ public final class ChangeBuffer {
 
     // Owned by the apply loop.
     private final List<Row> rows = new ArrayList<>();
+    private final CRC32C crc = new CRC32C();
     private long rowsBytes;
     private Optional<Row> anchorRow = Optional.empty();
     private long revision;
@@ -77,6 +86,7 @@ public final class ChangeBuffer {
         this.node = node;
         this.maxBytes = maxBytes;
         this.wallMillis = wallMillis;
+        checksums = new AtomicLongArray(maxBytes > 0 ? MAX_CHECKSUMS : 0);
     }
 
     /** A buffer that records nothing. */
@@ -141,10 +151,11 @@ public final class ChangeBuffer {
     }
 
     /** The rows since the last call belong to this entry. */
-    public void applied(LogMark mark) {
+    public void applied(LogMark mark, ByteString data) {
         if (!isOn()) {
             return;
         }
+        addChecksum(mark.index(), data);
         if (!rows.isEmpty()) {
             Entry entry = new Entry(mark.index(), mark.term(), revision, wallMillis.getAsLong(), List.copyOf(rows));
             entries.put(mark.index(), new Recorded(entry, anchorRow, ENTRY_BYTES + rowsBytes));
@@ -158,6 +169,32 @@ public final class ChangeBuffer {
         while (dropped && sizeBytes.get() > maxBytes) {
             dropped = dropOldest(mark.index());
         }
+    }
+
+    /** The empty entry of a new leader is the same in every cluster, so it gets the checksum before it. */
+    private void addChecksum(long index, ByteString data) {
+        OptionalInt checksum = checksum(index - 1);
+        if (!data.isEmpty()) {
+            crc.reset();
+            crc.update(data.asReadOnlyByteBuffer());
+            checksum = OptionalInt.of((int) crc.getValue());
+        }
+        if (checksum.isPresent()) {
+            checksums.setRelease((int) (index % MAX_CHECKSUMS), lap(index) << Integer.SIZE | Integer.toUnsignedLong(checksum.getAsInt()));
+        }
+    }
+
+    /** From 1, so that it differs from that of an unused slot. */
+    private static long lap(long index) {
+        return index / MAX_CHECKSUMS + 1;
+    }
+
+    public OptionalInt checksum(long index) {
+        if (!isOn() || index < 0) {
+            return OptionalInt.empty();
+        }
+        long slot = checksums.get((int) (index % MAX_CHECKSUMS));
+        return slot >>> Integer.SIZE == lap(index) ? OptionalInt.of((int) slot) : OptionalInt.empty();
     }
 
     /** False if no entry up to that index is left. */

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import io.tenon.api.backup.ChangeFeed;
 import io.tenon.api.backup.ChangeFeed.Backlog;
 import io.tenon.api.backup.ChangeFeed.Position;
@@ -16,9 +17,11 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -44,7 +47,7 @@ class ChangeBufferTest {
 
     private void put(long index, long revision) {
         buffer.put(Bucket.KEY, rowKey(revision), new byte[VALUE_BYTES]);
-        buffer.applied(new LogMark(1, index));
+        buffer.applied(new LogMark(1, index), ByteString.EMPTY);
     }
 
     private Optional<List<Long>> indexesAfter(long index) {
@@ -57,12 +60,23 @@ class ChangeBufferTest {
         buffer.delete(Bucket.KEY, rowKey(50));
         buffer.put(Bucket.TENON_V2, new byte[1], new byte[1]);
         buffer.put(Bucket.META, "finishedCompactRev".getBytes(StandardCharsets.US_ASCII), rowKey(50));
-        buffer.applied(new LogMark(1, 12));
+        buffer.applied(new LogMark(1, 12), ByteString.EMPTY);
         buffer.delete(Bucket.LEASE, new byte[8]);
-        buffer.applied(new LogMark(1, 13));
+        buffer.applied(new LogMark(1, 13), ByteString.EMPTY);
         assertEquals(Optional.of(List.of(11L, 13L)), indexesAfter(10));
         assertEquals(new Position(12, 1, 101, Position.anchorOf(rowKey(101), new byte[VALUE_BYTES])), buffer.position(12).orElseThrow());
         assertEquals(Optional.empty(), buffer.position(14));
+    }
+
+    @Test
+    void checksumOutlivesTheReleaseAndSkipsEmptyEntries() {
+        buffer.applied(new LogMark(1, 11), ByteString.EMPTY);
+        buffer.applied(new LogMark(1, 12), ByteString.copyFromUtf8("123456789"));
+        buffer.applied(new LogMark(2, 13), ByteString.EMPTY);
+        buffer.release(13);
+        OptionalInt known = OptionalInt.of(0xe3069283);
+        assertEquals(List.of(OptionalInt.empty(), known, known, OptionalInt.empty(), OptionalInt.empty()),
+                Stream.of(11, 12, 13, 14, 12 + (1 << 18)).map(buffer::checksum).toList());
     }
 
     @Test
@@ -79,7 +93,7 @@ class ChangeBufferTest {
         put(11, 101);
         put(12, 102);
         buffer.put(Bucket.META, "scheduledCompactRev".getBytes(StandardCharsets.US_ASCII), rowKey(102));
-        buffer.applied(new LogMark(1, 13));
+        buffer.applied(new LogMark(1, 13), ByteString.EMPTY);
         buffer.release(11);
         assertTrue(buffer.isBehindCompaction());
         buffer.release(12);
