@@ -11,6 +11,10 @@ import java.util.List;
 /** Refuses flags that this bundle could not use, before the node starts. */
 public final class BackupFlagCheck implements FlagCheck {
     private static final long MIN_BUFFER_BYTES = 1 << 20;
+    private static final Duration MIN_DELAY = Duration.ofSeconds(1);
+    private static final Duration MAX_DELAY = Duration.ofHours(1);
+    /** A cluster that still uses a timeline shows that once an hour. */
+    private static final Duration MIN_NOTICE = Duration.ofDays(1);
 
     @Override
     public void check(NodeConfig config) {
@@ -26,10 +30,17 @@ public final class BackupFlagCheck implements FlagCheck {
                 throw BadFlagException.refused("--tenon-backup-url: " + unusable.getMessage());
             }
         }
-        for (String flag : List.of("tenon-snapshot-every", "tenon-backup-keep", "tenon-backup-base-every", "tenon-backup-verify-every")) {
+        for (String flag : List.of("tenon-snapshot-every", "tenon-backup-keep", "tenon-backup-base-every", "tenon-backup-verify-every",
+                "tenon-backup-keep-daily", "tenon-backup-keep-weekly", "tenon-backup-keep-monthly")) {
             if (!isInterval(config.text(flag))) {
                 throw BadFlagException.refused("--" + flag + " must be 0s or at least 1s, with a unit, such as 7d or 12h (set to " + config.text(flag) + ")");
             }
+        }
+        if (Durations.parse(config.text("tenon-backup-delay")).filter(delay -> delay.compareTo(MIN_DELAY) >= 0 && delay.compareTo(MAX_DELAY) <= 0).isEmpty()) {
+            throw BadFlagException.refused("--tenon-backup-delay must be from 1s to 1h (set to " + config.text("tenon-backup-delay") + ")");
+        }
+        if (Durations.parse(config.text("tenon-backup-keep-timelines")).filter(time -> time.isZero() || time.compareTo(MIN_NOTICE) >= 0).isEmpty()) {
+            throw BadFlagException.refused("--tenon-backup-keep-timelines must be 0s or at least 1d (set to " + config.text("tenon-backup-keep-timelines") + ")");
         }
         long bufferBytes = config.number("tenon-backup-buffer-bytes");
         if (bufferBytes != 0 && bufferBytes < MIN_BUFFER_BYTES) {

@@ -19,6 +19,7 @@ import io.tenon.spi.backup.BackupTargetProvider;
 import io.tenon.spi.history.HistoryArchive;
 import io.tenon.spi.history.HistoryKeeper;
 import io.tenon.spi.storage.session.DiskSpace;
+import io.tenon.spi.transport.PeerEndpoint;
 import io.tenon.wire.mvccpb.KeyValue;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -51,39 +52,40 @@ public final class BackupService implements Backups, HistoryArchive, HistoryKeep
     private final Optional<ContinuousBackup> continuous;
     /** A recovery takes about 50 MiB of the heap, so those of operators take turns. */
     private final Semaphore recoveries = new Semaphore(1, true);
-    private Optional<ServiceRegistration<HistoryKeeper>> keeper = Optional.empty();
+    private List<ServiceRegistration<?>> registrations = List.of();
     @Reference(policyOption = ReferencePolicyOption.GREEDY)
     private volatile List<BackupTargetProvider> providers = List.of();
 
     @Activate
-    public BackupService(@Reference NodeConfig config, @Reference SnapshotSchedule schedule, @Reference(target = Slot.TARGET) ChangeFeed feed,
-                         @Reference(target = Slot.TARGET) Proposals proposals, @Reference(target = Slot.TARGET) KeyValues keys) {
+    public BackupService(@Reference NodeConfig config, @Reference SnapshotSchedule schedule, @Reference PeerQuestions peers,
+                         @Reference(target = Slot.TARGET) ChangeFeed feed, @Reference(target = Slot.TARGET) Proposals proposals,
+                         @Reference(target = Slot.TARGET) KeyValues keys) {
         this.schedule = schedule;
         MemberState.DataDisk disk = () -> DiskSpace.of(config.dataDirectory()).usableBytes();
-        continuous = BackupSettings.of(config).map(settings -> new ContinuousBackup(settings, new MemberState(feed, proposals, keys, disk),
-                () -> providers));
+        continuous = BackupFlags.of(config).map(flags -> new ContinuousBackup(flags, new MemberState(feed, proposals, keys, disk), () -> providers, peers));
     }
 
     /** A keeper makes the keyspace check whether the member is behind, so there is none without a continuous backup. */
     @Activate
     void start(BundleContext bundles) {
         if (continuous.isPresent()) {
-            keeper = Optional.of(bundles.registerService(HistoryKeeper.class, this, new Hashtable<>()));
+            registrations = List.of(bundles.registerService(HistoryKeeper.class, this, new Hashtable<>()),
+                    bundles.registerService(PeerEndpoint.class, new ReportEndpoint(continuous.get().driver()), new Hashtable<>()));
             continuous.get().start();
         }
     }
 
     @Deactivate
     void stop() {
-        keeper.ifPresent(ServiceRegistration::unregister);
-        keeper = Optional.empty();
+        registrations.forEach(ServiceRegistration::unregister);
+        registrations = List.of();
         continuous.ifPresent(ContinuousBackup::close);
     }
 
     @Override
     public void advanced(News news) {
         if (news.timing() == Timing.UNKNOWN) {
-            continuous.ifPresent(backup -> backup.lateUntil(news.revision()));
+            continuous.ifPresent(backup -> backup.driver().lateUntil(news.revision()));
         }
     }
 
@@ -105,7 +107,7 @@ public final class BackupService implements Backups, HistoryArchive, HistoryKeep
 
     @Override
     public CompletionStage<String> save() {
-        Optional<CompletionStage<String>> base = continuous.map(backup -> backup.save().thenApply(file -> "saved a base at revision " + file.revision()));
+        Optional<CompletionStage<String>> base = continuous.map(backup -> backup.driver().save().thenApply(file -> "saved a base at revision " + file.revision()));
         Optional<CompletionStage<String>> snapshot = schedule.saveNow().map(saved -> saved.thenApply(file -> "saved the snapshot " + file));
         return Stream.concat(base.stream(), snapshot.stream()).reduce((first, second) -> first.thenCombine(second, (one, other) -> one + ", and " + other))
                 .orElseGet(() -> CompletableFuture.failedStage(new IOException(NOT_CONFIGURED + ", or with --tenon-snapshot-every")));
@@ -113,7 +115,7 @@ public final class BackupService implements Backups, HistoryArchive, HistoryKeep
 
     @Override
     public CompletionStage<String> verify() {
-        return continuous.map(backup -> backup.verify().thenCompose(result -> result.failure()
+        return continuous.map(backup -> backup.driver().verify().thenCompose(result -> result.failure()
                         .map(failure -> CompletableFuture.<String>failedStage(new IOException("the verification has failed: " + failure + ADVICE)))
                         .orElseGet(() -> CompletableFuture.completedStage("all objects are intact, and the state recovered at revision "
                                 + result.point().revision() + " has the hash of this member's"))))

@@ -32,7 +32,8 @@ final class SharedRequest<T> {
         return waiting.isPresent();
     }
 
-    private synchronized Optional<CompletableFuture<T>> take() {
+    /** The work begins; the caller completes the result. Empty if it was not asked for. */
+    synchronized Optional<CompletableFuture<T>> take() {
         Optional<CompletableFuture<T>> taken = waiting;
         waiting = Optional.empty();
         return taken;

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 final class TargetConnection implements BackupStore.TargetSource, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TargetConnection.class);
 
-    private final BackupSettings settings;
+    private final BackupFlags flags;
     private final Supplier<List<BackupTargetProvider>> providers;
     private final Object storeLock = new Object();
     /** Guarded by this object. */
@@ -28,8 +28,8 @@ final class TargetConnection implements BackupStore.TargetSource, AutoCloseable 
     private record Opened(BackupTargetProvider provider, BackupTarget target) {
     }
 
-    TargetConnection(BackupSettings settings, Supplier<List<BackupTargetProvider>> providers) {
-        this.settings = settings;
+    TargetConnection(BackupFlags flags, Supplier<List<BackupTargetProvider>> providers) {
+        this.flags = flags;
         this.providers = providers;
     }
 
@@ -37,7 +37,7 @@ final class TargetConnection implements BackupStore.TargetSource, AutoCloseable 
     BackupStore store() throws IOException {
         synchronized (storeLock) {
             if (store.isEmpty()) {
-                Optional<BackupKey> key = settings.keyFile().isPresent() ? Optional.of(BackupKey.read(settings.keyFile().get())) : Optional.empty();
+                Optional<BackupKey> key = flags.keyFile().isPresent() ? Optional.of(BackupKey.read(flags.keyFile().get())) : Optional.empty();
                 store = Optional.of(new BackupStore(this, key));
             }
             if (isClosed) {
@@ -52,12 +52,12 @@ final class TargetConnection implements BackupStore.TargetSource, AutoCloseable 
         if (isClosed) {
             throw new InterruptedIOException("the bundle backup has stopped");
         }
-        String scheme = settings.url().getScheme();
+        String scheme = flags.settings().url().getScheme();
         BackupTargetProvider provider = providers.get().stream().filter(one -> one.scheme().equals(scheme)).findFirst().orElseThrow(() -> new IOException(
                 "no running bundle provides targets of the scheme " + scheme + "; backup-s3 provides s3, and backup-directory provides directories"));
         if (opened.filter(now -> now.provider.equals(provider)).isEmpty()) {
             closeTarget();
-            opened = Optional.of(new Opened(provider, provider.open(settings.url())));
+            opened = Optional.of(new Opened(provider, provider.open(flags.settings().url())));
         }
         return opened.get().target;
     }

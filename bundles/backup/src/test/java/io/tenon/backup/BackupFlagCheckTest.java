@@ -32,7 +32,8 @@ class BackupFlagCheckTest {
 
     @ParameterizedTest
     @CsvSource({"tenon-backup-keep, 7", "tenon-backup-keep, -1h", "tenon-backup-base-every, 5ms", "tenon-backup-verify-every, daily",
-        "tenon-backup-buffer-bytes, 64", "tenon-backup-url, s3:/bucket", "tenon-backup-url, s3//bucket", "tenon-snapshot-every, 3600ns"})
+        "tenon-backup-buffer-bytes, 64", "tenon-backup-url, s3:/bucket", "tenon-backup-url, s3//bucket", "tenon-snapshot-every, 3600ns",
+        "tenon-backup-delay, 0s", "tenon-backup-delay, 2h", "tenon-backup-keep-timelines, 1h", "tenon-backup-keep-monthly, 12"})
     void unusableValueIsRefusedWithItsFlag(String flag, String value) {
         assertTrue(assertThrows(BadFlagException.class, () -> checked(flag, value)).getMessage().contains("-" + flag));
     }

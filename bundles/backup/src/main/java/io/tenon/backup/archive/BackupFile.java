@@ -27,6 +27,7 @@ public record BackupFile(Kind kind, long fromIndex, Position end, long epochMill
     static final String CHANGES = "changes/";
     static final String HASHES = "hashes/";
     static final String PARTS = "parts/";
+    static final String DAMAGED = "damaged/";
     /** The parts of a file of a terabyte. A name that claims more is ignored. */
     private static final int MAX_PARTS = 1 << 18;
     private static final String STEM = "(\\d{16})-(\\d{1,18})-r(\\d{1,19})-t(\\d{1,18})-([0-9a-f]{8})-(\\d{1,15})-([0-9a-f]{1,16})";
@@ -56,6 +57,11 @@ public record BackupFile(Kind kind, long fromIndex, Position end, long epochMill
             this.folder = folder;
         }
 
+        /** Changes, bridges and markers form the chain of a timeline. */
+        public boolean isAmongChanges() {
+            return folder.equals(BackupFile.CHANGES);
+        }
+
         private String ending() {
             return name().toLowerCase(Locale.ROOT);
         }
@@ -79,7 +85,7 @@ public record BackupFile(Kind kind, long fromIndex, Position end, long epochMill
     }
 
     /** Empty for the object of another program. */
-    static Optional<BackupFile> parse(String name, long sizeBytes) {
+    public static Optional<BackupFile> parse(String name, long sizeBytes) {
         Matcher found = NAME.matcher(name);
         if (!found.matches()) {
             return Optional.empty();
@@ -106,6 +112,16 @@ public record BackupFile(Kind kind, long fromIndex, Position end, long epochMill
 
     BackupFile sized(Size now) {
         return new BackupFile(kind, fromIndex, end, epochMillis, member, now);
+    }
+
+    /** Stands for this file and those before it, which continue an earlier index without a hole. It has no object in the target. */
+    public BackupFile continuing(long index) {
+        return new BackupFile(Kind.CHANGES, index, end, epochMillis, member, size);
+    }
+
+    /** The name of the empty object that marks this file as damaged. */
+    public String damageMark() {
+        return DAMAGED + name().substring(name().lastIndexOf('/') + 1);
     }
 
     public long index() {

@@ -2,9 +2,12 @@ package io.tenon.backup.archive;
 
 import io.tenon.spi.backup.BackupTarget;
 import io.tenon.spi.backup.BackupTarget.StoredObject;
+import io.tenon.spi.backup.TargetFullException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -14,6 +17,8 @@ import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.RejectedExecutionException;
@@ -28,6 +33,7 @@ import java.util.concurrent.TimeoutException;
  */
 public final class BackupStore implements Closeable {
     static final String TIMELINES = "timelines/";
+    private static final String FORMAT_LINE = "2\n";
     /** For a target without timeouts of its own, such as a network file system that hangs. */
     private static final Duration CALL_TIMEOUT = Duration.ofMinutes(3);
     private static final int MAX_THREADS = 64;
@@ -35,8 +41,9 @@ public final class BackupStore implements Closeable {
 
     private final TargetSource source;
     private final Optional<BackupKey> key;
-    private final ThreadPoolExecutor threads = new ThreadPoolExecutor(0, MAX_THREADS, 30, TimeUnit.SECONDS, new SynchronousQueue<>(),
-            Thread.ofPlatform().daemon().name("tenon-backup-io-", 1).factory());
+    private final Executor threads;
+    private final int partBytes;
+    private volatile boolean isClosed;
     private final Set<FutureTask<?>> running = ConcurrentHashMap.newKeySet();
 
     /** Returns the target at the moment; its bundle may be updated. */
@@ -59,8 +66,28 @@ public final class BackupStore implements Closeable {
 
     /** @param key encrypts new timelines, and decrypts those that have its id */
     public BackupStore(TargetSource source, Optional<BackupKey> key) {
+        this(source, key, new ThreadPoolExecutor(0, MAX_THREADS, 30, TimeUnit.SECONDS, new SynchronousQueue<>(),
+                Thread.ofPlatform().daemon().name("tenon-backup-io-", 1).factory()), FileUpload.PART_BYTES);
+    }
+
+    /**
+     * @param threads   runs the calls of the target, and is shut down with this object. A simulation runs them on the caller's thread
+     * @param partBytes the size of the records in one object, at most {@link FileUpload#PART_BYTES}
+     */
+    public BackupStore(TargetSource source, Optional<BackupKey> key, Executor threads, int partBytes) {
         this.source = source;
         this.key = key;
+        this.threads = threads;
+        this.partBytes = partBytes;
+    }
+
+    int partBytes() {
+        return partBytes;
+    }
+
+    /** Empty if the target does not know it. */
+    public Optional<BackupTarget.Space> space() throws IOException {
+        return await(begin(BackupTarget::space));
     }
 
     /** Those of all clusters, by their cluster and then from the oldest to the newest. */
@@ -98,18 +125,54 @@ public final class BackupStore implements Closeable {
                 : key.isEmpty() ? " is encrypted; give its key with --key-file" : " is encrypted with another key than that of the key file, " + keyId()));
     }
 
-    /** Lists a timeline among {@link #timelines}, unless it is there. */
+    /** Lists a timeline among {@link #timelines} with the current format, unless it is there. */
     public void announce(Timeline.Name name) throws IOException {
-        if (!timelines().contains(name)) {
-            await(put(TIMELINES + name, new byte[] {'0' + ObjectCodec.FORMAT, '\n'}));
+        if (!hasCurrentFormat(name)) {
+            await(put(TIMELINES + name, FORMAT_LINE.getBytes(StandardCharsets.US_ASCII), Timeline.Space.RESERVE));
         }
     }
 
-    Future<Boolean> put(String name, byte[] content) throws IOException {
+    /** False also if the timeline is not listed. */
+    boolean hasCurrentFormat(Timeline.Name name) throws IOException {
+        return await(begin(target -> {
+            try {
+                return new String(target.get(TIMELINES + name, FileUpload.PART_BYTES), StandardCharsets.US_ASCII).equals(FORMAT_LINE);
+            } catch (NoSuchFileException unlisted) {
+                return false;
+            }
+        }));
+    }
+
+    /** Fails with a {@link NoSpaceException} if the target is full. */
+    Future<Boolean> put(String name, byte[] content, Timeline.Space space) throws IOException {
         return begin(target -> {
-            target.put(name, content);
-            return true;
+            try {
+                switch (space) {
+                    case USUAL -> target.put(name, content);
+                    case RESERVE -> target.putUsingReserve(name, content);
+                }
+                return true;
+            } catch (TargetFullException full) {
+                throw new NoSpaceException(full, content.length);
+            }
         });
+    }
+
+    /** The target is too full for an object. */
+    public static final class NoSpaceException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        private final int sizeBytes;
+
+        NoSpaceException(TargetFullException cause, int sizeBytes) {
+            super(cause.getMessage(), cause);
+            this.sizeBytes = sizeBytes;
+        }
+
+        /** Of the refused object. */
+        public int sizeBytes() {
+            return sizeBytes;
+        }
     }
 
     void list(String folder, String after, Visitor<StoredObject> visitor) throws IOException {
@@ -140,12 +203,15 @@ public final class BackupStore implements Closeable {
             }
         };
         running.add(task);
+        if (isClosed) {
+            task.cancel(false);
+        }
         try {
             threads.execute(task);
             return task;
         } catch (RejectedExecutionException refused) {
             running.remove(task);
-            throw threads.isShutdown() ? cancelled() : new IOException(MAX_THREADS + " calls of the target have not ended", refused);
+            throw isClosed ? cancelled() : new IOException(MAX_THREADS + " calls of the target have not ended", refused);
         }
     }
 
@@ -173,7 +239,10 @@ public final class BackupStore implements Closeable {
     /** Cancels all calls. The target stays open. */
     @Override
     public void close() {
-        threads.shutdown();
+        isClosed = true;
+        if (threads instanceof ExecutorService pool) {
+            pool.shutdown();
+        }
         running.forEach(call -> call.cancel(true));
     }
 }

@@ -8,126 +8,111 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 
-/**
- * What a timeline has, from the names of its files. Changes are only summed up, because a week may have 300,000 files of them. Used by one thread; listing
- * blocks.
- */
+/** A listing of a whole timeline. Immutable. */
 public final class Catalog {
     private final Timeline timeline;
-    private List<BackupFile> bases = List.of();
-    private List<BackupFile> hashes = List.of();
-    /** Ascending, and with a hole between any two. */
-    private final List<Run> runs = new ArrayList<>();
-    private long changesBytes;
+    /** With the files that are marked as damaged, which a verification reads again. */
+    private final Inventory all;
+    private final Inventory usable;
 
     /** Changes without a hole, from the index at which the first file begins to the end of the last one. */
-    record Run(BackupFile first, BackupFile last) {
+    public record Run(BackupFile first, BackupFile last) {
 
         boolean contains(BackupFile base) {
             return first.fromIndex() <= base.index() && base.index() <= last.index();
         }
     }
 
-    private Catalog(Timeline timeline) {
+    private Catalog(Timeline timeline, Inventory all, Inventory usable) {
         this.timeline = timeline;
+        this.all = all;
+        this.usable = usable;
     }
 
-    /** Lists the whole timeline. */
+    /** Lists the whole timeline; blocks. */
     public static Catalog of(Timeline timeline) throws IOException {
-        Catalog catalog = new Catalog(timeline);
-        catalog.update();
-        return catalog;
+        return of(timeline, Set.of());
     }
 
-    /** Adds the files that are newer than the known ones. It does not notice that changes were removed. */
-    public void update() throws IOException {
-        // In this order, because a base or a hash is stored after the changes up to it.
-        hashes = timeline.files(BackupFile.HASHES);
-        bases = timeline.files(BackupFile.BASES);
-        timeline.changesAfter(runs.isEmpty() ? -1 : runs.getLast().last.index(), file -> {
-            add(file);
-            return true;
-        });
+    /** @param unmarked the {@link BackupFile#damageMark}s that the target has refused */
+    public static Catalog of(Timeline timeline, Set<String> unmarked) throws IOException {
+        Inventory.Builder all = new Inventory.Builder(Set.of());
+        Inventory.Builder usable = new Inventory.Builder(marks(timeline, unmarked));
+        list(timeline, -1, List.of(all, usable));
+        return new Catalog(timeline, all.build(), usable.build());
     }
 
-    /** Files of several members may overlap, and a later one may close a hole. */
-    private void add(BackupFile file) {
-        changesBytes += file.size().totalBytes();
-        BackupFile first = file;
-        while (!runs.isEmpty() && runs.getLast().last.index() >= first.fromIndex()) {
-            BackupFile earlier = runs.removeLast().first;
-            first = earlier.fromIndex() <= first.fromIndex() ? earlier : first;
+    /** Lists all but the changes before the newest base, of which a week may have 300 pages. It notices only that the oldest of those were removed. */
+    public static Inventory update(Timeline timeline, Inventory known, Set<String> unmarked) throws IOException {
+        Set<String> marks = marks(timeline, unmarked);
+        Inventory.Builder usable = new Inventory.Builder(marks);
+        long afterIndex = -1;
+        if (marks.isEmpty() && known.damaged().isEmpty() && !known.settled().isEmpty()) {
+            List<BackupFile> oldest = new ArrayList<>();
+            timeline.changesAfter(-1, file -> oldest.add(file) && oldest.size() < 2);
+            afterIndex = usable.resume(known.settled(), oldest);
         }
-        runs.add(new Run(first, file));
+        list(timeline, afterIndex, List.of(usable));
+        return usable.build();
+    }
+
+    private static Set<String> marks(Timeline timeline, Set<String> unmarked) throws IOException {
+        Set<String> marks = new TreeSet<>(unmarked);
+        marks.addAll(DamageCheck.marks(timeline));
+        return marks;
+    }
+
+    private static void list(Timeline timeline, long afterIndex, List<Inventory.Builder> builders) throws IOException {
+        BackupStore.Visitor<Timeline.Listed> add = listed -> {
+            builders.forEach(builder -> builder.add(listed));
+            return true;
+        };
+        // In this order, because a base or a hash is stored after the changes up to it.
+        timeline.visitListed(BackupFile.HASHES, BackupFile.HASHES, add);
+        timeline.visitListed(BackupFile.BASES, BackupFile.BASES, add);
+        timeline.visitListed(BackupFile.CHANGES, BackupFile.changesAfter(afterIndex), add);
     }
 
     public Timeline timeline() {
         return timeline;
     }
 
+    /** Leaves out the files that are marked as damaged. */
+    public Inventory inventory() {
+        return usable;
+    }
+
     /** Oldest first. */
     public List<BackupFile> bases() {
-        return bases;
+        return all.bases();
     }
 
     /** Oldest first. */
     public List<BackupFile> hashes() {
-        return hashes;
+        return all.hashes();
     }
 
     public long sizeBytes() {
-        return changesBytes + bases.stream().mapToLong(base -> base.size().totalBytes()).sum();
+        return all.sizeBytes();
     }
 
-    /** The end of the last changes; -1 if there are none. */
-    public long headIndex() {
-        return runs.isEmpty() ? -1 : runs.getLast().last.index();
-    }
-
-    /** The last index that the newest base and the changes after it reach; -1 without a base. */
-    public long recoverableIndex() {
-        return allRuns().stream().filter(run -> firstBase(run).isPresent()).mapToLong(run -> run.last.index()).max().orElse(-1);
-    }
-
-    /** A base whose changes are all missing is a run of its own. */
+    /** A base whose changes are missing is a run of its own, unless retention has kept it alone. */
     List<Run> allRuns() {
-        List<Run> all = new ArrayList<>(runs);
-        for (BackupFile base : bases) {
-            if (all.stream().noneMatch(run -> run.contains(base))) {
-                all.add(new Run(base, base));
-            }
-        }
-        all.sort(Comparator.comparingLong(run -> run.last.index()));
-        return all;
+        return all.runs();
     }
 
-    Optional<BackupFile> firstBase(Run run) {
-        return bases.stream().filter(run::contains).findFirst();
-    }
-
-    private Optional<BackupStatus.Range> range(Run run) {
-        return firstBase(run).map(base -> new BackupStatus.Range(base.point(), (run.last.index() > base.index() ? run.last : base).point()));
-    }
-
-    /** Oldest first. */
+    /** See {@link Inventory#ranges}. */
     public List<BackupStatus.Range> ranges() {
-        return allRuns().stream().flatMap(run -> range(run).stream()).toList();
+        return usable.ranges();
     }
 
-    /** One after each range that other changes follow, oldest first. */
+    /** See {@link Inventory#gaps}. */
     public List<BackupStatus.Gap> gaps() {
-        List<Run> all = allRuns();
-        List<BackupStatus.Gap> gaps = new ArrayList<>();
-        for (int at = 0; at < all.size() - 1; at++) {
-            Optional<BackupStatus.Point> until = all.stream().skip(at + 1L).flatMap(run -> range(run).stream()).map(BackupStatus.Range::first).findFirst();
-            String reason = isMarker(all.get(at + 1).first) ? "no member could upload these changes in time" : "objects are missing from the target";
-            range(all.get(at)).ifPresent(before -> gaps.add(new BackupStatus.Gap(before.last(), until, reason)));
-        }
-        return gaps;
+        return usable.gaps();
     }
 
     /**

@@ -11,7 +11,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.Future;
+import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +29,8 @@ public final class FileUpload {
 
     private final Timeline timeline;
     private final ObjectCodec codec;
+    private final LongFunction<OptionalInt> checksums;
+    private long rowCount;
     private ByteBuffer records = ByteBuffer.allocate(FIRST_BYTES);
 
     /** Follows a long upload, and may end it. */
@@ -38,19 +42,30 @@ public final class FileUpload {
 
     /** @throws IOException the key is not that of the timeline */
     public FileUpload(Timeline timeline) throws IOException {
+        this(timeline, _ -> OptionalInt.empty());
+    }
+
+    /** @param checksums of the log's entries by index, as {@link ChangeFeed#checksum} has them */
+    public FileUpload(Timeline timeline, LongFunction<OptionalInt> checksums) throws IOException {
         this.timeline = timeline;
+        this.checksums = checksums;
         codec = timeline.codec();
+    }
+
+    /** The number of rows so far in the file that is being written. */
+    public long rowCount() {
+        return rowCount;
     }
 
     /** Writes a file of the kind {@code START} or {@code GAP}. */
     public BackupFile marker(BackupFile draft, String reason) throws IOException {
-        return write(draft, _ -> { }, file -> file.note(reason));
+        return write(draft, _ -> { }, file -> file.begin(reason));
     }
 
     /** @param lateRevision entries up to this revision were applied at an unknown time after their commit */
     public BackupFile changes(BackupFile draft, BackupFile previous, List<ChangeFeed.Entry> entries, long lateRevision) throws IOException {
         return write(draft, _ -> { }, file -> {
-            file.note(previous.name());
+            file.begin(previous.name());
             for (ChangeFeed.Entry entry : entries) {
                 file.entry(entry.index(), entry.revision(), entry.epochMillis(), entry.revision() <= lateRevision ? Records.LATE : 0);
                 for (ChangeFeed.Row row : entry.rows()) {
@@ -58,6 +73,11 @@ public final class FileUpload {
                 }
             }
         });
+    }
+
+    /** The number of rows in the base of a store. */
+    public static long rowCountOfBase(EngineView view) {
+        return Records.BUCKETS.stream().mapToLong(view::count).sum();
     }
 
     /** Writes all rows of a store, and checks them against their digest. */
@@ -72,7 +92,7 @@ public final class FileUpload {
     /** Writes the revisions after a file from a store, in which no compaction may have passed that file. */
     public BackupFile bridge(BackupFile draft, BackupFile previous, EngineView view, Watcher watcher) throws IOException {
         return write(draft, watcher, file -> {
-            file.note(previous.name());
+            file.begin(previous.name());
             for (Bucket bucket : Records.BUCKETS) {
                 if (bucket != Bucket.KEY) {
                     view.scanVerified(bucket, file.rowsOf(Records.FINAL_ROW, bucket));
@@ -113,6 +133,7 @@ public final class FileUpload {
 
     private BackupFile write(BackupFile draft, Watcher watcher, Content content) throws IOException {
         records.clear();
+        rowCount = 0;
         OpenFile file = new OpenFile(draft, watcher);
         try {
             content.writeTo(file);
@@ -124,8 +145,13 @@ public final class FileUpload {
             file.discard();
             throw failure;
         }
-        // If this fails, the object may be stored all the same: so its parts stay.
-        return file.finish();
+        try {
+            return file.finish();
+        } catch (BackupStore.NoSpaceException refused) {
+            // After any other failure the object may be stored all the same, so its parts stay.
+            file.discard();
+            throw refused;
+        }
     }
 
     /** The file that is being written. Its methods are called by visitors of rows, so they throw {@link UncheckedIOException}. */
@@ -141,7 +167,13 @@ public final class FileUpload {
             this.watcher = watcher;
         }
 
-        void note(String text) {
+        /** Writes the notes of changes or a marker. */
+        void begin(String text) {
+            note(text);
+            checksums.apply(draft.index()).ifPresent(checksum -> note(Records.checksumNote(checksum)));
+        }
+
+        private void note(String text) {
             byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
             reserve(bytes.length).put(Records.NOTE).putInt(bytes.length).put(bytes);
         }
@@ -151,6 +183,7 @@ public final class FileUpload {
         }
 
         void row(byte type, Bucket bucket, byte[] key, byte[] value) {
+            rowCount++;
             reserve(key.length + value.length).put(type).put((byte) Records.BUCKETS.indexOf(bucket)).putInt(key.length).put(key).putInt(value.length)
                     .put(value);
         }
@@ -163,7 +196,7 @@ public final class FileUpload {
         }
 
         ByteBuffer reserve(int bytes) {
-            if (records.position() > 0 && records.position() + FRAME_BYTES + bytes > PART_BYTES) {
+            if (records.position() > 0 && records.position() + FRAME_BYTES + bytes > timeline.partBytes()) {
                 try {
                     sendPart();
                 } catch (IOException failure) {

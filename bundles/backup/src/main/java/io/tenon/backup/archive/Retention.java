@@ -1,128 +1,183 @@
 package io.tenon.backup.archive;
 
 import java.io.IOException;
-import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.slf4j.LoggerFactory;
 
-/** Removes the files of a timeline that no point after a time needs. A crash between any two removals leaves those points recoverable. One thread; blocks. */
+/** Removes the files that the rules have chosen. A crash between any two removals leaves the other points recoverable. Used by one thread; blocks. */
 public final class Retention {
     /** Names in the heap at a time. */
     private static final int MAX_BATCH = 1_000;
+    private static final String PROBE = BackupFile.PARTS + "probe";
 
-    private final Catalog catalog;
     private final Timeline timeline;
-    private final Progress progress;
     private final List<String> batch = new ArrayList<>();
-    private long removed;
+    private long removedCount;
 
-    /** @param catalog is outdated afterwards, if something was removed */
-    public Retention(Catalog catalog, Progress progress) {
-        this.catalog = catalog;
-        this.progress = progress;
-        timeline = catalog.timeline();
+    public Retention(Timeline timeline) {
+        this.timeline = timeline;
     }
 
-    /** Keeps the newest intact base up to a time and all that follows it. Returns the number of removed objects. */
-    public long keepFrom(Instant time) throws IOException {
-        List<BackupFile> old = Catalog.basesUntil(catalog.bases(), time);
-        for (int at = old.size() - 1; at > 0; at--) {
-            if (isIntact(old.get(at))) {
-                removeBefore(old.get(at));
-                break;
-            }
-        }
-        return removed;
+    /** The number of objects so far. */
+    public long removedCount() {
+        return removedCount;
     }
 
-    /** A damaged base is replaced by an older one in a recovery, so the older one is still needed. */
-    private boolean isIntact(BackupFile base) throws IOException {
-        try (ObjectReader reader = new ObjectReader(timeline, base.objects(), progress, "checking the oldest base that stays")) {
-            while (reader.hasNext()) {
-                reader.next();
-            }
-            return true;
-        } catch (BadObjectException damage) {
-            LoggerFactory.getLogger(Retention.class).warn("older bases are kept, because a later one is damaged error=\"{}\"", damage.getMessage());
-            return false;
-        }
-    }
-
-    private void removeBefore(BackupFile kept) throws IOException {
-        // In this order no listed base lacks its parts or its changes.
-        List<BackupFile> old = Stream.concat(catalog.hashes().stream().filter(hash -> hash.index() < kept.index()),
-                catalog.bases().stream().takeWhile(base -> !base.equals(kept))).toList();
-        for (BackupFile file : old) {
-            remove(file.name());
-        }
-        flush();
-        for (BackupFile file : old) {
-            removeParts(file);
-        }
+    /** Removes some bases, and then the hashes, changes and marks of damage before another base. */
+    public void removeBefore(BackupFile kept, List<BackupFile> bases) throws IOException {
+        removeFiles(Stream.concat(timeline.files(BackupFile.HASHES).stream().filter(hash -> hash.index() < kept.index()), bases.stream()).toList());
         // The last file up to the base stays: in an idle cluster it is the head, by which members recognize the timeline.
         Deque<BackupFile> last = new ArrayDeque<>();
         timeline.changesAfter(-1, file -> {
-            if (file.index() <= kept.index()) {
-                if (!last.isEmpty()) {
-                    remove(last.getFirst().name());
-                    removeParts(last.remove());
-                }
-                last.add(file);
+            if (file.index() > kept.index()) {
+                return false;
             }
-            return file.index() <= kept.index();
+            if (!last.isEmpty()) {
+                addFile(last.remove());
+            }
+            return last.add(file);
         });
+        flush();
+        for (String mark : DamageCheck.marks(timeline)) {
+            Optional<BackupFile> file = BackupFile.parse(mark, 0).filter(marked -> marked.index() <= kept.index());
+            if (file.isPresent() && !timeline.has(file.get())) {
+                add(mark);
+            }
+        }
         flush();
     }
 
-    private void removeParts(BackupFile file) throws IOException {
+    /**
+     * Removes the changes after a base, up to an index. It begins with the newest ones, and tests that the target then takes an object of the refused size.
+     *
+     * @return false if there are none, or if the test has failed, as in a bucket that keeps old versions; the other changes then stay
+     */
+    public boolean removeAfter(BackupFile base, long lastIndex, int refusedBytes) throws IOException {
+        Predicate<BackupFile> isChosen = file -> file.fromIndex() >= base.index() && file.index() <= lastIndex;
+        Deque<BackupFile> newest = new ArrayDeque<>();
+        long[] newestBytes = {0};
+        timeline.changesAfter(base.index(), file -> {
+            if (isChosen.test(file)) {
+                newest.addFirst(file);
+                newestBytes[0] += file.size().totalBytes();
+                while (newest.size() > 1 && newestBytes[0] - newest.getLast().size().totalBytes() >= refusedBytes) {
+                    newestBytes[0] -= newest.removeLast().size().totalBytes();
+                }
+            }
+            return true;
+        });
+        if (newest.stream().allMatch(Catalog::isMarker)) {
+            return false;
+        }
+        removeFiles(timeline.files(BackupFile.HASHES).stream().filter(hash -> hash.index() > base.index() && hash.index() <= lastIndex).toList());
+        removeFiles(newest);
+        if (!takes(refusedBytes)) {
+            return false;
+        }
+        timeline.changesAfter(base.index(), file -> {
+            if (isChosen.test(file)) {
+                addFile(file);
+            }
+            return true;
+        });
+        flush();
+        return true;
+    }
+
+    private boolean takes(int sizeBytes) throws IOException {
+        try {
+            BackupStore.await(timeline.using(Timeline.Space.RESERVE).put(PROBE, new byte[sizeBytes]));
+        } catch (BackupStore.NoSpaceException full) {
+            return false;
+        }
+        timeline.delete(List.of(PROBE));
+        return true;
+    }
+
+    /** Removes whole files, so that no listed one lacks its parts. */
+    public void removeFiles(Collection<BackupFile> files) throws IOException {
+        for (BackupFile file : files) {
+            add(file.name());
+        }
+        flush();
+        for (BackupFile file : files) {
+            addParts(file);
+        }
+        flush();
+    }
+
+    private void addFile(BackupFile file) throws IOException {
+        add(file.name());
+        if (file.size().parts() > 0) {
+            flush();
+            addParts(file);
+        }
+    }
+
+    private void addParts(BackupFile file) throws IOException {
         for (int number = 0; number < file.size().parts(); number++) {
-            remove(file.partName(number));
+            add(file.partName(number));
         }
     }
 
     /**
-     * Removes the parts that a failed upload or removal has left, and returns the number of all removed objects.
-     *
-     * @param before later parts stay, because another member may still be uploading their file
+     * Removes some of the parts that belong to no file, and returns the keys of the others. They are left by a failed upload or removal, or belong to an upload
+     * that still runs.
      */
-    public long removeOrphans(Instant before) throws IOException {
-        Map<String, Boolean> isComplete = new HashMap<>();
-        timeline.parts(part -> {
-            Optional<BackupFile> owner = BackupFile.ofPart(part).filter(file -> file.point().time().isBefore(before));
-            if (owner.isPresent()) {
-                if (!isComplete.containsKey(owner.get().name())) {
-                    // Parts of one file are listed together.
-                    isComplete.clear();
-                    isComplete.put(owner.get().name(), exists(owner.get()));
-                }
-                if (!isComplete.get(owner.get().name())) {
-                    remove(part);
-                }
+    public Set<String> removeOrphans(Predicate<Orphan> isAbandoned) throws IOException {
+        Set<String> left = new TreeSet<>();
+        List<String> parts = new ArrayList<>();
+        // The parts of one file are listed together.
+        timeline.objects(BackupFile.PARTS, part -> {
+            if (!parts.isEmpty() && !BackupFile.ofPart(parts.getFirst()).equals(BackupFile.ofPart(part))) {
+                examine(parts, isAbandoned, left);
+            }
+            if (part.equals(PROBE)) {
+                add(part);
+            } else if (BackupFile.ofPart(part).isPresent()) {
+                parts.add(part);
             }
             return true;
         });
-        flush();
-        return removed;
-    }
-
-    private boolean exists(BackupFile owner) throws IOException {
-        List<BackupFile> candidates = new ArrayList<>();
-        if (owner.kind() == BackupFile.Kind.BASE) {
-            candidates.addAll(timeline.files(BackupFile.BASES));
-        } else {
-            timeline.changesAfter(owner.index() - 1, file -> file.index() == owner.index() && candidates.add(file));
+        if (!parts.isEmpty()) {
+            examine(parts, isAbandoned, left);
         }
-        return candidates.stream().anyMatch(file -> file.sized(owner.size()).equals(owner));
+        flush();
+        return left;
     }
 
-    private void remove(String object) throws IOException {
+    /** Parts without their file. */
+    public record Orphan(BackupFile file, int parts) {
+
+        /** Stays the same for as long as no part is added. */
+        public String key() {
+            return file.partName(parts);
+        }
+    }
+
+    private void examine(List<String> parts, Predicate<Orphan> isAbandoned, Set<String> left) throws IOException {
+        Orphan orphan = new Orphan(BackupFile.ofPart(parts.getFirst()).orElseThrow(), parts.size());
+        if (!timeline.has(orphan.file)) {
+            if (isAbandoned.test(orphan)) {
+                for (String part : parts) {
+                    add(part);
+                }
+            } else if (left.size() < MAX_BATCH) {
+                left.add(orphan.key());
+            }
+        }
+        parts.clear();
+    }
+
+    private void add(String object) throws IOException {
         batch.add(object);
         if (batch.size() == MAX_BATCH) {
             flush();
@@ -131,7 +186,7 @@ public final class Retention {
 
     private void flush() throws IOException {
         timeline.delete(batch);
-        removed += batch.size();
+        removedCount += batch.size();
         batch.clear();
     }
 }

@@ -2,12 +2,14 @@ package io.tenon.backup.archive;
 
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Matcher;
@@ -19,6 +21,14 @@ public final class Timeline {
 
     private final BackupStore store;
     private final Name name;
+    private final Space space;
+
+    /** Which space of the target an upload may use. */
+    public enum Space {
+        USUAL,
+        /** Also the reserve, which is for the base that lets retention continue in a full target. */
+        RESERVE
+    }
 
     /**
      * @param number counts the timelines of the cluster's id, which a restored cluster may have again
@@ -40,8 +50,22 @@ public final class Timeline {
     }
 
     Timeline(BackupStore store, Name name) {
+        this(store, name, Space.USUAL);
+    }
+
+    private Timeline(BackupStore store, Name name, Space space) {
         this.store = store;
         this.name = name;
+        this.space = space;
+    }
+
+    /** The same timeline, for uploads that may use this space. */
+    public Timeline using(Space wanted) {
+        return new Timeline(store, name, wanted);
+    }
+
+    int partBytes() {
+        return store.partBytes();
     }
 
     public Name name() {
@@ -70,15 +94,23 @@ public final class Timeline {
     }
 
     private void visit(String folder, String after, BackupStore.Visitor<BackupFile> visitor) throws IOException {
+        visitListed(folder, after, listed -> visitor.visit(listed.file));
+    }
+
+    /** @param modified by the target's clock */
+    record Listed(BackupFile file, Optional<Instant> modified) {
+    }
+
+    void visitListed(String folder, String after, BackupStore.Visitor<Listed> visitor) throws IOException {
         store.list(fullName(folder), fullName(after), object -> {
             Optional<BackupFile> file = BackupFile.parse(object.name(), object.sizeBytes()).filter(found -> fullName(found.name()).equals(object.name()));
-            return file.isEmpty() || visitor.visit(file.get());
+            return file.isEmpty() || visitor.visit(new Listed(file.get(), object.modified()));
         });
     }
 
-    /** Visits the names of all parts, also those of files that were never completed. */
-    void parts(BackupStore.Visitor<String> visitor) throws IOException {
-        store.list(fullName(BackupFile.PARTS), fullName(BackupFile.PARTS), object -> visitor.visit(object.name().substring(fullName("").length())));
+    /** Visits the names of all objects in a folder. */
+    void objects(String folder, BackupStore.Visitor<String> visitor) throws IOException {
+        store.list(fullName(folder), fullName(folder), object -> visitor.visit(object.name().substring(fullName("").length())));
     }
 
     /** The changes that end last. A base is stored only after the changes up to it, so older ones need not be listed. */
@@ -97,8 +129,28 @@ public final class Timeline {
         return Optional.ofNullable(last.get());
     }
 
+    /** Whether the target lists a file, or another one that differs only in its size. */
+    boolean has(BackupFile file) throws IOException {
+        List<BackupFile> candidates = new ArrayList<>();
+        if (file.kind().isAmongChanges()) {
+            changesAfter(file.index() - 1, other -> other.index() == file.index() && candidates.add(other));
+        } else {
+            candidates.addAll(files(file.kind() == BackupFile.Kind.BASE ? BackupFile.BASES : BackupFile.HASHES));
+        }
+        return candidates.stream().anyMatch(other -> other.sized(file.size()).equals(file));
+    }
+
+    /** The checksum of the log's entry at the end of changes or a marker. Empty in format 1, if the writer did not know it, and for a damaged file. */
+    public OptionalInt checksum(BackupFile file) throws IOException {
+        try {
+            return Records.checksum(ObjectReader.beginningOf(this, file));
+        } catch (BadObjectException damaged) {
+            return OptionalInt.empty();
+        }
+    }
+
     Future<Boolean> put(String object, byte[] content) throws IOException {
-        return store.put(fullName(object), content);
+        return store.put(fullName(object), content, space);
     }
 
     /** Fails with a {@link BadObjectException} if the object is missing. */

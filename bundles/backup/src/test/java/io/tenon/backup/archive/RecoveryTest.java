@@ -16,7 +16,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -151,7 +150,6 @@ class RecoveryTest {
         backup.changes(100, 200);
         BackupFile.State datedBack = new BackupFile.State(cluster.draft(BackupFile.Kind.BASE, 200, 200).end(), ModelCluster.millis(5));
         new FileUpload(backup.timeline()).base(BackupFile.draft(BackupFile.Kind.BASE, 200, datedBack, 7), cluster.view(200), _ -> { });
-        new Retention(Catalog.of(backup.timeline()), new Progress(_ -> { })).keepFrom(Instant.ofEpochMilli(ModelCluster.millis(50)));
         backup.assertRecovers(60);
         try (RecoveredState state = backup.at(250)) {
             assertEquals(cluster.revision(200), state.point().revision());
@@ -243,8 +241,9 @@ class RecoveryTest {
             backup.changes(index, index + 20);
             backup.base(index + 5);
         }
-        for (long from : List.of(12L, 100L, 115L, 200L, 300L)) {
-            new Retention(Catalog.of(backup.timeline()), new Progress(_ -> { })).keepFrom(Instant.ofEpochMilli(ModelCluster.millis(from)));
+        for (long from : List.of(15L, 100L, 115L, 200L, 300L)) {
+            List<BackupFile> old = Catalog.of(backup.timeline()).bases().stream().filter(base -> base.index() <= from).toList();
+            new Retention(backup.timeline()).removeBefore(old.getLast(), old.subList(0, old.size() - 1));
             for (long index = Math.clamp(from, 15, 290); index <= 290; index += 17) {
                 backup.assertRecovers(index);
             }
@@ -256,22 +255,12 @@ class RecoveryTest {
     }
 
     @Test
-    void retentionKeepsTheBaseBeforeADamagedOne() throws IOException {
-        backup.base(10);
-        backup.changes(10, 100);
-        Files.write(backup.file(backup.base(100).name()), new byte[3]);
-        backup.changes(100, 200);
-        assertEquals(0, new Retention(Catalog.of(backup.timeline()), new Progress(_ -> { })).keepFrom(Instant.ofEpochMilli(ModelCluster.millis(150))));
-        backup.assertRecovers(160);
-    }
-
-    @Test
     void onlyOldPartsWithoutAFileAreOrphans() throws IOException {
         try (ModelBackup parts = new ModelBackup(new ModelCluster(2, 60, 150_000), folder.resolve("large"), Optional.empty())) {
             List<BackupFile> files = List.of(parts.changes(0, 60), parts.base(58), parts.base(57), parts.base(60));
             Files.delete(parts.file(files.get(2).name()));
             Files.delete(parts.file(files.get(3).name()));
-            new Retention(Catalog.of(parts.timeline()), new Progress(_ -> { })).removeOrphans(Instant.ofEpochMilli(ModelCluster.millis(59)));
+            assertEquals(1, new Retention(parts.timeline()).removeOrphans(orphan -> orphan.file().index() < 60).size());
             assertEquals(List.of(true, true, false, true), files.stream().map(file -> Files.exists(parts.file(file.partName(0)))).toList());
         }
     }

@@ -8,17 +8,15 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 
-/** A directory that can be full or refuse deletions, and the provider that opens it. Thread-safe. */
-final class LimitedTarget implements BackupTarget, BackupTargetProvider {
+/** A directory that tells of each put, and the provider that opens it. Thread-safe. */
+final class WatchedTarget implements BackupTarget, BackupTargetProvider {
     private final Path folder;
     private final BackupTarget directory;
-    private long capacityBytes = Long.MAX_VALUE;
-    private boolean refusesDeletions;
+    private boolean isClosed;
     private Runnable afterPut = () -> { };
 
-    LimitedTarget(Path folder) throws IOException {
+    WatchedTarget(Path folder) throws IOException {
         this.folder = Files.createDirectories(folder);
         directory = new DirectoryProvider().open(url());
     }
@@ -27,23 +25,8 @@ final class LimitedTarget implements BackupTarget, BackupTargetProvider {
         return folder.toUri();
     }
 
-    /** From now on it holds no more bytes than it does now. */
-    synchronized void fill() throws IOException {
-        capacityBytes = usedBytes();
-    }
-
-    synchronized void refuseDeletions() {
-        refusesDeletions = true;
-    }
-
     synchronized void afterEachPut(Runnable action) {
         afterPut = action;
-    }
-
-    private long usedBytes() throws IOException {
-        try (Stream<Path> files = Files.walk(folder)) {
-            return files.filter(Files::isRegularFile).mapToLong(file -> file.toFile().length()).sum();
-        }
     }
 
     @Override
@@ -58,8 +41,8 @@ final class LimitedTarget implements BackupTarget, BackupTargetProvider {
 
     @Override
     public synchronized void put(String name, byte[] content) throws IOException {
-        if (usedBytes() - folder.resolve(name).toFile().length() + content.length > capacityBytes) {
-            throw new IOException("No space left on device");
+        if (isClosed) {
+            throw new IOException("the target is closed");
         }
         directory.put(name, content);
         afterPut.run();
@@ -77,8 +60,8 @@ final class LimitedTarget implements BackupTarget, BackupTargetProvider {
 
     @Override
     public synchronized void delete(String name) throws IOException {
-        if (refusesDeletions) {
-            throw new IOException("Access denied");
+        if (isClosed) {
+            throw new IOException("the target is closed");
         }
         directory.delete(name);
     }
@@ -86,7 +69,6 @@ final class LimitedTarget implements BackupTarget, BackupTargetProvider {
     /** Returns when no call changes the directory any more, and refuses later changes, so that a test can remove it. */
     @Override
     public synchronized void close() {
-        capacityBytes = -1;
-        refusesDeletions = true;
+        isClosed = true;
     }
 }

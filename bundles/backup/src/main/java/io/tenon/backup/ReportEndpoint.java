@@ -1,0 +1,35 @@
+package io.tenon.backup;
+
+import com.google.protobuf.ByteString;
+import io.tenon.api.Reply;
+import io.tenon.spi.transport.PeerAnswer;
+import io.tenon.spi.transport.PeerEndpoint;
+import io.tenon.spi.transport.PeerRequest;
+import java.util.List;
+
+/** The path on the peer port at which a member reports its backup. It changes nothing. Thread-safe. */
+record ReportEndpoint(BackupDriver driver) implements PeerEndpoint {
+    private static final int OK = 200;
+    private static final int NO_SUCH_METHOD = 405;
+    private static final int UNAVAILABLE = 503;
+
+    @Override
+    public List<String> paths() {
+        return List.of(PeerQuestions.PATH);
+    }
+
+    @Override
+    public int mostBodyBytes() {
+        return 0;
+    }
+
+    @Override
+    public void handle(PeerRequest request, Reply<PeerAnswer> reply) {
+        if (!request.method().equals("GET")) {
+            reply.accept(PeerAnswer.text(NO_SUCH_METHOD, "Method Not Allowed"));
+            return;
+        }
+        reply.accept(driver.answer(request.query()).map(text -> PeerAnswer.of(OK, "text/plain; charset=utf-8", ByteString.copyFromUtf8(text)))
+                .orElseGet(() -> PeerAnswer.text(UNAVAILABLE, "the backup has no answer to this question")));
+    }
+}

@@ -1,0 +1,109 @@
+package io.tenon.backup.rules;
+
+import io.tenon.api.backup.ChangeFeed.Backlog;
+import java.time.Duration;
+import java.util.Optional;
+
+/** What both lanes of a machine know: the last observation of the member, its peers, the ages, and whether the target is full. */
+final class Facts {
+    private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(10);
+
+    private final BackupSettings settings;
+    private final Peers peers = new Peers();
+    private final Ages ages = new Ages();
+    private Moment now;
+    private Backlog backlog;
+    /** The member has applied all that was committed before this time. */
+    private Moment current;
+    /** No change that the target lacks is older. */
+    private Moment floor;
+    private Optional<Waiting> waiting;
+    private Shortage shortage = new Shortage.None();
+
+    /** @param afterIndex the head that the changes follow; empty before the first join */
+    private record Waiting(Optional<Long> afterIndex, Moment since) {
+    }
+
+    Facts(BackupSettings settings, Moment start, Backlog backlog) {
+        this.settings = settings;
+        this.backlog = backlog;
+        now = start;
+        current = start;
+        floor = start;
+        waiting = Optional.of(new Waiting(Optional.empty(), start));
+    }
+
+    /** @param head the feed has released the entries up to it */
+    void observe(Moment time, Backlog seen, Optional<Head> head) {
+        now = time;
+        backlog = seen;
+        if (head.isEmpty()) {
+            waiting = waiting.or(() -> Optional.of(new Waiting(Optional.empty(), now)));
+            return;
+        }
+        long headIndex = head.get().file().index();
+        boolean isDropped = backlog.start().index() > headIndex;
+        if (!isDropped && (backlog.oldestEpochMillis() == 0 || backlog.applied().index() <= headIndex)) {
+            waiting = Optional.empty();
+            floor = now;
+        } else if (waiting.flatMap(Waiting::afterIndex).filter(index -> index == headIndex).isEmpty()) {
+            floor = isDropped ? floor : oldestEntry();
+            waiting = Optional.of(new Waiting(Optional.of(headIndex), floor));
+        }
+    }
+
+    /** The feed has the wall clock's time, which may have jumped since. */
+    private Moment oldestEntry() {
+        return now.minus(Duration.ofMillis(Math.clamp(now.wall().toEpochMilli() - backlog.oldestEpochMillis(), 0, Math.max(0, now.since(floor).toMillis()))));
+    }
+
+    void onCurrent(Moment asked) {
+        current = asked.since(current).isPositive() ? asked : current;
+    }
+
+    boolean wasCurrentAfter(Moment time) {
+        return current.since(time).isPositive();
+    }
+
+    /** Present if the member has not reached the leader for some time: it then does not know which changes the cluster has. */
+    Optional<Duration> cutOffTime() {
+        return Optional.of(now.since(current)).filter(time -> time.compareTo(LEADER_TIMEOUT) > 0);
+    }
+
+    /** The age of the oldest change after the head; empty if there is none. */
+    Optional<Duration> waitingTime() {
+        return waiting.map(changes -> now.since(changes.since));
+    }
+
+    BackupSettings settings() {
+        return settings;
+    }
+
+    Moment now() {
+        return now;
+    }
+
+    Backlog backlog() {
+        return backlog;
+    }
+
+    long self() {
+        return backlog.node().memberId();
+    }
+
+    Peers peers() {
+        return peers;
+    }
+
+    Ages ages() {
+        return ages;
+    }
+
+    Shortage shortage() {
+        return shortage;
+    }
+
+    void setShortage(Shortage next) {
+        shortage = next;
+    }
+}
