@@ -6,7 +6,10 @@ const MOST_ROWS = 500;
 const PAGE_ITEMS = 100;
 /** The chosen keys are part of an address. */
 const MAX_CHOSEN_CHARACTERS = 4000;
-const VALUES = {history: ['in the history', 'good'], bin: ['in the recycle bin', 'good'], backup: ['in the backup', 'good'], gone: ['gone', 'error']};
+const VALUES = {
+  'history': ['in the history', 'good'], 'bin': ['in the recycle bin', 'good'], 'backup': ['in the backup', 'good'], 'snapshot': ['in a snapshot', 'good'],
+  'older snapshot': ['only an older snapshot', 'warning'], 'gone': ['gone', 'error'],
+};
 const REQUESTS = {keys: 'single keys', range: 'one range', transaction: 'one transaction', unknown: 'unknown'};
 const OUTCOMES = {'create': 'good', 'overwrite': 'warning', 'conflict': 'error', 'deleted again': 'error'};
 
@@ -51,13 +54,14 @@ export default class DeletedPage extends Page {
       ${this.restore ? this.restoreDialog(this.restore) : nothing}`;
   }
 
-  /** GET is the dry run. The dialog stays open after a restore only if that has problems. */
-  run(method, {deletion, withoutLease, keys, filter, offset}) {
+  /** GET is the dry run. The dialog stays open after a restore only if that has problems. An inexact restore names the revision of its preview. */
+  run(method, {deletion, withoutLease, keys, filter, offset, inexactRevision = 0}) {
     const restore = {deletion, withoutLease, keys, filter, offset, isWriting: method === 'POST'};
     this.restore = restore;
     this.act(async () => {
       try {
-        for await (const line of api.lines(method, 'undelete', {number: deletion.number, withoutLease, keys: keys.join('\n'), filter, offset})) {
+        const query = {number: deletion.number, withoutLease, keys: keys.join('\n'), filter, offset, inexactRevision};
+        for await (const line of api.lines(method, 'undelete', query)) {
           Object.assign(restore, line);
           this.requestUpdate();
         }
@@ -81,7 +85,7 @@ export default class DeletedPage extends Page {
       ${!done ? waiting : isWriting ? html`<p class="notice error">${restoredText(restore)}</p>${items(restore.problems)}` : this.preview(restore)}
       ${isWriting && !done ? nothing : dialogButtons(canRestore ? this.choice(restore) : nothing, canRestore
         ? html`<button class="primary" ?disabled=${this.ticked.size > 0} @click=${() => this.run('POST', restore)}>
-          Restore ${format.keys(result.restored)}</button>`
+          Restore ${format.keys(result.restored)}${restore.inexactRevision ? ' from the older snapshot' : ''}</button>`
         : nothing)}`,
     () => this.set({restore: undefined}));
   }
@@ -113,6 +117,7 @@ export default class DeletedPage extends Page {
       <p><b>${format.keys(result.restored)}</b> with ${format.bytes(result.bytes)} will be restored.
         ${Object.entries(kinds).map(([kind, count]) => html`${badge(`${format.count(count)} ${kind}`)} `)}</p>
       <ul>${[...others(result, withoutLease), ...notes].map(text => html`<li>${text}</li>`)}</ul>
+      ${result.warnings.map(text => html`<p class="notice warning">${text}</p>`)}
       ${problems.length > 0 ? html`<p class="notice error">Left out because of a conflict: ${format.keys(problems.length)}.
         <button @click=${() => again({filter: 'conflict', offset: 0})}>Show</button></p>` : nothing}
       ${result.leaseEnded > 0 ? html`<label class="check"><input type="checkbox" .checked=${withoutLease} @change=${() => again({withoutLease: !withoutLease})}>

@@ -128,6 +128,11 @@ public final class BackupService implements Backups, HistoryArchive, HistoryKeep
     }
 
     @Override
+    public List<BackupStatus.Snapshot> snapshots() {
+        return schedule.status().map(BackupStatus.Schedule::snapshots).orElse(List.of());
+    }
+
+    @Override
     public boolean covers(long firstRevision, long lastRevision) {
         return continuous.stream().flatMap(backup -> backup.status().ranges().stream())
                 .anyMatch(range -> range.first().revision() <= firstRevision && lastRevision <= range.last().revision());

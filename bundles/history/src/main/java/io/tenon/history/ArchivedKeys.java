@@ -23,27 +23,31 @@ final class ArchivedKeys implements KeyRestorer.KeySource, Closeable {
     }
 
     /** @param isDeletedLater finds the deletions that the backup does not have yet */
-    ArchivedKeys(Reading<HistoryArchive.Keys> opening, Predicate<ByteString> isDeletedLater) throws InterruptedException {
-        keys = read(opening);
+    ArchivedKeys(HistoryArchive.Keys keys, Predicate<ByteString> isDeletedLater) {
+        this.keys = keys;
         this.isDeletedLater = isDeletedLater;
     }
 
     /** @throws io.tenon.api.RefusedException the backup cannot be read, or lacks that state; the message says why */
     static <T> T read(Reading<T> reading) throws InterruptedException {
+        return read(reading, "this member no longer has that state, and its backup does not provide it: ");
+    }
+
+    private static <T> T read(Reading<T> reading, String failed) throws InterruptedException {
         try {
             return reading.read();
         } catch (IOException failure) {
             if (Thread.interrupted()) {
                 throw new InterruptedException();
             }
-            throw Refusal.of(StatusCode.OUT_OF_RANGE, "this member no longer has that state, and its backup does not provide it: " + failure.getMessage())
-                    .asException();
+            throw Refusal.of(StatusCode.OUT_OF_RANGE, failed + failure.getMessage()).asException();
         }
     }
 
     @Override
     public Optional<KeyRestorer.WantedKey> next() throws InterruptedException {
-        Optional<HistoryArchive.Key> next = read(keys::next);
+        Optional<HistoryArchive.Key> next = read(keys::next,
+                "the continuous backup has failed while its values were read; the same command continues, from another source if need be: ");
         count += next.isPresent() ? 1 : 0;
         return next.map(key -> new KeyRestorer.WantedKey(key.kv(), () -> key.deletedAgain() || isDeletedLater.test(key.kv().getKey())));
     }

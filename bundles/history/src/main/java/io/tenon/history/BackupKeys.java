@@ -21,35 +21,40 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 
-/** The newest keys with a prefix in a snapshot of etcd: a database file with its SHA-256 behind it. Used by one thread; blocks on the disk. */
+/** Some keys of a snapshot of etcd: a database file with its SHA-256 behind it. Used by one thread; blocks on the disk. */
 final class BackupKeys implements Closeable {
-    /** The names of the keys are in memory, and may take this part of the heap. */
-    private static final int HEAP_PART = 16;
+    /** The names of the keys are in memory, and may take a sixteenth of the heap. */
+    static final long MAX_HEAP_BYTES = Runtime.getRuntime().maxMemory() / 16;
     /** Of the heap, beside the name. */
     private static final int BYTES_OF_A_KEY = 150;
-    private static final byte[] BUCKET = "key".getBytes(StandardCharsets.US_ASCII);
+    static final byte[] BUCKET = "key".getBytes(StandardCharsets.US_ASCII);
 
     private final Path path;
     private final BoltFile file;
+    private final Set<ByteString> names;
+    /** In the order of the file. */
     private final Iterator<byte[]> rows;
     private final List<String> warnings;
 
-    private BackupKeys(Path path, BoltFile file, List<byte[]> rows, List<String> warnings) {
+    /** Chooses one row for each wanted key. */
+    @FunctionalInterface
+    interface RowChoice {
+        Map<ByteString, byte[]> rows(BoltFile file) throws IOException;
+    }
+
+    private BackupKeys(Path path, BoltFile file, Map<ByteString, byte[]> rows, List<String> warnings) {
         this.warnings = warnings;
         this.path = path;
         this.file = file;
-        this.rows = rows.iterator();
+        names = rows.keySet();
+        this.rows = rows.values().stream().sorted(Arrays::compareUnsigned).iterator();
     }
 
     /** @throws io.tenon.api.RefusedException the file cannot be used; the message says why */
-    static BackupKeys open(Path path, ByteString prefix) throws IOException {
-        return open(path, prefix, _ -> true);
-    }
-
-    /** As {@link #open(Path, ByteString)}, with only the keys whose newest version is wanted. */
-    static BackupKeys open(Path path, ByteString prefix, Predicate<KeyValue> wanted) throws IOException {
+    static BackupKeys open(Path path, RowChoice choice) throws IOException {
         if (!path.isAbsolute()) {
             throw refusal("give the whole path of the backup, because the node reads it: " + path);
         }
@@ -66,7 +71,7 @@ final class BackupKeys implements Closeable {
         boolean open = false;
         try {
             file.check();
-            BackupKeys keys = new BackupKeys(path, file, newest(file, prefix, wanted), warnings);
+            BackupKeys keys = new BackupKeys(path, file, choice.rows(file), warnings);
             open = true;
             return keys;
         } catch (BoltException damaged) {
@@ -101,35 +106,47 @@ final class BackupKeys implements Closeable {
         return List.of();
     }
 
-    /** The rows of the newest versions, in the order of the file. */
-    private static List<byte[]> newest(BoltFile file, ByteString prefix, Predicate<KeyValue> wanted) throws IOException {
+    /** The keys with a prefix whose newest version up to a revision is wanted. */
+    static RowChoice newest(ByteString prefix, long lastRevision, Predicate<KeyValue> wanted) {
+        return file -> newest(file, prefix, lastRevision == Long.MAX_VALUE ? new byte[0] : RowKeys.first(lastRevision + 1), wanted);
+    }
+
+    private static Map<ByteString, byte[]> newest(BoltFile file, ByteString prefix, byte[] endRow, Predicate<KeyValue> wanted) throws IOException {
         Map<ByteString, byte[]> rows = new HashMap<>();
-        long mostBytes = Runtime.getRuntime().maxMemory() / HEAP_PART;
         long[] bytes = {0};
-        file.scan(BUCKET, new byte[0], new byte[0], (row, value) -> {
+        file.scan(BUCKET, new byte[0], endRow, (row, value) -> {
             KeyValue kv = parse(value);
             ByteString key = kv.getKey();
             if (key.startsWith(prefix) && !key.isEmpty()) {
                 if (RowKeys.isTombstone(row) || !wanted.test(kv)) {
-                    bytes[0] -= rows.remove(key) == null ? 0 : BYTES_OF_A_KEY + key.size();
+                    bytes[0] -= rows.remove(key) == null ? 0 : heapBytes(key);
                 } else {
-                    bytes[0] += rows.put(key, row) == null ? BYTES_OF_A_KEY + key.size() : 0;
+                    bytes[0] += rows.put(key, row) == null ? heapBytes(key) : 0;
                 }
             }
-            return bytes[0] <= mostBytes;
+            return bytes[0] <= MAX_HEAP_BYTES;
         });
-        if (bytes[0] > mostBytes) {
+        if (bytes[0] > MAX_HEAP_BYTES) {
             throw refusal("more than " + (rows.size() - 1) + " keys begin with this prefix, too many for the heap; restore them by longer prefixes");
         }
-        return rows.values().stream().sorted(Arrays::compareUnsigned).toList();
+        return rows;
     }
 
-    private static KeyValue parse(byte[] value) {
+    static long heapBytes(ByteString key) {
+        return (long) BYTES_OF_A_KEY + key.size();
+    }
+
+    static KeyValue parse(byte[] value) {
         try {
             return KeyValue.parseFrom(value);
         } catch (InvalidProtocolBufferException e) {
             throw refusal("the backup has a row that is no KeyValue: " + e.getMessage());
         }
+    }
+
+    /** Of all chosen keys. */
+    Set<ByteString> names() {
+        return names;
     }
 
     /** What could not be checked. */

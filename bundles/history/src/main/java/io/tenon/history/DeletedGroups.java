@@ -84,6 +84,12 @@ final class DeletedGroups {
             return cause.isPresent() ? key.startsWith(prefix) : !isOfSingleKeys() || DeletedGroups.family(key).equals(family);
         }
 
+        /** Whether a key may be one of this group, as far as its first and last key and its family show that. */
+        boolean spans(ByteString key) {
+            Comparator<ByteString> order = ByteString.unsignedLexicographicalComparator();
+            return hasKey(key) && order.compare(first, cut(key)) <= 0 && order.compare(cut(key), last) <= 0;
+        }
+
         /** The Kubernetes namespace of keys that do not share a folder; otherwise empty. */
         String namespace() {
             return isOfSingleKeys() && prefix.startsWith(KUBERNETES) && !prefix.endsWith(family.concat(SLASH)) ? family.toStringUtf8() : "";

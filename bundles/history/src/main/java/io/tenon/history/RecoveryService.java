@@ -65,6 +65,7 @@ public final class RecoveryService implements KeyRecovery, HistoryKeeper, Metric
     private final ReentrantLock objectsTurn = new ReentrantLock();
     private final List<KeyInterpreter> interpreters = new CopyOnWriteArrayList<>();
     private final List<HistoryArchive> archives = new CopyOnWriteArrayList<>();
+    private final ScheduledSnapshots snapshots = new ScheduledSnapshots();
     /** Deleted secrets must leave the disk in time, even if no compaction comes. */
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().name("tenon-history-age").factory());
 
@@ -100,6 +101,10 @@ public final class RecoveryService implements KeyRecovery, HistoryKeeper, Metric
 
     private Optional<HistoryArchive> archive() {
         return archives.stream().filter(HistoryArchive::isConfigured).findFirst();
+    }
+
+    private ScheduledSnapshots.Listing snapshots(RecorderThread.Opened open) {
+        return snapshots.list(archives.stream().flatMap(archive -> archive.snapshots().stream()).toList(), open.times(), history.revision());
     }
 
     private Optional<KeyInterpreter> interpreter() {
@@ -142,22 +147,28 @@ public final class RecoveryService implements KeyRecovery, HistoryKeeper, Metric
         RecorderThread.Opened open = recorder.await();
         long readable = history.deletedFrom();
         Optional<HistoryArchive> archive = archive();
+        List<ScheduledSnapshots.Saved> saved = snapshots(open).newestFirst();
         return open.recorder().groups().stream().sorted(Comparator.comparingLong(Group::seconds).thenComparingLong(Group::number).reversed())
                 .map(group -> new DeletedGroup(group.number(), Instant.ofEpochSecond(group.seconds()), group.keys(), group.prefix(), group.namespace(),
-                        group.first(), group.last(), group.request(), group.user(), values(group, readable, open.bin(), archive),
+                        group.first(), group.last(), group.request(), group.user(),
+                        values(group, readable, open.bin(), archive).orElseGet(() -> values(group, saved)),
                         group.cause().map(DeletedGroups.Cause::title).orElse(""))).toList();
     }
 
-    private static DeletedGroup.Values values(Group group, long readable, RecycleBin bin, Optional<HistoryArchive> archive) {
+    private static Optional<DeletedGroup.Values> values(Group group, long readable, RecycleBin bin, Optional<HistoryArchive> archive) {
         if (group.firstRevision() >= readable) {
-            return DeletedGroup.Values.HISTORY;
+            return Optional.of(DeletedGroup.Values.HISTORY);
         }
         if (bin.has(group.firstRevision(), Math.min(group.lastRevision(), readable - 1))) {
-            return DeletedGroup.Values.BIN;
+            return Optional.of(DeletedGroup.Values.BIN);
         }
-        return group.lastRevision() >= readable ? DeletedGroup.Values.HISTORY
-                : archive.filter(backup -> backup.covers(group.firstRevision() - 1, group.lastRevision())).isPresent() ? DeletedGroup.Values.BACKUP
-                : DeletedGroup.Values.GONE;
+        return group.lastRevision() >= readable ? Optional.of(DeletedGroup.Values.HISTORY)
+                : archive.filter(backup -> backup.covers(group.firstRevision() - 1, group.lastRevision())).map(_ -> DeletedGroup.Values.BACKUP);
+    }
+
+    private static DeletedGroup.Values values(Group group, List<ScheduledSnapshots.Saved> snapshots) {
+        return snapshots.stream().anyMatch(saved -> saved.has(group)) ? DeletedGroup.Values.SNAPSHOT
+                : snapshots.stream().anyMatch(saved -> saved.isBefore(group.firstRevision())) ? DeletedGroup.Values.OLDER_SNAPSHOT : DeletedGroup.Values.GONE;
     }
 
     @Override
@@ -213,7 +224,7 @@ public final class RecoveryService implements KeyRecovery, HistoryKeeper, Metric
             node.catchUp(); // a member that is behind does not know all later deletions
         }
         try {
-            return new Restoration(new Restoration.Member(node, open, folder, objectsTurn, archive()), request, options, listener).run();
+            return new Restoration(new Restoration.Member(node, open, folder, objectsTurn, archive(), () -> snapshots(open)), request, options, listener).run();
         } catch (IOException failure) {
             throw refusal(StatusCode.UNAVAILABLE, "cannot read the values: " + failure);
         }

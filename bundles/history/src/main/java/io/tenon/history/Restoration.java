@@ -6,10 +6,10 @@ import io.tenon.api.StatusCode;
 import io.tenon.api.history.RestoreItem;
 import io.tenon.api.history.RestoreListener;
 import io.tenon.api.history.RestoreOptions;
+import io.tenon.api.history.RestoreOrigin;
 import io.tenon.api.history.RestoreRequest;
 import io.tenon.api.history.RestoreRequest.Mode;
 import io.tenon.api.history.RestoreResult;
-import io.tenon.api.kv.KeyHistory;
 import io.tenon.history.DeletedGroups.Group;
 import io.tenon.history.KeyRestorer.Existing;
 import io.tenon.history.KeyRestorer.KeySource;
@@ -21,28 +21,24 @@ import io.tenon.spi.history.RestorePlan.Purpose;
 import io.tenon.wire.mvccpb.KeyValue;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Instant;
-import java.time.LocalDateTime;
-import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.stream.Collectors;
+import java.util.function.Supplier;
 
 /**
  * One restore, from its source to the check that the objects have stayed. Ordinary keys are written as they are read. Objects that an interpreter knows are
  * collected first, and written by its plan. Used once, by one thread; blocks.
  */
 final class Restoration {
-    private static final String FROM_BACKUP = "The values come from the continuous backup";
-
     private final Member member;
     private final RestoreRequest request;
     private final RestoreOptions options;
     private final RestoreListener listener;
     private final Interpretation interpretation;
-    private final KeyHistory history;
+    private final SourceChoice sources;
     /** The same for the whole restore, even if its bundle is updated meanwhile. */
     private final Optional<KeyInterpreter> interpreter;
     private final KeyRestorer restorer;
@@ -52,8 +48,10 @@ final class Restoration {
      * @param folder      for a temporary file
      * @param objectsTurn held by the one restore that has objects in the heap
      * @param archive     the continuous backup, if the member has one
+     * @param snapshots   lists its scheduled snapshots
      */
-    record Member(NodeRequests node, RecorderThread.Opened records, Path folder, ReentrantLock objectsTurn, Optional<HistoryArchive> archive) {
+    record Member(NodeRequests node, RecorderThread.Opened records, Path folder, ReentrantLock objectsTurn, Optional<HistoryArchive> archive,
+                  Supplier<ScheduledSnapshots.Listing> snapshots) {
     }
 
     Restoration(Member member, RestoreRequest request, RestoreOptions options, RestoreListener listener) throws InterruptedException {
@@ -62,7 +60,7 @@ final class Restoration {
         this.options = options;
         this.listener = listener;
         interpretation = member.records.recorder().earlier().interpretation();
-        history = interpretation.history();
+        sources = new SourceChoice(member, interpretation.history(), listener);
         interpreter = interpretation.current().get();
         restorer = new KeyRestorer(member.node, request, replaces() ? Existing.REPLACE : Existing.KEEP, listener);
     }
@@ -70,7 +68,7 @@ final class Restoration {
     private boolean replaces() {
         return switch (request.source()) {
             case RestoreRequest.Deleted _ -> false;
-            case RestoreRequest.PastTime _, RestoreRequest.PastRevision _ -> true;
+            case RestoreRequest.PastTime _, RestoreRequest.PastRevision _ -> options.into().isEmpty();
             case RestoreRequest.Backup _ -> options.namespace().isPresent();
         };
     }
@@ -79,12 +77,16 @@ final class Restoration {
         if (options.namespace().isPresent() && interpreter.isEmpty()) {
             throw refusal(StatusCode.UNAVAILABLE, "a namespace can be restored only while the bundle kubernetes runs; 'bundles' shows its state");
         }
+        if (options.namespace().isPresent() && options.into().isPresent()) {
+            throw refusal(StatusCode.INVALID_ARGUMENT, "a namespace has no prefix that another one could replace");
+        }
         RestoreResult result;
         try {
             result = switch (request.source()) {
                 case RestoreRequest.Deleted deleted -> undelete(DeletedGroups.numbered(member.records.recorder().groups(), deleted.number()));
-                case RestoreRequest.PastTime past -> restore(past.prefix(), past.time());
-                case RestoreRequest.PastRevision past -> restore(past.prefix(), past.revision());
+                case RestoreRequest.PastTime past -> restore(sources.at(past.time(), scope(past.prefix()), this::isInScope), past.prefix(), options.into());
+                case RestoreRequest.PastRevision past ->
+                        restore(sources.at(past.revision(), scope(past.prefix()), this::isInScope), past.prefix(), options.into());
                 case RestoreRequest.Backup backup -> restore(backup);
             };
         } finally {
@@ -103,52 +105,17 @@ final class Restoration {
     }
 
     private RestoreResult undelete(Group group) throws InterruptedException, IOException {
-        try (UndeletedKeys keys = new UndeletedKeys(history, member.records.bin(), member.records.recorder().index(), group)) {
-            Purpose purpose = group.isOfSingleKeys() ? Purpose.UNDO_DELETION : Purpose.RECREATE;
-            if (keys.gone() > 0 && member.archive.filter(archive -> archive.covers(group.firstRevision() - 1, group.lastRevision())).isPresent()) {
-                return undeleteFromBackup(group, purpose);
-            }
-            restore(keys, purpose, group.firstRevision());
-            return restorer.result(keys.gone(), List.of());
+        try (SourceChoice.Opened source = sources.deleted(group, kv -> mayBelong(kv, group))) {
+            Purpose purpose = group.isOfSingleKeys() && options.into().isEmpty() ? Purpose.UNDO_DELETION : Purpose.RECREATE;
+            announce(source);
+            restore(moved(source.keys(), group.prefix(), options.into()), purpose, options.into().isEmpty() ? group.firstRevision() : 0);
+            return restorer.result(source.gone().getAsLong(), source.warnings());
         }
     }
 
-    private RestoreResult undeleteFromBackup(Group group, Purpose purpose) throws InterruptedException, IOException {
-        GroupIndex index = member.records.recorder().index();
-        var deletion = new HistoryArchive.Deletion(group.firstRevision(), group.lastRevision(), (revision, key) -> index.contains(group, revision, key));
-        try (ArchivedKeys keys = new ArchivedKeys(() -> member.archive.orElseThrow().deleted(deletion, listener::onReading),
-                key -> history.revisions(key).stream().anyMatch(later -> later.deleted() && later.revision() > group.lastRevision()))) {
-            listener.onNote(FROM_BACKUP + ".");
-            restore(keys, purpose, group.firstRevision());
-            return restorer.result(Math.max(0, group.keys() - keys.count()), keys.warnings());
-        }
-    }
-
-    private RestoreResult restore(ByteString prefix, Instant time) throws InterruptedException, IOException {
-        boolean isKnown = !time.isBefore(Instant.now().minusSeconds(1)) || member.records.times().lookup().revision(time).isPresent();
-        return isKnown || member.archive.isEmpty() ? restore(prefix, revision(time))
-                : restoreFromBackup(() -> member.archive.get().keysAt(time, scope(prefix), listener::onReading));
-    }
-
-    private RestoreResult restoreFromBackup(ArchivedKeys.Reading<HistoryArchive.Keys> opening) throws InterruptedException, IOException {
-        try (ArchivedKeys keys = new ArchivedKeys(opening, _ -> false)) {
-            listener.onNote(FROM_BACKUP + ", at revision " + keys.revision() + ".");
-            restore(keys, Purpose.ROLL_BACK, 0);
-            return restorer.result(0, keys.warnings());
-        }
-    }
-
-    private long revision(Instant time) {
-        if (!time.isBefore(Instant.now().minusSeconds(1))) {
-            return history.revision();
-        }
-        RevisionTimes.Lookup times = member.records.times().lookup();
-        return times.revision(time).orElseThrow(() -> {
-            String nearest = times.nearest(time).stream().map(known -> LocalDateTime.ofInstant(known, ZoneId.systemDefault()).toString())
-                    .collect(Collectors.joining(" and "));
-            return refusal(StatusCode.OUT_OF_RANGE, "this member does not know the revision of that time: it did not record them then"
-                    + (nearest.isEmpty() ? "" : "; the nearest times that it knows: " + nearest));
-        });
+    /** The keys of an action in a namespace are spread over the folders of all kinds. */
+    private boolean mayBelong(KeyValue kv, Group group) {
+        return group.namespace().isEmpty() || interpreterOf(kv).map(known -> known.isInNamespace(kv, group.namespace())).orElse(true);
     }
 
     /** A namespace is below the prefix of its application. */
@@ -156,27 +123,39 @@ final class Restoration {
         return options.namespace().isPresent() ? interpreter.orElseThrow().prefix() : prefix;
     }
 
-    private RestoreResult restore(ByteString prefix, long revision) throws InterruptedException, IOException {
-        if (revision < history.compactRevision() && member.archive.isPresent()) {
-            return restoreFromBackup(() -> member.archive.get().keysAt(revision, scope(prefix), listener::onReading));
-        }
-        if (revision < history.compactRevision()) {
-            throw refusal(StatusCode.OUT_OF_RANGE, "a compaction has removed the state of that time (revision " + revision + ", the history begins at "
-                    + history.compactRevision() + "); 'deleted' lists deletions that can still be undone, and --from takes a snapshot");
-        }
-        try (PastKeys past = new PastKeys(member.node.read(scope(prefix), revision))) {
-            restore(() -> past.next().map(WantedKey::new), Purpose.ROLL_BACK, 0);
-        }
-        return restorer.result(0, List.of());
+    private RestoreResult restore(RestoreRequest.Backup backup) throws InterruptedException, IOException {
+        BackupKeys keys = BackupKeys.open(backup.file(), BackupKeys.newest(scope(backup.prefix()), Long.MAX_VALUE, this::isInScope));
+        return restore(new SourceChoice.Opened(() -> keys.next().map(WantedKey::new), keys, RestoreOrigin.exact(RestoreOrigin.Kind.SNAPSHOT),
+                        Optional.of("The values come from the snapshot " + backup.file() + "."), keys.warnings(), () -> 0), backup.prefix(),
+                options.into().or(() -> Optional.of(backup.into())).filter(_ -> options.namespace().isEmpty()));
     }
 
-    private RestoreResult restore(RestoreRequest.Backup backup) throws InterruptedException, IOException {
-        try (BackupKeys keys = BackupKeys.open(backup.file(), scope(backup.prefix()), this::isInScope)) {
-            restore(() -> keys.next().map(kv -> new WantedKey(options.namespace().isPresent() ? kv
-                    : kv.toBuilder().setKey(backup.into().concat(kv.getKey().substring(backup.prefix().size()))).build())),
-                    replaces() ? Purpose.ROLL_BACK : Purpose.RECREATE, 0);
-            return restorer.result(0, keys.warnings());
+    /** Restores a past state, and closes its source. */
+    private RestoreResult restore(SourceChoice.Opened source, ByteString prefix, Optional<ByteString> into) throws InterruptedException, IOException {
+        try (source) {
+            announce(source);
+            restore(moved(source.keys(), prefix, into), replaces() ? Purpose.ROLL_BACK : Purpose.RECREATE, 0);
+            return restorer.result(0, source.warnings());
         }
+    }
+
+    /** The sources may have changed since the dry run, so consent is to one revision and not to any older state. */
+    private void announce(SourceChoice.Opened source) {
+        OptionalLong inexact = source.origin().inexactRevision();
+        if (request.mode() == Mode.WRITE && inexact.isPresent() && !inexact.equals(options.inexactRevision())) {
+            throw refusal(StatusCode.FAILED_PRECONDITION, "nothing was changed. " + String.join("; ", source.warnings())
+                    + ". Look at the preview, and add --inexact " + inexact.getAsLong() + " to restore that state");
+        }
+        source.note().ifPresent(note -> {
+            listener.onOrigin(source.origin());
+            listener.onNote(note);
+        });
+    }
+
+    /** A copy is made whatever has happened to the original key since. */
+    private static KeySource moved(KeySource keys, ByteString prefix, Optional<ByteString> into) {
+        return into.isEmpty() ? keys
+                : () -> keys.next().map(key -> new WantedKey(key.kv().toBuilder().setKey(into.get().concat(key.key().substring(prefix.size()))).build()));
     }
 
     private Optional<KeyInterpreter> interpreterOf(KeyValue kv) {

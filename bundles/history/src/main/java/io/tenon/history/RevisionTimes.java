@@ -191,6 +191,12 @@ final class RevisionTimes implements Closeable {
             return known ? OptionalLong.of(marks.revisions[at]) : OptionalLong.empty();
         }
 
+        /** The last revision that was recorded up to a time, even if the records have paused since; empty if they begin later. */
+        OptionalLong lastRecorded(Instant time) {
+            int at = last(time);
+            return at < 0 ? OptionalLong.empty() : OptionalLong.of(marks.revisions[at]);
+        }
+
         /** The last recorded time before an unknown one, and the first one after it, as far as they exist. */
         List<Instant> nearest(Instant time) {
             int at = last(time);

@@ -44,7 +44,8 @@ class BackupKeysTest {
 
     private List<String> warnings(int cutBytes) throws IOException {
         byte[] whole = snapshot();
-        try (BackupKeys keys = BackupKeys.open(Files.write(folder.resolve("db"), Arrays.copyOf(whole, whole.length - cutBytes)), ByteString.EMPTY)) {
+        try (BackupKeys keys = BackupKeys.open(Files.write(folder.resolve("db"), Arrays.copyOf(whole, whole.length - cutBytes)),
+                BackupKeys.newest(ByteString.EMPTY, Long.MAX_VALUE, _ -> true))) {
             assertTrue(keys.next().isPresent());
             return keys.warnings();
         }

@@ -6,6 +6,7 @@ import io.tenon.api.history.RestoreItem;
 import io.tenon.api.history.RestoreListener;
 import io.tenon.api.history.RestoreListing;
 import io.tenon.api.history.RestoreOptions;
+import io.tenon.api.history.RestoreOrigin;
 import io.tenon.api.history.RestoreRequest;
 import io.tenon.api.history.RestoreRequest.Leaseless;
 import io.tenon.api.history.RestoreRequest.Mode;
@@ -19,6 +20,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.LongStream;
 
 /** Restores the keys of a recorded deletion, or lists what that would do. Thread-safe. */
 public final class Undeletions {
@@ -32,9 +35,12 @@ public final class Undeletions {
     record Progress(boolean done, RestoreResult result, long watchSeconds) {
     }
 
-    /** @param listed the number of items on all pages */
+    /**
+     * @param listed          the number of items on all pages
+     * @param inexactRevision that of the older snapshot which the values come from; 0 if they are exact
+     */
     record End(boolean done, RestoreResult result, Map<String, Long> kinds, List<String> notes, long listed, List<RestoreItem> items,
-               List<RestoreItem> problems) {
+               List<RestoreItem> problems, long inexactRevision) {
     }
 
     public Undeletions(KeyRecovery recovery) {
@@ -51,21 +57,28 @@ public final class Undeletions {
         Optional<KeySelection> selection = KeySelection.of(lines(exchange, "only"), lines(exchange, "except"), lines(exchange, "keys"));
         Duration watch = exchange.duration("watchSeconds", USUAL_WATCH);
         var options = new RestoreOptions(Optional.empty(), selection.map(RestoreOptions.Selection.class::cast),
-                RestoreOptions.Handling.INTERPRETED, watch.compareTo(MAX_WATCH) < 0 ? watch : MAX_WATCH);
-        RestoreResult result = recovery.restore(new RestoreRequest(new RestoreRequest.Deleted(exchange.number("number")), mode, leaseless), options,
-                new Listener(exchange, listing));
-        exchange.sendLine(new End(true, result, listing.kinds(), listing.notes(), listing.matching(), listing.page(), listing.problems()));
+                RestoreOptions.Handling.INTERPRETED, watch.compareTo(MAX_WATCH) < 0 ? watch : MAX_WATCH, Optional.empty(),
+                LongStream.of(exchange.number("inexactRevision", 0)).filter(revision -> revision > 0).findFirst());
+        Listener listener = new Listener(exchange, listing, new AtomicLong());
+        RestoreResult result = recovery.restore(new RestoreRequest(new RestoreRequest.Deleted(exchange.number("number")), mode, leaseless), options, listener);
+        exchange.sendLine(new End(true, result, listing.kinds(), listing.notes(), listing.matching(), listing.page(), listing.problems(),
+                listener.inexactRevision.get()));
     }
 
     private static List<String> lines(Exchange exchange, String name) {
         return exchange.text(name).lines().toList();
     }
 
-    private record Listener(Exchange exchange, RestoreListing listing) implements RestoreListener {
+    private record Listener(Exchange exchange, RestoreListing listing, AtomicLong inexactRevision) implements RestoreListener {
 
         @Override
         public void onProgress(RestoreResult soFar) {
             onWatch(soFar, Duration.ZERO);
+        }
+
+        @Override
+        public void onOrigin(RestoreOrigin origin) {
+            origin.inexactRevision().ifPresent(inexactRevision::set);
         }
 
         @Override

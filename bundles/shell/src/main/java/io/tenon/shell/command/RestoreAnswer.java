@@ -3,6 +3,7 @@ package io.tenon.shell.command;
 import io.tenon.api.history.RestoreItem;
 import io.tenon.api.history.RestoreItem.Outcome;
 import io.tenon.api.history.RestoreListing;
+import io.tenon.api.history.RestoreOrigin;
 import io.tenon.api.history.RestoreRequest;
 import io.tenon.api.history.RestoreRequest.Leaseless;
 import io.tenon.api.history.RestoreRequest.Mode;
@@ -20,7 +21,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The answer of {@code undelete} and {@code restore}. */
-record RestoreAnswer(RestoreRequest request, RestoreResult result, RestoreListing listing, Times times) {
+record RestoreAnswer(RestoreRequest request, RestoreResult result, RestoreListing listing, Times times, Optional<RestoreOrigin> origin) {
 
     /** @param watched how long the written objects were watched afterwards */
     record Times(Duration took, Optional<Duration> watched) {
@@ -87,11 +88,16 @@ record RestoreAnswer(RestoreRequest request, RestoreResult result, RestoreListin
 
     private Optional<String> lastLine(String command) {
         if (!isWritten()) {
-            return result.restored() == 0 ? Optional.empty() : Optional.of("nothing was changed yet; run:  " + command + " " + RestoreRun.YES);
+            return result.restored() == 0 ? Optional.empty() : Optional.of("nothing was changed yet; run:  " + command
+                    + inexactRevision().map(revision -> " " + RestoreRun.INEXACT + " " + revision).orElse("") + " " + RestoreRun.YES);
         }
         long lost = listing.count(Outcome.DELETED_AGAIN);
         return times.watched.map(watched -> restored() + " restored; " + watched.toSeconds() + " s later " + (lost == 0 ? "all of them are still there"
                 : "Kubernetes has deleted " + AmountFormat.count(lost) + " of them again"));
+    }
+
+    private Optional<Long> inexactRevision() {
+        return origin.flatMap(found -> found.inexactRevision().stream().boxed().findFirst());
     }
 
     private static Table table(List<RestoreItem> items) {
@@ -136,6 +142,8 @@ record RestoreAnswer(RestoreRequest request, RestoreResult result, RestoreListin
                 .fact("warnings", Cell.list(result.warnings())).fact("took", "tookMillis", Cell.number(times.took.toMillis()))
                 .fact("overwritten", Cell.count(listing.count(Outcome.OVERWRITE))).fact("conflicts", Cell.count(listing.count(Outcome.CONFLICT)))
                 .fact("watched seconds", Cell.number(times.watched.map(Duration::toSeconds).orElse(0L))).fact("notes", Cell.list(listing.notes()))
+                .fact("source", origin.map(found -> Cell.of(found.kind())).orElseGet(Cell::none))
+                .fact("inexact revision", inexactRevision().map(Cell::number).orElseGet(Cell::none))
                 .table("kinds", kinds, "").fact("listed", Cell.count(listing.matching())).table("items", table(listing.page()), "")
                 .table("problems", table(listing.problems()), "").json();
     }

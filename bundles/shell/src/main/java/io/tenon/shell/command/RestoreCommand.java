@@ -26,25 +26,23 @@ public final class RestoreCommand extends Command {
     private static final String AT = "--at";
     private static final String REVISION = "--revision";
     private static final String FROM = "--from";
-    private static final String INTO = "--into";
     private static final String NAMESPACE = "--namespace";
     private static final Pattern NAMESPACE_PATTERN = Pattern.compile("/registry/\\*/([^/]+)/");
     private static final Help HELP = new Help("restores the keys with a prefix from a past time or a backup", RestoreRun.usage(
             "restore PREFIX --at TIME              what would change; deleted keys come back, later values are replaced, new keys stay",
             "restore PREFIX --at TIME --yes        does it",
             "    TIME         " + Times.EXAMPLES + "; in the node's time zone",
-            "                 a time before the last compaction is read from the continuous backup, if this member has one",
+            "                 a time before the last compaction is read from the continuous backup or a scheduled snapshot; the preview says which",
             "    --revision N in the place of --at",
-            "restore PREFIX --from FILE [--into PREFIX2] [--yes]   copies keys of a snapshot; keys that exist are not changed",
+            "restore PREFIX --from FILE [--yes]    copies keys of a snapshot; keys that exist are not changed",
             "    FILE         the whole path; the node reads it",
-            "    --into       the keys begin with PREFIX2 instead",
             "restore --namespace NAME --at TIME | --from FILE [--yes]   rolls one Kubernetes namespace back, across all kinds"), "restore /app/ --at now");
 
     private final KeyRecovery recovery;
 
     @Activate
     public RestoreCommand(@Reference(target = Slot.TARGET) KeyRecovery recovery) {
-        super(HELP, RestoreRun.options(AT, REVISION, FROM, INTO, NAMESPACE));
+        super(HELP, RestoreRun.options(AT, REVISION, FROM, NAMESPACE));
         this.recovery = recovery;
     }
 
@@ -58,7 +56,6 @@ public final class RestoreCommand extends Command {
         RestoreRun restore = new RestoreRun(arguments);
         OptionalLong revision = arguments.number(REVISION);
         Optional<String> file = arguments.option(FROM);
-        Optional<ByteString> into = arguments.option(INTO).map(KeyPattern::key);
         Optional<String> namespacePrefix = arguments.option(NAMESPACE).map(RestoreCommand::namespacePattern);
         ZonedDateTime now = ZonedDateTime.now(ZoneId.systemDefault()).truncatedTo(ChronoUnit.SECONDS);
         Optional<String> time = arguments.phraseOption(AT, phrase -> Times.parse(phrase, now).isPresent(), namespacePrefix.isPresent() ? 0 : 1);
@@ -69,14 +66,11 @@ public final class RestoreCommand extends Command {
         if ((time.isPresent() ? 1 : 0) + (revision.isPresent() ? 1 : 0) + (file.isPresent() ? 1 : 0) != 1) {
             throw arguments.complaint("needs one of " + AT + " TIME, " + REVISION + " N and " + FROM + " FILE");
         }
-        if (into.isPresent() && (file.isEmpty() || namespace.isPresent())) {
-            throw arguments.complaint(INTO + " needs a prefix and " + FROM + " FILE");
-        }
         ByteString keys = KeyPattern.key(prefix);
         String command = "restore " + namespace.map(name -> NAMESPACE + " " + name).orElse(keys.isEmpty() ? "\"\"" : KeyPattern.word(keys));
         if (file.isPresent()) {
-            return restore.run(recovery, new RestoreRequest.Backup(Path.of(file.get()), keys, into.orElse(keys)), namespace,
-                    command + " " + FROM + " " + file.get() + into.map(other -> " " + INTO + " " + KeyPattern.word(other)).orElse(""));
+            return restore.run(recovery, new RestoreRequest.Backup(Path.of(file.get()), keys, restore.into().orElse(keys)), namespace,
+                    command + " " + FROM + " " + file.get());
         }
         if (revision.isPresent()) {
             return restore.run(recovery, new RestoreRequest.PastRevision(keys, revision.getAsLong()), namespace,

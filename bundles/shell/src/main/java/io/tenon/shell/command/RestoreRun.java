@@ -1,5 +1,7 @@
 package io.tenon.shell.command;
 
+import com.google.protobuf.ByteString;
+import io.tenon.api.history.KeyPattern;
 import io.tenon.api.history.KeyRecovery;
 import io.tenon.api.history.KeySelection;
 import io.tenon.api.history.RestoreItem;
@@ -8,6 +10,7 @@ import io.tenon.api.history.RestoreListener;
 import io.tenon.api.history.RestoreListing;
 import io.tenon.api.history.RestoreOptions;
 import io.tenon.api.history.RestoreOptions.Handling;
+import io.tenon.api.history.RestoreOrigin;
 import io.tenon.api.history.RestoreRequest;
 import io.tenon.api.history.RestoreRequest.Leaseless;
 import io.tenon.api.history.RestoreRequest.Mode;
@@ -29,6 +32,8 @@ final class RestoreRun implements RestoreListener {
     static final String WITHOUT_LEASE = "--without-lease";
     static final String LIST = "--list";
     static final String PAGE = "--page";
+    static final String INEXACT = "--inexact";
+    private static final String INTO = "--into";
     private static final String LIMIT = "--limit";
     private static final String SHOW = "--show";
     private static final String ONLY = "--only";
@@ -48,6 +53,8 @@ final class RestoreRun implements RestoreListener {
     private final Handling handling;
     private final Optional<KeySelection> selection;
     private final Duration watch;
+    private final Optional<ByteString> into;
+    private final OptionalLong inexactRevision;
     /** Whether the operator has asked for the list. Otherwise a dry run shows its beginning. */
     private final boolean isListed;
     private final long page;
@@ -58,11 +65,15 @@ final class RestoreRun implements RestoreListener {
     private final long startNanos = System.nanoTime();
     /** Set when the watch begins. */
     private Optional<Duration> took = Optional.empty();
+    private Optional<RestoreOrigin> origin = Optional.empty();
 
     /** Takes its options from the arguments. */
     RestoreRun(CommandArguments arguments) {
         this.arguments = arguments;
         mode = arguments.flag(YES) ? Mode.WRITE : Mode.DRY_RUN;
+        into = arguments.option(INTO).map(KeyPattern::key);
+        into.ifPresent(prefix -> repeated.add(INTO + " " + (prefix.isEmpty() ? "\"\"" : KeyPattern.word(prefix))));
+        inexactRevision = arguments.number(INEXACT);
         selection = KeySelection.of(repeatedOptions(ONLY), repeatedOptions(EXCEPT), repeatedOptions(KEY));
         leaseless = repeatedFlag(WITHOUT_LEASE) ? Leaseless.RESTORE_WITHOUT_LEASE : Leaseless.LEAVE_OUT;
         handling = repeatedFlag(RAW) ? Handling.RAW : Handling.INTERPRETED;
@@ -84,7 +95,7 @@ final class RestoreRun implements RestoreListener {
 
     /** The options of both commands, and more. */
     static String[] options(String... more) {
-        return Stream.concat(Stream.of(more), Stream.of(YES, WITHOUT_LEASE, LIST, PAGE, LIMIT, SHOW, ONLY, EXCEPT, KEY, RAW, WAIT, NO_WAIT))
+        return Stream.concat(Stream.of(more), Stream.of(YES, WITHOUT_LEASE, LIST, PAGE, LIMIT, SHOW, ONLY, EXCEPT, KEY, RAW, WAIT, NO_WAIT, INTO, INEXACT))
                 .toArray(String[]::new);
     }
 
@@ -95,6 +106,8 @@ final class RestoreRun implements RestoreListener {
                 "  --show OUTCOME     lists only those: create, overwrite, unchanged, skip, conflict",
                 "  --only WORD        restores only a prefix or a kind of Kubernetes, such as Secret; --except WORD leaves one out",
                 "  --key KEY          restores only this key. These three options may be repeated",
+                "  --into PREFIX      copies the keys: they begin with this prefix instead, and keys that exist there are not changed",
+                "  --inexact N        allows the older snapshot of revision N, which the preview offers if no source has the exact state",
                 "  --without-lease    also keys whose lease has ended, without it",
                 "  --wait DURATION    watches restored Kubernetes objects so long, not " + USUAL_WATCH_SECONDS + " s; --no-wait does not watch",
                 "  --raw              writes the last values of Kubernetes objects unchanged and unchecked",
@@ -116,10 +129,18 @@ final class RestoreRun implements RestoreListener {
                 .orElseThrow(() -> arguments.complaint(SHOW + " takes create, overwrite, unchanged, skip or conflict, not " + word));
     }
 
+    /** The prefix of the copies, if the operator has given one. */
+    Optional<ByteString> into() {
+        return into;
+    }
+
     /** @param command what the operator typed, without these options */
     String run(KeyRecovery recovery, RestoreRequest.Source source, Optional<String> namespace, String command) throws InterruptedException {
+        if (into.isPresent() && namespace.isPresent()) {
+            throw arguments.complaint(INTO + " needs a prefix, not a namespace");
+        }
         RestoreRequest request = new RestoreRequest(source, mode, leaseless);
-        RestoreOptions options = new RestoreOptions(namespace, selection.map(RestoreOptions.Selection.class::cast), handling, watch);
+        RestoreOptions options = new RestoreOptions(namespace, selection.map(RestoreOptions.Selection.class::cast), handling, watch, into, inexactRevision);
         if (selection.isPresent() && mode == Mode.WRITE) {
             // A mistyped word must be found before anything is written.
             recovery.restore(new RestoreRequest(source, Mode.DRY_RUN, leaseless), options,
@@ -129,7 +150,7 @@ final class RestoreRun implements RestoreListener {
         RestoreResult result = recovery.restore(request, options, this);
         refuseUnmatched();
         var times = new RestoreAnswer.Times(took.orElseGet(this::elapsed), took.map(_ -> watch));
-        RestoreAnswer answer = new RestoreAnswer(request, result, listing, times);
+        RestoreAnswer answer = new RestoreAnswer(request, result, listing, times, origin);
         String text = arguments.wantsJson() ? answer.json() : answer.text(isListed ? Optional.of(new RestoreAnswer.Page(page, offset)) : Optional.empty(),
                 Stream.concat(Stream.of(command), repeated.stream()).collect(Collectors.joining(" ")));
         if (listing.count(Outcome.DELETED_AGAIN) > 0 || mode == Mode.WRITE && listing.count(Outcome.CONFLICT) > 0) {
@@ -158,6 +179,11 @@ final class RestoreRun implements RestoreListener {
     @Override
     public void onReading(String progress) {
         arguments.progress(progress);
+    }
+
+    @Override
+    public void onOrigin(RestoreOrigin found) {
+        origin = Optional.of(found);
     }
 
     @Override

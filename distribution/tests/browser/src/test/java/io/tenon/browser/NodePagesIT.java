@@ -5,11 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.google.protobuf.ByteString;
 import io.tenon.harness.ServerKind;
 import io.tenon.servers.Await;
 import io.tenon.servers.ServerProcess;
 import io.tenon.wire.etcdserverpb.AlarmRequest;
 import io.tenon.wire.etcdserverpb.AlarmType;
+import io.tenon.wire.etcdserverpb.CompactionRequest;
+import io.tenon.wire.etcdserverpb.DeleteRangeRequest;
 import java.io.IOException;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
@@ -49,6 +52,28 @@ class NodePagesIT {
                 browser.awaitText("The store is empty.");
                 assertEquals(List.of(), browser.errors());
             }
+        }
+    }
+
+    @Test
+    void undoFromAnOlderSnapshotSaysThatItIsNotExact() throws Exception {
+        try (Browser browser = new Browser(folder, Browser.Scheme.LIGHT);
+                ConsoleNode node = ConsoleNode.start(folder, "--tenon-snapshot-every=1h", "--tenon-recycle-bin-age=0s")) {
+            node.put("/gone/a", "old");
+            browser.open(ConsoleNode.address(node.console()), "All members answer");
+            node.shell().run("backup save").ok();
+            node.put("/gone/a", "new");
+            node.call("KV/DeleteRange", DeleteRangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("/gone/a")));
+            node.put("/other", "");
+            node.call("KV/Compact", CompactionRequest.newBuilder().setRevision(5).setPhysical(true));
+            browser.go("deleted");
+            browser.awaitText("only an older snapshot");
+            browser.click("Preview");
+            browser.awaitText("NOT EXACT");
+            browser.click("Restore 1 key from the older snapshot");
+            browser.awaitText("1 key restored.");
+            assertEquals("old", node.value("/gone/a"));
+            assertEquals(List.of(), browser.errors());
         }
     }
 

@@ -44,9 +44,13 @@ public record DeletedGroup(long number, Instant time, long keys, ByteString pref
         HISTORY,
         /** In the recycle bin, all or some of them. */
         BIN,
-        /** Neither on this member nor in its backup. */
+        /** Neither on this member, nor in its backup, nor in its scheduled snapshots. */
         GONE,
         /** Only in the continuous backup. */
-        BACKUP
+        BACKUP,
+        /** In a scheduled snapshot that still has the revisions of the deletion. */
+        SNAPSHOT,
+        /** Only a scheduled snapshot from before the deletion is left, which may have older values and other keys. */
+        OLDER_SNAPSHOT
     }
 }

@@ -12,6 +12,10 @@ public interface RestoreListener {
     default void onReading(String progress) {
     }
 
+    /** Gets the source of the values, before the first key. It is not called if no source has any. */
+    default void onOrigin(RestoreOrigin origin) {
+    }
+
     /** Gets each selected key when its outcome is known. Two dry runs on the same state give the same order. */
     default void onItem(RestoreItem item) {
     }

@@ -3,6 +3,7 @@ package io.tenon.api.history;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * Which part of its source a restore takes, and how.
@@ -10,10 +11,18 @@ import java.util.Optional;
  * @param namespace takes only this namespace of Kubernetes with the objects that belong to it, and replaces their values also from a backup
  * @param selection takes only some keys
  * @param watch     how long restored objects are watched afterwards
+ * @param into      takes the place of the prefix of the request or the deletion. Keys that exist there are not changed
+ * @param inexactRevision allows writing from the older snapshot with this revision, which a dry run has reported in its {@link RestoreOrigin}
  */
-public record RestoreOptions(Optional<String> namespace, Optional<Selection> selection, Handling handling, Duration watch) {
+public record RestoreOptions(Optional<String> namespace, Optional<Selection> selection, Handling handling, Duration watch, Optional<ByteString> into,
+                             OptionalLong inexactRevision) {
     /** All keys, and no watch. */
     public static final RestoreOptions ALL = new RestoreOptions(Optional.empty(), Optional.empty(), Handling.INTERPRETED, Duration.ZERO);
+
+    /** Restores the keys under their own names, and writes only an exact state. */
+    public RestoreOptions(Optional<String> namespace, Optional<Selection> selection, Handling handling, Duration watch) {
+        this(namespace, selection, handling, watch, Optional.empty(), OptionalLong.empty());
+    }
 
     /** Chooses keys. Called on the thread of the restore. */
     @FunctionalInterface

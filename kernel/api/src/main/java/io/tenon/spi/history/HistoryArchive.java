@@ -1,6 +1,7 @@
 package io.tenon.spi.history;
 
 import com.google.protobuf.ByteString;
+import io.tenon.api.backup.BackupStatus;
 import io.tenon.api.history.KeyVersion;
 import io.tenon.wire.mvccpb.KeyValue;
 import java.io.Closeable;
@@ -36,6 +37,11 @@ public interface HistoryArchive {
 
     /** The newest versions of a key, newest first and without their changes. The list ends when its values add up to 16 MiB. */
     List<KeyVersion> versions(ByteString key, int maxVersions, Consumer<String> progress) throws IOException;
+
+    /** The member's scheduled snapshots, newest first, whether or not it has a continuous backup. Lists their folder. */
+    default List<BackupStatus.Snapshot> snapshots() {
+        return List.of();
+    }
 
     /** Deletions of keys that belong together, from the first to the last revision. */
     record Deletion(long firstRevision, long lastRevision, Members members) {

@@ -1,0 +1,204 @@
+package io.tenon.blackbox.backup;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import io.tenon.blackbox.EtcdClient;
+import io.tenon.blackbox.Etcdctl;
+import io.tenon.blackbox.TenonServer;
+import io.tenon.servers.Await;
+import io.tenon.servers.CommandResult;
+import io.tenon.servers.FileTree;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code undelete} and {@code restore} choose their source, name it, and take the next one if it fails. */
+class RestoreSourcesIT {
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    private Path folder;
+
+    private static void assertContains(String part, String text) {
+        assertTrue(text.contains(part), text);
+    }
+
+    private static JsonObject json(TenonServer server, String command) {
+        return JsonParser.parseString(server.shell().run(command + " --json").ok()).getAsJsonObject();
+    }
+
+    /** Of the only deletion below {@code /gone/}; empty until it is recorded. */
+    private static String values(TenonServer server) {
+        return json(server, "deleted /gone/").getAsJsonArray("deleted").asList().stream().map(row -> row.getAsJsonObject())
+                .filter(row -> row.get("number").getAsInt() == 1).map(row -> row.get("values").getAsString()).findFirst().orElse("");
+    }
+
+    /** A member serves before its tools have started. */
+    private static void awaitTools(TenonServer server) {
+        Await.until("the tools", () -> server.shell().run("deleted").exitCode() == 0 && server.shell().run("backup").exitCode() == 0);
+    }
+
+    /** Keys and values, in one line. */
+    private static String stored(TenonServer server, String prefix) {
+        return String.join(" ", Etcdctl.ok(server.endpoint(), "get", "--prefix", prefix).lines().toList());
+    }
+
+    /** Times are recorded, and snapshots named, to the second. Returns a time after all that was written. */
+    private static Instant nextSeconds() {
+        Instant time = Instant.ofEpochSecond(Instant.now().getEpochSecond() + 1);
+        Await.until("the next seconds", () -> Instant.now().isAfter(time.plusSeconds(1)));
+        return time;
+    }
+
+    private static Path saveSnapshot(TenonServer server) {
+        nextSeconds();
+        return Path.of(server.shell().run("backup save").ok().strip().replaceFirst(".*saved the snapshot ", ""));
+    }
+
+    private static void damage(Path file) throws IOException {
+        byte[] bytes = Files.readAllBytes(file);
+        bytes[bytes.length - 1] ^= 1;
+        Files.write(file, bytes);
+    }
+
+    private static void compact(EtcdClient client) throws Exception {
+        client.compact(client.putOk("/other", EtcdClient.bytes("")));
+    }
+
+    /** Copies both accidents' keys, and checks the source and the copies. */
+    private static void assertCopies(TenonServer server, long good, String source, String warning) {
+        for (String command : List.of("restore /app/ --revision " + good, "undelete 1")) {
+            JsonObject answer = json(server, command + " --into /" + source + "/ --yes");
+            assertEquals(source, answer.get("source").getAsString());
+            assertTrue(answer.get("inexactRevision").isJsonNull());
+            assertContains(warning, answer.get("warnings").toString());
+        }
+        assertEquals("/S/a new /S/b new /S/c new /S/web good".replace("S", source), stored(server, "/" + source + "/"));
+    }
+
+    @Test
+    void eachSourceIsTakenWhenTheOneBeforeFails() throws Exception {
+        Path target = folder.resolve("backups");
+        try (TenonServer server = TenonServer.start(folder.resolve("node"), "--tenon-backup-url=" + target, "--tenon-backup-verify-every=0s",
+                "--tenon-recycle-bin-age=0s", "--tenon-snapshot-every=1h"); EtcdClient client = new EtcdClient(server)) {
+            awaitTools(server);
+            BackupView.await(server, 1);
+            long old = 0;
+            for (String key : List.of("/gone/a", "/gone/b", "/gone/b-stays", "/app/web")) {
+                old = client.putOk(key, EtcdClient.bytes("old"));
+            }
+            Path older = saveSnapshot(server);
+            for (String key : List.of("/gone/a", "/gone/b", "/gone/c")) {
+                client.putOk(key, EtcdClient.bytes("new"));
+            }
+            long good = client.putOk("/app/web", EtcdClient.bytes("good"));
+            Instant goodTime = nextSeconds();
+            new Etcdctl(server).runWithInput("\ndel /gone/a\ndel /gone/b\ndel /gone/c\n\n\n", "txn").ok();
+            client.putOk("/app/web", EtcdClient.bytes("bad"));
+            Await.until("the record of the deletion", () -> values(server).equals("history"));
+            assertCopies(server, good, "history", "[]");
+
+            // Deleted on purpose after the accident.
+            client.putOk("/gone/b", EtcdClient.bytes("again"));
+            Etcdctl.ok(server.endpoint(), "del", "/gone/b");
+            Path exact = saveSnapshot(server);
+            compact(client);
+            BackupView.await(server, client.putOk("/other", EtcdClient.bytes("")));
+            Await.until("the compaction", () -> values(server).equals("backup"));
+            assertCopies(server, good, "backup", "[]");
+
+            try (Stream<Path> files = Files.walk(target)) {
+                for (Path base : files.filter(file -> file.toString().endsWith(".base")).toList()) {
+                    damage(base);
+                }
+            }
+            assertCopies(server, good, "snapshot", "the continuous backup cannot be used: the object ");
+            assertContains("the snapshot " + exact + ", which still has revision " + good, server.shell().run("restore /app/ --at " + goodTime).ok());
+            assertEquals(1, json(server, "undelete 1").get("deletedAgain").getAsInt());
+
+            damage(exact);
+            assertOlderSnapshotNeedsConsent(server, "restore /app/ --at " + goodTime, older, old);
+            assertEquals("/app/web old", stored(server, "/app/"));
+            assertOlderSnapshotNeedsConsent(server, "undelete 1 --except /gone/b", older, old);
+            assertEquals("/gone/a old /gone/b-stays old", stored(server, "/gone/"));
+        }
+    }
+
+    private static void assertOlderSnapshotNeedsConsent(TenonServer server, String command, Path older, long revision) {
+        String before = stored(server, "/app/") + stored(server, "/gone/");
+        String preview = server.shell().run(command).ok();
+        for (String part : List.of("warning: NOT EXACT", "(revision " + revision + ")", "the older snapshot " + older, "SHA-256 does not match")) {
+            assertContains(part, preview);
+        }
+        for (String consent : List.of("", " --inexact " + (revision + 1))) {
+            CommandResult refused = server.shell().run(command + consent + " --yes");
+            assertNotEquals(0, refused.exitCode());
+            assertContains("--inexact " + revision, refused.output());
+        }
+        assertEquals(before, stored(server, "/app/") + stored(server, "/gone/"));
+        server.shell().run(preview.strip().replaceFirst("(?s).*run: +", "")).ok();
+    }
+
+    @Test
+    void snapshotsOfAnEarlierHistoryAreNeverExact() throws Exception {
+        Path snapshots = folder.resolve("snapshots");
+        try (TenonServer server = TenonServer.start(folder.resolve("node"), "--tenon-recycle-bin-age=0s", "--tenon-snapshot-every=1h",
+                "--tenon-snapshot-dir=" + snapshots)) {
+            awaitTools(server);
+            Path older;
+            Path exact;
+            try (EtcdClient client = new EtcdClient(server)) {
+                client.putOk("/gone/a", EtcdClient.bytes("first cluster"));
+                older = saveSnapshot(server);
+                Etcdctl.ok(server.endpoint(), "del", "/gone/a");
+                exact = saveSnapshot(server);
+                compact(client);
+            }
+            Await.until("the compaction", () -> values(server).equals("snapshot"));
+            Files.move(exact, folder.resolve("aside"));
+            assertEquals("older snapshot", values(server));
+            Files.move(folder.resolve("aside"), exact);
+
+            server.stop();
+            FileTree.remove(server.dataDirectory());
+            nextSeconds();
+            server.start();
+            awaitTools(server);
+            try (EtcdClient client = new EtcdClient(server)) {
+                client.putOk("/gone/a", EtcdClient.bytes("second cluster"));
+                Etcdctl.ok(server.endpoint(), "del", "/gone/a");
+                compact(client);
+            }
+            Await.until("the compaction", () -> values(server).equals("gone"));
+            assertEquals(1, json(server, "undelete 1 --yes").get("gone").getAsInt());
+            assertContains("a compaction has removed", server.shell().run("restore /gone/ --revision 2").output());
+            String byTime = server.shell().run("restore /gone/ --at " + older.getFileName().toString().replaceAll(".*-|\\.db", "")).ok();
+            assertContains("NOT EXACT", byTime);
+            assertFalse(byTime.contains(exact.toString()), byTime);
+        }
+    }
+
+    @Test
+    void recycleBinIsNamedAndTakesAnotherPrefix() throws Exception {
+        try (TenonServer server = TenonServer.start(folder.resolve("node")); EtcdClient client = new EtcdClient(server)) {
+            awaitTools(server);
+            client.putOk("/gone/a", EtcdClient.bytes("value"));
+            Etcdctl.ok(server.endpoint(), "del", "/gone/a");
+            compact(client);
+            Await.until("the compaction", () -> values(server).equals("bin"));
+            String preview = server.shell().run("undelete 1 --into /copy/").ok();
+            assertContains("The values come from the recycle bin.", preview);
+            server.shell().run(preview.strip().replaceFirst("(?s).*run: +", "")).ok();
+            assertEquals(List.of("/copy/a value", ""), List.of(stored(server, "/copy/"), stored(server, "/gone/")));
+        }
+    }
+}
