@@ -55,7 +55,7 @@ final class DirectoryCheck {
             displace("the log was removed", database.stream().toList());
         } else if (hasStore) {
             throw new StartRefusedException("there is no log in " + data.wal() + ", but there is a store in " + data.engines() + ". If the log is elsewhere, "
-                    + "give its --wal-dir. If it is lost, run: " + rescue() + ". To start without the old data, run: " + moveStoreAway());
+                    + "give its --wal-dir. If it is lost, run: " + recovery() + ". To start without the old data, run: " + moveStoreAway());
         } else if (database.isPresent() && databaseFiles.placeOf(database.get()).term() > BOOTSTRAP_TERM) {
             throw new StartRefusedException("there is no log in " + data.wal() + ", but there is a database " + database.get() + ". If the log is elsewhere, "
                     + "give its --wal-dir. To start a new cluster with the data of the database, run: " + restore(database.get()));
@@ -104,7 +104,7 @@ final class DirectoryCheck {
         return new StartRefusedException("the log in " + data.wal() + " does not belong to the store in " + data.engines() + ": " + mismatch
                 + ". A copy of a member needs member/tenon as well as member/wal and member/snap, all from one moment. Put the right folders in place, or "
                 + "give the right --wal-dir. " + (hasAllData(log) ? "To use this log without the store, run: " + moveStoreAway() + ". " : "")
-                + "To keep the store's data, run: " + rescue());
+                + "To keep the store's data, run: " + recovery());
     }
 
     /** Refuses a database in {@code member/snap} that the store was not imported from: it would be ignored, and the old data served. */
@@ -146,7 +146,7 @@ final class DirectoryCheck {
     }
 
     private String putBack() {
-        return "To keep this member's data, put its own file back, or run: " + rescue();
+        return "To keep this member's data, put its own file back, or run: " + recovery();
     }
 
     private StartRefusedException copiedDatabase(Path database, String otherwise) {
@@ -164,7 +164,7 @@ final class DirectoryCheck {
             throw new StartRefusedException("the store in " + data.engines() + " is missing or empty, and the log in " + data.wal()
                     + (log.beginsWithRestore() ? " begins with a restored snapshot" : " begins at entry " + log.recovery().firstIndex())
                     + ", so it does not have all data. A copy of a member needs member/tenon as well as member/wal and member/snap. If other members "
-                    + "serve, remove this member and add it again. Otherwise see docs/recovery.md, or run: " + rescue());
+                    + "serve, remove this member and add it again. Otherwise run: " + recovery());
         }
     }
 
@@ -173,13 +173,15 @@ final class DirectoryCheck {
         try (EngineView view = session.view()) {
             if (view.count(Bucket.KEY) > 0) {
                 throw new StartRefusedException("the store in " + data.engines() + " is an incomplete import, and the database "
-                        + data.snap().resolve("db") + " is gone. Put the database back, and run: " + moveStoreAway() + ". Without it, run: " + rescue());
+                        + data.snap().resolve("db") + " is gone. Put the database back, and run: " + moveStoreAway() + ". Without it, run: " + recovery());
             }
         }
     }
 
-    private String rescue() {
-        return "tenon util rescue " + quoted(data.root()) + config.walDirectory().map(wal -> " --wal-dir " + quoted(wal)).orElse("") + " --to NEW-DATA-DIR";
+    private String recovery() {
+        return "tenon util recover " + quoted(data.root())
+                + config.walDirectory().filter(Files::isDirectory).map(wal -> " --source-wal-dir " + quoted(data.root()) + "=" + quoted(wal)).orElse("")
+                + " (add your backups as further sources; see docs/recovery.md)";
     }
 
     private String moveStoreAway() {
