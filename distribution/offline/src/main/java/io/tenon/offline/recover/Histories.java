@@ -72,13 +72,17 @@ final class Histories {
         if (beganAgain(higher, lower)) {
             return Relation.UNRELATED;
         }
-        return high.integrity() == Integrity.HOLES && low.integrity() != Integrity.HOLES ? Relation.BETTER : Relation.EARLIER;
+        if (high.integrity() == Integrity.HOLES && low.integrity() != Integrity.HOLES) {
+            // The rows that differ may be in the holes.
+            return overlap == Overlap.SHARED ? Relation.BETTER : Relation.UNRELATED;
+        }
+        return Relation.EARLIER;
     }
 
     /** Two members of one cluster differ if entries were applied to a store with holes, or if a new leader has replaced the end of a log. */
     private static Relation conflictOf(State high, State low) {
         if (high.integrity() != low.integrity()) {
-            return high.integrity().compareTo(low.integrity()) > 0 ? Relation.EARLIER : Relation.BETTER;
+            return high.integrity().compareTo(low.integrity()) > 0 ? Relation.EARLIER : Relation.UNRELATED;
         }
         long highTerm = high.contents().place().term();
         long lowTerm = low.contents().place().term();

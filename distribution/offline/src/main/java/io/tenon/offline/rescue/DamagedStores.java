@@ -337,6 +337,15 @@ final class DamagedStores implements Closeable {
                         .thenComparingLong(Choice::size)));
     }
 
+    /** Forgets the snapshots that neither the log nor a row of the base confirms, so that another cluster with the same ids cannot fill its gaps. */
+    void forgetUnconfirmedSnapshots(Choice base) throws IOException {
+        for (Found store : List.copyOf(found)) {
+            if (store.snapshot.isPresent() && store.place.isEmpty() && !SnapshotSources.sharesRow(store.snapshot.get(), base.store)) {
+                found.remove(store);
+            }
+        }
+    }
+
     long lastKnownIndex() {
         return lastKnownIndex;
     }

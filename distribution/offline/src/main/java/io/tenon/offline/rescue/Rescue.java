@@ -95,6 +95,9 @@ final class Rescue {
                 return new RescuedMember(Optional.empty(), stores.lastKnownIndex(), Stream.concat(stores.notUsed(List.of()).stream(),
                         found.damage().stream()).toList());
             }
+            if (base.get().findings().hasGaps()) {
+                stores.forgetUnconfirmedSnapshots(base.get());
+            }
             write(base.get(), stores, database, scratch);
             if (base.get().findings().hasV2Keys() || hasV2Writes || v2KeysIn(damaged.snap()).isPresent()) {
                 missing.add(V2_KEYS);

@@ -63,6 +63,16 @@ final class SnapshotSources {
         }
     }
 
+    /** True if both have the same value of a key at the same revision. */
+    static boolean sharesRow(Path snapshot, DamagedStore store) throws IOException {
+        try (BoltFile file = BoltFile.open(snapshot)) {
+            boolean[] shares = {false};
+            store.read(new StoreFindings((bucket, key, value) -> shares[0] = shares[0]
+                    || (bucket == Bucket.KEY && value.length > 0 && file.value(KEYS, key).filter(other -> Arrays.equals(other, value)).isPresent())));
+            return shares[0];
+        }
+    }
+
     /**
      * True if the log is the one that a snapshot was made from: it has an entry of the snapshot's term at its place, and before that the request that wrote
      * the snapshot's newest value, or no put at all.

@@ -117,6 +117,14 @@ class DecisionTest {
     }
 
     @Test
+    void holesDoNotLoseToAnUnconfirmedState() throws IOException {
+        Source holes = new Sample("holes", 510).with(Integrity.HOLES, 0).usable();
+        assertChoice(ASKS, Overlap.NONE, holes, new Sample("started empty", 20).usable());
+        assertChoice(ASKS, Overlap.CONFLICT, holes, new Sample("started empty", 20).usable());
+        assertChoice("intact", Overlap.CONFLICT, holes, new Sample("intact", 520).usable());
+    }
+
+    @Test
     void laterStartWithLowerRevisionIsNotDecided() throws IOException {
         Source old = new Sample("old", 500).timeline(0, 100).usable();
         assertChoice(ASKS, Overlap.NONE, old, new Sample("timeline", 400).timeline(200, 300).usable());

@@ -59,7 +59,7 @@ class RandomDamageTest {
         if (FIRST_SEED != 0 || SEEDS < MIN_SEEDS) {
             runSeeds(0, MIN_SEEDS);
         }
-        assertTrue(outcomes.keySet().containsAll(List.of("start refused", "start complete", "rescue 0", "rescue 2")), outcomes.toString());
+        assertTrue(outcomes.keySet().containsAll(List.of("start refused", "start complete", "rescue 0", "rescue 2", "recover 0")), outcomes.toString());
     }
 
     private void runSeeds(long first, int count) throws IOException {
@@ -129,6 +129,22 @@ class RandomDamageTest {
                 }
             }
             rescue();
+            recover();
+        }
+
+        /** Snapshots from before the member's restore may be of another history, and then the operator has to choose. */
+        private void recover() throws IOException {
+            Path recovered = work.resolve("recovered");
+            UtilResult result = unchanged("recover", data, "--data-dir", recovered, "--bump-revision", 0, "--name", "m", "--alone");
+            outcomes.merge("recover " + result.exit(), 1, Integer::sum);
+            if (result.exit() != 0) {
+                assertTrue(result.err().contains("from before and after a restore") ? Files.exists(data.resolve("snapshots/before0.db"))
+                        : minRevision <= 1 && result.err().contains("none of the sources"), result.toString());
+                return;
+            }
+            MemberHistory.State served = MemberHistory.served(recovered);
+            assertTrue(served.equals(history.truth()) || (!wasComplete && result.out().matches("(?s).*(  missing |DAMAGED).*")),
+                    "a recovery has lost data silently: " + served + "\n" + result.out());
         }
 
         private void damage() throws IOException {

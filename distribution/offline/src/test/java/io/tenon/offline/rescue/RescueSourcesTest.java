@@ -109,6 +109,31 @@ class RescueSourcesTest {
     }
 
     @Test
+    void recoverFillsAGapFromAnotherSource() throws IOException {
+        put(0, 40, "first");
+        Path saved = Files.move(MemberHistory.saveSnapshot(data, "saved"), folder.resolve("saved.db"));
+        State truth = put(40, 60, "second");
+        DurableFiles.deleteTree(data.resolve("member/wal"));
+        zero("member/snap", "k20 first");
+        String out = UtilResult.of("recover", data, saved, "--data-dir", rescued, "--bump-revision", 0).out();
+        assertTrue(out.contains("the holes are filled from " + saved) && out.contains("An undamaged state is --from " + saved), out);
+        assertEquals(truth, MemberHistory.served(rescued));
+    }
+
+    @Test
+    void recoverFillsNoGapFromAClusterWithTheSameIds() throws IOException {
+        put(100, 101, "foreign");
+        Path foreign = Files.move(MemberHistory.saveSnapshot(data, "foreign"), folder.resolve("foreign.db"));
+        DurableFiles.deleteTree(data.resolve("member"));
+        put(0, 40, "first");
+        DurableFiles.deleteTree(data.resolve("member/wal"));
+        zero("member/snap", "k0 first");
+        UtilResult result = UtilResult.of("recover", data, foreign, "--from", data, "--data-dir", rescued);
+        assertEquals(0, result.exit(), result.toString());
+        assertTrue(MemberHistory.served(rescued).rows().keySet().stream().noneMatch("key k100"::equals), result.out());
+    }
+
+    @Test
     void snapshotNewerThanTheWholeMemberIsUsed() throws IOException {
         put(0, 10, "first");
         Path older = MemberHistory.copy(data.resolve("member"), folder.resolve("older"));
