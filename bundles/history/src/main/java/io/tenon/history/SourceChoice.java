@@ -84,7 +84,7 @@ final class SourceChoice {
         RevisionTimes.Lookup times = member.records().times().lookup();
         OptionalLong revision = time.isBefore(Instant.now().minusSeconds(1)) ? times.revision(time) : OptionalLong.of(history.revision());
         Optional<Opened> exact = revision.isPresent() ? exact(revision.getAsLong(), prefix, wanted)
-                : fromBackup(archive -> pastKeys(() -> archive.keysAt(time, prefix, listener::onReading)));
+                : fromBackup(archive -> pastKeys(archive, time, prefix));
         if (exact.isPresent()) {
             return exact.get();
         }
@@ -127,7 +127,7 @@ final class SourceChoice {
                 }
             }
         }
-        Optional<Opened> archived = fromBackup(archive -> pastKeys(() -> archive.keysAt(revision, prefix, listener::onReading)));
+        Optional<Opened> archived = fromBackup(archive -> pastKeys(archive.keysAt(revision, prefix, listener::onReading), List.of()));
         return archived.isPresent() ? archived : fromSnapshot(saved -> saved.has(revision), saved -> {
             BackupKeys keys = BackupKeys.open(saved.file(), BackupKeys.newest(prefix, revision, wanted));
             return new Opened(() -> keys.next().map(WantedKey::new), keys, RestoreOrigin.exact(Kind.SNAPSHOT),
@@ -135,10 +135,18 @@ final class SourceChoice {
         });
     }
 
-    private Opened pastKeys(ArchivedKeys.Reading<HistoryArchive.Keys> opening) throws IOException {
-        ArchivedKeys keys = new ArchivedKeys(opening.read(), _ -> false);
+    /** A backup that lags answers every later time with its last state. */
+    private Opened pastKeys(HistoryArchive archive, Instant time, ByteString prefix) throws IOException {
+        HistoryArchive.Keys found = archive.keysAt(time, prefix, listener::onReading);
+        boolean mayLag = found.revision() < history.revision() && !archive.covers(found.revision(), found.revision() + 1);
+        return pastKeys(found, mayLag ? List.of("the backup has no revision after " + found.revision() + " yet, so it may lack changes made before that time")
+                : List.of());
+    }
+
+    private Opened pastKeys(HistoryArchive.Keys found, List<String> warnings) {
+        ArchivedKeys keys = new ArchivedKeys(found, _ -> false);
         return new Opened(keys, keys, RestoreOrigin.exact(Kind.BACKUP), Optional.of(FROM + "the continuous backup, at revision " + keys.revision() + "."),
-                withFailures(keys.warnings()), () -> 0);
+                withFailures(Stream.concat(warnings.stream(), keys.warnings().stream()).toList()), () -> 0);
     }
 
     private Optional<Opened> older(Predicate<Saved> fits, ByteString prefix, Predicate<KeyValue> wanted) throws InterruptedException {

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -184,6 +185,26 @@ class RestoreSourcesIT {
             String byTime = server.shell().run("restore /gone/ --at " + older.getFileName().toString().replaceAll(".*-|\\.db", "")).ok();
             assertContains("NOT EXACT", byTime);
             assertFalse(byTime.contains(exact.toString()), byTime);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void unusableTargetIsNamedAndASnapshotTaken() throws Exception {
+        Path target = Files.writeString(folder.resolve("target"), "no directory");
+        try (TenonServer server = TenonServer.start(folder.resolve("node"), "--tenon-backup-url=" + target, "--tenon-snapshot-every=1s",
+                "--tenon-snapshot-keep=0"); EtcdClient client = new EtcdClient(server)) {
+            awaitTools(server);
+            long good = client.putOk("/app/web", EtcdClient.bytes("good"));
+            Instant written = nextSeconds();
+            Await.until("a later snapshot", () -> json(server, "backup").getAsJsonArray("snapshots").asList().stream()
+                    .anyMatch(row -> Instant.parse(row.getAsJsonObject().get("time").getAsString()).isAfter(written)));
+            client.putOk("/app/web", EtcdClient.bytes("bad"));
+            compact(client);
+            String answer = server.shell().run("restore /app/ --revision " + good + " --yes").ok();
+            assertContains("warning: the continuous backup cannot be used: ", answer);
+            assertContains("which still has revision " + good, answer);
+            assertEquals("/app/web good", stored(server, "/app/"));
         }
     }
 
