@@ -110,8 +110,7 @@ public final class BackupsCommand extends Command {
         }).toList()).reads(backup.gaps().isEmpty() ? "none" : backup.gaps().stream().map(gap -> "after " + text(gap.after())
                 + gap.until().map(until -> " until " + text(until)).orElse(", until the next base") + ": " + gap.reason()).collect(Collectors.joining("\n")));
         report.fact("gaps", gaps)
-                .fact("lag", "lagMillis", Cell.millis(backup.lag()).reads(backup.lag().isZero() ? "none: every change is in the target"
-                        : AmountFormat.seconds(backup.lag())))
+                .fact("lag", "lagMillis", Cell.millis(backup.lag()).reads(lag(backup)))
                 .fact("size", "sizeBytes", Cell.bytes(backup.sizeBytes()))
                 .fact("verified", backup.verification().map(last -> new Cell(last.failure().map(_ -> "FAILED ").orElse("")
                         + TimeFormat.ago(last.point().time(), now).text() + " ago, at revision " + last.point().revision(), point(last.point()),
@@ -133,15 +132,29 @@ public final class BackupsCommand extends Command {
         }
     }
 
+    private static boolean endsInGap(BackupStatus.Continuous backup) {
+        return backup.gaps().stream().anyMatch(gap -> gap.until().isEmpty());
+    }
+
+    private static String lag(BackupStatus.Continuous backup) {
+        if (!backup.lag().isZero()) {
+            return AmountFormat.seconds(backup.lag());
+        }
+        return backup.ranges().isEmpty() || endsInGap(backup) ? "none, but the newest changes need a base" : "none: every change is in the target";
+    }
+
     private static String recoverable(BackupStatus.Continuous backup) {
         if (backup.ranges().isEmpty()) {
             return backup.timeline().isEmpty() ? "unknown: not connected to the target yet" : "nothing yet: the first base is not complete";
         }
-        boolean isCurrent = backup.gaps().stream().allMatch(gap -> gap.until().isPresent());
         List<String> lines = new ArrayList<>();
         for (BackupStatus.Range range : backup.ranges()) {
-            boolean isOpen = isCurrent && range.equals(backup.ranges().getLast());
+            boolean isOpen = !endsInGap(backup) && range.equals(backup.ranges().getLast());
             String end = backup.lag().isZero() ? "now" : AmountFormat.seconds(backup.lag()) + " ago";
+            if (!isOpen && range.first().equals(range.last())) {
+                lines.add("at " + text(range.first()));
+                continue;
+            }
             lines.add("from " + text(range.first()) + " to " + (isOpen ? end + " (revision " + range.last().revision() + ")" : text(range.last())));
         }
         return String.join("\n", lines);

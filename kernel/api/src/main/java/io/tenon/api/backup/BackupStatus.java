@@ -33,7 +33,7 @@ public record BackupStatus(Optional<Continuous> continuous, Optional<Schedule> s
     public record Point(long revision, Instant time) {
     }
 
-    /** Every point from the first to the last one can be recovered. */
+    /** Every point from the first to the last one can be recovered. Both are equal for a base that is kept longer than its changes; no gap follows it. */
     public record Range(Point first, Point last) {
     }
 
