@@ -54,6 +54,7 @@ public final class BackupDriver {
     private final AtomicReference<Moment> current;
     private final AtomicLong uploadedBytes = new AtomicLong();
     private final AtomicLong failures = new AtomicLong();
+    private final AtomicLong reports = new AtomicLong();
     private volatile boolean isStopped;
     private volatile BiConsumer<Action, Outcome> trace = (_, _) -> { };
 
@@ -206,9 +207,15 @@ public final class BackupDriver {
         if (isLeaderDue(now)) {
             member.whenCurrent(() -> current.accumulateAndGet(now, (one, other) -> one.nanos() - other.nanos() > 0 ? one : other));
         }
-        exchange.question().ifPresent(question -> surroundings.peers().ask(question,
-                answer -> exchange.report(answer).ifPresent(report -> tell(rules -> rules.onReport(report)))));
+        exchange.question().ifPresent(question -> surroundings.peers().ask(question, this::onAnswer));
         return ask(rules -> Optional.of(rules.lag())).filter(Duration::isZero).isPresent() ? IDLE_PROBE_INTERVAL : BUSY_PROBE_INTERVAL;
+    }
+
+    private void onAnswer(String answer) {
+        exchange.report(answer).ifPresent(report -> {
+            reports.incrementAndGet();
+            tell(rules -> rules.onReport(report));
+        });
     }
 
     private synchronized boolean isLeaderDue(Moment now) {
@@ -257,6 +264,10 @@ public final class BackupDriver {
 
     long uploadedBytes() {
         return uploadedBytes.get();
+    }
+
+    long reports() {
+        return reports.get();
     }
 
     long failures() {

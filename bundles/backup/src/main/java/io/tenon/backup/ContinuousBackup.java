@@ -166,6 +166,7 @@ final class ContinuousBackup implements AutoCloseable {
         sink.gauge("tenon_backup_verification_timestamp_seconds", "Time of the last verification; 0 if there was none.",
                 status.verification().map(last -> last.point().time().getEpochSecond()).orElse(0L));
         sink.counter("tenon_backup_uploaded_bytes_total", "Size of the changes that this member has uploaded.", driver.uploadedBytes());
+        sink.counter("tenon_backup_peer_reports_total", "Reports of other members, which spare this one the listings of the target.", driver.reports());
         sink.counter("tenon_backup_errors_total", "Failed attempts to upload, verify or remove.", driver.failures());
     }
 

@@ -32,6 +32,9 @@ import io.tenon.wire.etcdserverpb.StatusRequest;
 import io.tenon.wire.etcdserverpb.StatusResponse;
 import io.tenon.wire.mvccpb.KeyValue;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -97,6 +100,13 @@ class RecoveryUnderLoadIT {
     @Timeout(1_800)
     void threeMembersLeaveNoGap() throws Exception {
         start("m1", "m2", "m3");
+        // Without reports the backup works, too, but with three times the requests.
+        URI metrics = URI.create("http://" + members.getLast().endpoint() + "/metrics");
+        Await.until("a report of a peer", () -> {
+            try (InputStream page = metrics.toURL().openStream()) {
+                return new String(page.readAllBytes(), StandardCharsets.UTF_8).lines().anyMatch(line -> line.matches("tenon_backup_peer_reports_total [1-9].*"));
+            }
+        });
         try (RandomLoad load = new RandomLoad(members.stream().map(TenonServer::endpoint).toList(), SEED)) {
             for (int round = 0; round < ROUNDS; round++) {
                 for (FaultyProxy.Fault fault : FaultyProxy.Fault.values()) {
