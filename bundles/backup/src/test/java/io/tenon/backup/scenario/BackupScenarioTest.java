@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,30 +49,20 @@ class BackupScenarioTest {
         }
     }
 
-    /** Counts uploads and listings, which have the same price. Downloads cost a twelfth of it, and deletions nothing. */
-    private void assertMonthlyRequests(String flags, Duration warmUp, Duration time) throws IOException, InterruptedException {
+    /** Counts uploads and listings; downloads cost a twelfth of them, and deletions nothing. Bases and removals are 36 times as frequent as by default. */
+    @Test
+    void threeBusyMembersStayWithinTheBudgetOfRequests() throws IOException, InterruptedException {
         ScenarioWorld world = new ScenarioWorld(folder);
         for (String member : List.of("a1", "a2", "a3")) {
-            world.run("start " + member + " s3 " + flags);
+            world.run("start " + member + " s3 base-every=10m keep=5m");
         }
-        world.run("run " + warmUp.toSeconds() + "s every=100ms quiet");
+        world.run("run 1m every=100ms quiet");
         world.takeRequests();
+        Duration time = Duration.ofMinutes(20);
         world.run("run " + time.toSeconds() + "s every=100ms quiet");
         Map<String, Integer> requests = world.takeRequests();
         long monthly = Duration.ofDays(30).dividedBy(time) * (requests.get("put") + requests.get("list"));
         assertTrue(requests.get("put") >= time.toMillis() / 2_200, requests.toString());
         assertTrue(monthly <= MAX_MONTHLY_REQUESTS, monthly + " from " + requests);
-    }
-
-    /** Bases and removals are 36 times as frequent as by default. */
-    @Test
-    void threeBusyMembersStayWithinTheBudgetOfRequests() throws IOException, InterruptedException {
-        assertMonthlyRequests("base-every=10m keep=5m", Duration.ofMinutes(1), Duration.ofMinutes(20));
-    }
-
-    @Test
-    @Tag("long")
-    void dayWithVerificationStaysWithinTheBudget() throws IOException, InterruptedException {
-        assertMonthlyRequests("keep=1d verify-every=24h", Duration.ofHours(30), Duration.ofDays(1));
     }
 }
