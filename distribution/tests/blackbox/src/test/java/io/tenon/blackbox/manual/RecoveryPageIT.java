@@ -159,6 +159,6 @@ class RecoveryPageIT {
 
     private void awaitBackupOf(long revision) {
         Await.value("the upload", () -> terminal.attempt(folder, "tenon util backup list s3://backups/prod").output(),
-                list -> list.contains(" to revision " + revision + " "));
+                list -> list.lines().anyMatch(line -> line.strip().startsWith("recoverable ") && line.contains(" revision " + revision + " (")));
     }
 }
