@@ -12,6 +12,7 @@ import io.tenon.backup.archive.KeyRows;
 import io.tenon.backup.archive.Progress;
 import io.tenon.backup.archive.Retention;
 import io.tenon.backup.archive.Timeline;
+import io.tenon.backup.archive.TimelineClaim;
 import io.tenon.backup.rules.Action;
 import io.tenon.backup.rules.BackupSettings;
 import io.tenon.backup.rules.Evidence;
@@ -44,6 +45,7 @@ final class ChangesExecutor implements AutoCloseable {
     private final ChangeFeed feed;
     private final Surroundings surroundings;
     private Optional<Origin> origin = Optional.empty();
+    private Optional<TimelineClaim> claim = Optional.empty();
     /** Keeps its buffer from one file to the next. */
     private Optional<Writer> writer = Optional.empty();
 
@@ -160,10 +162,20 @@ final class ChangesExecutor implements AutoCloseable {
             store().announce(name);
             return new Outcome.Done();
         }
+        if (!claim().acquire(store().open(name))) {
+            return new Outcome.Contested(name);
+        }
         BackupFile start = writeMarker(writer(name, Timeline.Space.USUAL), BackupFile.Kind.START, "the timeline began again");
         store().announce(name);
         LOG.info("began a new timeline of the backup timeline={} revision={}", name, start.revision());
         return join(name, start);
+    }
+
+    /** Members of two clusters may have the same id, so the token also has the times of both clocks. */
+    private TimelineClaim claim() {
+        claim = claim.or(() -> Optional.of(new TimelineClaim(Long.toHexString(backlog().node().memberId()) + "-"
+                + surroundings.clocks().wallMillis().getAsLong() + "-" + Long.toHexString(surroundings.clocks().nanos().getAsLong()))));
+        return claim.orElseThrow();
     }
 
     private BackupFile writeMarker(FileUpload upload, BackupFile.Kind kind, String reason) throws IOException, InterruptedException {

@@ -35,7 +35,10 @@ public sealed interface Action {
     record Continue(Timeline.Name timeline, BackupFile head) implements OfChanges {
     }
 
-    /** Writes the start of a timeline and remembers it: {@link Outcome.Joined}, or {@link Outcome.Done} if its folder has files already. */
+    /**
+     * Claims a timeline, writes its start and remembers it: {@link Outcome.Joined}, {@link Outcome.Contested}, or {@link Outcome.Done} if its folder has files
+     * already.
+     */
     record Begin(Timeline.Name timeline) implements OfChanges {
     }
 

@@ -41,6 +41,10 @@ public sealed interface Outcome {
     record Candidate(Timeline.Name timeline, BackupFile head, Evidence.Match match) {
     }
 
+    /** Another process has a claim to begin this timeline. */
+    record Contested(Timeline.Name timeline) implements Outcome {
+    }
+
     /** The member is on this timeline now. */
     record Joined(Timeline.Name timeline, BackupFile head) implements Outcome {
     }

@@ -26,6 +26,9 @@ final class Uploads {
     private static final Duration PEERS_TIMEOUT = Duration.ofSeconds(3);
     /** A target that refuses deletions must not keep the member from its new timeline. */
     private static final Duration WITHDRAWAL_TIMEOUT = Duration.ofSeconds(15);
+    private static final Duration CLAIM_INTERVAL = Duration.ofMillis(300);
+    /** After this time the process with the other claim has probably ended, and the member takes the next name. */
+    private static final Duration CLAIM_TIMEOUT = Duration.ofSeconds(4);
 
     private final Facts facts;
     private final Retry retry = new Retry();
@@ -38,6 +41,11 @@ final class Uploads {
     /** When changes were last removed for space. */
     private Optional<Moment> removed = Optional.empty();
     private Optional<Loss> loss = Optional.empty();
+    private Optional<Contest> contest = Optional.empty();
+
+    /** The member has found the claim of another process for a timeline, at these times. */
+    private record Contest(Timeline.Name timeline, Moment first, Moment last) {
+    }
 
     /** The member has found its timeline missing from the target. */
     record Loss(Timeline.Name timeline, Moment time) {
@@ -124,7 +132,8 @@ final class Uploads {
             return Optional.of(new Action.CatchUp());
         }
         return switch (phase) {
-            case Phase.Examining _ -> Optional.of(new Action.Examine());
+            case Phase.Examining _ -> contest.filter(met -> !facts.now().hasPassed(CLAIM_INTERVAL, met.last)).isPresent() ? Optional.empty()
+                    : Optional.of(new Action.Examine());
             case Phase.Choosing(TimelineChoice choice, Moment since) -> choose(choice, since);
             case Phase.Leaving leaving -> Optional.of(new Action.Withdraw(leaving.timeline, leaving.files));
             case Phase.Following(Head head) -> makeRoom(head, isExpired).or(() -> follow(head, wantedIndex));
@@ -136,7 +145,13 @@ final class Uploads {
         if (choice.dependsOnPeers(isUsedByPeer) && !facts.now().hasPassed(PEERS_TIMEOUT, since)) {
             return Optional.empty();
         }
-        return Optional.of(choice.choose(isUsedByPeer));
+        Action.OfChanges action = choice.choose(isUsedByPeer);
+        return Optional.of(action instanceof Action.Begin(Timeline.Name name) ? new Action.Begin(withoutStaleClaim(name)) : action);
+    }
+
+    private Timeline.Name withoutStaleClaim(Timeline.Name next) {
+        int number = contest.map(met -> met.timeline.number() + (met.last.hasPassed(CLAIM_TIMEOUT, met.first) ? 1 : 0)).orElse(0);
+        return new Timeline.Name(next.clusterId(), Math.max(next.number(), number), next.keyId());
     }
 
     private Optional<Action.OfChanges> follow(Head head, OptionalLong wantedIndex) {
@@ -277,6 +292,9 @@ final class Uploads {
 
     private void onChosen(Action.OfChanges action, Outcome outcome) {
         TimelineChoice choice = ((Phase.Choosing) phase).choice;
+        if (outcome instanceof Outcome.Contested(Timeline.Name name)) {
+            contest = Optional.of(new Contest(name, contest.filter(met -> met.timeline.equals(name)).map(Contest::first).orElse(facts.now()), facts.now()));
+        }
         if (!(outcome instanceof Outcome.Joined joined)) {
             phase = new Phase.Examining(choice.left());
             return;
@@ -286,6 +304,7 @@ final class Uploads {
             head.onBegun();
             facts.setShortage(new Shortage.None());
         }
+        contest = Optional.empty();
         choice.lost().ifPresent(name -> loss = Optional.of(new Loss(name, facts.now())));
         phase = new Phase.Following(head);
         retry.onSuccess();

@@ -1,9 +1,11 @@
 package io.tenon.runtime.member.apply;
 
+import com.google.protobuf.ByteString;
 import io.tenon.api.Reply;
 import io.tenon.api.consensus.Consensus;
 import io.tenon.api.consensus.ConsensusStatus;
 import io.tenon.api.consensus.Entry;
+import io.tenon.api.consensus.EntryType;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.api.consensus.Snapshot;
 import io.tenon.api.consensus.Stall;
@@ -516,7 +518,8 @@ public final class ApplyLoop implements Loop, CommitSink {
             }
             applied = mark;
             appliedBytes += entry.data().size();
-            storage.changes().applied(mark, entry.data());
+            // Two clusters with the same flags begin with the same changes of members, so only a request tells them apart.
+            storage.changes().applied(mark, entry.type() == EntryType.NORMAL ? entry.data() : ByteString.EMPTY);
         }
         return done;
     }
