@@ -19,6 +19,7 @@ final class Facts {
     private Moment floor;
     private Optional<Waiting> waiting;
     private Shortage shortage = new Shortage.None();
+    private long lastHeadIndex;
 
     /** @param afterIndex the head that the changes follow; empty before the first join */
     private record Waiting(Optional<Long> afterIndex, Moment since) {
@@ -42,6 +43,12 @@ final class Facts {
             return;
         }
         long headIndex = head.get().file().index();
+        if (headIndex < lastHeadIndex) {
+            // The newest changes were removed from the target, and those after the head are no older than it.
+            Moment headTime = now.minus(Duration.ofMillis(Math.max(0, now.wall().toEpochMilli() - head.get().file().epochMillis())));
+            floor = floor.since(headTime).isPositive() ? headTime : floor;
+        }
+        lastHeadIndex = headIndex;
         boolean isDropped = backlog.start().index() > headIndex;
         if (!isDropped && (backlog.oldestEpochMillis() == 0 || backlog.applied().index() <= headIndex)) {
             waiting = Optional.empty();
