@@ -259,6 +259,8 @@ final class Upkeep {
         if (listed.get().isHeadRecoverable() && facts.waitingTime().isEmpty()) {
             passed.removeLast();
         }
+        // Leases and compactions change no keys, so the last revision of a range may still be the present one.
+        passed.removeIf(run -> run.last().revision() >= facts.backlog().applied().revision());
         facts.ages().track(Ages.Kind.END, passed.stream().map(run -> run.last().index()).toList(), facts.now());
     }
 
