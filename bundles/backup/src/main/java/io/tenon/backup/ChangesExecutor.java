@@ -298,8 +298,7 @@ final class ChangesExecutor implements AutoCloseable {
 
     private boolean removeChanges(Timeline timeline, Action.MakeRoom room) throws IOException {
         DamageCheck check = new DamageCheck(timeline, new Progress(_ -> { }));
-        check.checkBase(room.base());
-        if (!check.faults().isEmpty()) {
+        if (!check.checkBase(room.base())) {
             check.mark();
             return false;
         }

@@ -164,9 +164,9 @@ final class UpkeepExecutor implements AutoCloseable {
 
     private Outcome checkBase(Timeline timeline, BackupFile base) throws IOException {
         DamageCheck check = new DamageCheck(timeline, progress());
-        check.checkBase(base);
+        boolean isIntact = check.checkBase(base);
         check.faults().forEach(fault -> LOG.warn("older bases are kept, because a later one is damaged error=\"{}\"", fault));
-        return new Outcome.BaseChecked(check.faults().isEmpty(), check.mark());
+        return new Outcome.BaseChecked(isIntact, check.mark());
     }
 
     private Outcome verify(Action.Verify verify, BackupMember.Hashed own) throws IOException {

@@ -20,6 +20,7 @@ public final class DamageCheck {
     private final Map<BackupFile, String> faults = new LinkedHashMap<>();
     /** A week may have millions of objects, so only some of their names are in the heap. */
     private final List<BackupFile> batch = new ArrayList<>();
+    private boolean hasReadAll = true;
 
     public DamageCheck(Timeline timeline, Progress progress) {
         this.timeline = timeline;
@@ -38,11 +39,12 @@ public final class DamageCheck {
         return List.copyOf(faults.values());
     }
 
-    /** Reads one base. */
-    public void checkBase(BackupFile base) throws IOException {
+    /** Reads one base. False if it is damaged, or no longer in the target, which is no fault. */
+    public boolean checkBase(BackupFile base) throws IOException {
         progress.begin("checking the oldest base that stays", base.size().totalBytes());
         add(base);
         readBatch();
+        return hasReadAll;
     }
 
     /** Reads the changes that end after an index. */
@@ -83,6 +85,7 @@ public final class DamageCheck {
                     try {
                         reader.next();
                     } catch (BadObjectException damage) {
+                        hasReadAll = false;
                         addFault(file, damage);
                     }
                     progress.advance(object.sizeBytes());
