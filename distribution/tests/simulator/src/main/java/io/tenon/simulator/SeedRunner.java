@@ -34,8 +34,8 @@ public final class SeedRunner {
     /** Whether to run the remaining seeds after a violation. */
     public enum OnViolation { STOP, GO_ON }
 
-    /** How the members change: by the simulation, by themselves, or in their versions. */
-    public enum Membership { STATIC, MANAGED, VERSIONS }
+    /** How the members change: by the simulation, by themselves, in their versions, or as the faults of the backup need it. */
+    public enum Membership { STATIC, MANAGED, VERSIONS, BACKUP }
 
     /** The simulation that a seed is given to. */
     public record Variant(Membership membership, EngineKind engine) {
@@ -46,6 +46,7 @@ public final class SeedRunner {
                 case STATIC -> new ClusterSimulation(seed, engine, text).run();
                 case MANAGED -> new ManagedSimulation(seed, engine, text).run();
                 case VERSIONS -> new VersionSimulation(seed, engine, text).run();
+                case BACKUP -> new BackupSimulation(seed, text).run();
             };
         }
 

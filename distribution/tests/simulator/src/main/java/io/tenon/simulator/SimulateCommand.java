@@ -49,6 +49,9 @@ final class SimulateCommand implements Callable<Integer> {
     @Option(names = "--versions", description = "members of Tenon, and members that stand for etcd 3.4 to 3.7, are upgraded and downgraded in random orders")
     private boolean versions;
 
+    @Option(names = "--backup", description = "members upload a continuous backup to a target with faults, and the checks recover from it")
+    private boolean backup;
+
     @Option(names = "--keep-going", description = "do not stop at the first violation")
     private boolean keepGoing;
 
@@ -62,6 +65,8 @@ final class SimulateCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        // An idle carrier would be woken at each change between two virtual threads of a simulation.
+        System.setProperty("jdk.virtualThreadScheduler.parallelism", Integer.toString(threads));
         if (seed.isPresent()) {
             return runOne(seed.get());
         }
@@ -78,8 +83,14 @@ final class SimulateCommand implements Callable<Integer> {
     }
 
     private SeedRunner.Variant variant() {
-        if (managed && versions) {
-            throw new ParameterException(new CommandLine(this), "--managed and --versions are different simulations: choose one");
+        if (managed && versions || backup && (managed || versions)) {
+            throw new ParameterException(new CommandLine(this), "--managed, --versions and --backup are different simulations: choose one");
+        }
+        if (backup) {
+            if (engine != EngineKind.STRICT) {
+                throw new ParameterException(new CommandLine(this), "--backup runs only with the engine strict");
+            }
+            return new SeedRunner.Variant(SeedRunner.Membership.BACKUP, engine);
         }
         return new SeedRunner.Variant(managed ? SeedRunner.Membership.MANAGED : versions ? SeedRunner.Membership.VERSIONS : SeedRunner.Membership.STATIC,
                 engine);

@@ -21,6 +21,11 @@ class SeedRunnerIT {
         assertClean(SeedRunner.Membership.MANAGED, TestEffort.of(20, 400));
     }
 
+    @Test
+    void backupViolatesNoInvariant() throws InterruptedException {
+        assertClean(SeedRunner.Membership.BACKUP, TestEffort.of(100, 600));
+    }
+
     private static void assertClean(SeedRunner.Membership membership, long seeds) throws InterruptedException {
         int threads = Math.min(2, Runtime.getRuntime().availableProcessors());
         SeedRunner.Extent extent = SeedRunner.Extent.of(FIRST, new SeedRunner.Variant(membership, EngineKind.STRICT), seeds);

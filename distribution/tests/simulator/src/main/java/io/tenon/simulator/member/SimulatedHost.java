@@ -10,7 +10,7 @@ import io.tenon.simulator.world.RandomStream;
 import java.util.concurrent.Executor;
 
 /** The threads and the clock of one process: events of the schedule, at the pace of a simulated machine, by a slightly inaccurate clock. */
-final class SimulatedHost implements LoopHost {
+public final class SimulatedHost implements LoopHost {
     private static final long READ_NANOS = 50_000;
     /** A process's clock may start anywhere; here it overflows within minutes, often while the process runs. */
     private static final long LONGEST_TO_WRAP_NANOS = 1L << 38;
@@ -26,11 +26,11 @@ final class SimulatedHost implements LoopHost {
     private long pausedUntilNanos;
 
     /** Runs a piece of the process's work, unless the process is gone, and handles its exceptions. */
-    interface Guard {
+    public interface Guard {
         void run(Runnable work);
     }
 
-    SimulatedHost(EventSchedule schedule, RandomStream random, MachineSpeed machineSpeed, Guard guard) {
+    public SimulatedHost(EventSchedule schedule, RandomStream random, MachineSpeed machineSpeed, Guard guard) {
         this.schedule = schedule;
         this.random = random;
         this.machineSpeed = machineSpeed;
@@ -52,7 +52,7 @@ final class SimulatedHost implements LoopHost {
     }
 
     /** Pauses the process, but not its clock. */
-    void pause(long nanos) {
+    public void pause(long nanos) {
         pausedUntilNanos = Math.max(pausedUntilNanos, schedule.nowNanos() + nanos);
     }
 
@@ -61,7 +61,7 @@ final class SimulatedHost implements LoopHost {
     }
 
     /** Runs work of this process later. */
-    void after(long delayNanos, Runnable work) {
+    public void after(long delayNanos, Runnable work) {
         schedule.after(delayNanos, () -> whenAwake(work));
     }
 

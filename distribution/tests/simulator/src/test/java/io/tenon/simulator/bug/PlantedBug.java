@@ -40,6 +40,9 @@ record PlantedBug(String name, String title, long seed, List<Edit> edits) {
 
     /** The options of the simulation that runs the changed code. */
     List<String> options() {
+        if (changes("bundles/backup/")) {
+            return List.of("--backup");
+        }
         if (changes("bundles/membership/")) {
             return List.of("--managed");
         }

@@ -1,0 +1,46 @@
+package io.tenon.simulator;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class BackupSimulationTest {
+    /** A check that no run reaches would pass for ever. */
+    private static final List<String> CHECKS = List.of("budget of requests", "encrypted upload", "healed", "old bases removed without the uploader",
+            "plain upload that the operator has allowed", "recovery by time", "refusal names the nearest revision", "removal by another member",
+            "removal by the uploader", "restored with a raised revision", "revisions after the last range", "revisions around damage",
+            "revisions between two ranges", "timeline of one history among several", "true state recovered");
+
+    private static SimulationResult run(long seed) {
+        return new BackupSimulation(seed, Optional.empty()).run();
+    }
+
+    @Test
+    void someSeedsReachEveryCheckAndViolateNone() {
+        Set<String> counted = new TreeSet<>();
+        for (SimulationResult result : LongStream.range(60, 100).mapToObj(BackupSimulationTest::run).toList()) {
+            assertEquals(Optional.empty(), result.complaint());
+            counted.addAll(result.work().counts().keySet());
+        }
+        assertEquals(List.of(), Stream.concat(CHECKS.stream().map(check -> "check: " + check), Stream.of("action: MakeRoom", "action failed: Refuse"))
+                .filter(name -> !counted.contains(name)).toList());
+    }
+
+    @Test
+    void runsOfSameSeedAreEqual() {
+        for (long seed = 1; seed <= 5; seed++) {
+            SimulationResult first = run(seed);
+            SimulationResult second = run(seed);
+            assertEquals(first.traceHash(), second.traceHash(), "seed " + seed);
+            assertEquals(first.work(), second.work(), "seed " + seed);
+        }
+        assertNotEquals(run(1).traceHash(), run(2).traceHash());
+    }
+}
