@@ -37,6 +37,7 @@ final class Knowledge {
     private Optional<Checked> intactBase;
     /** A removal may fail, so the next survey starts from the files that were there before it. */
     private Optional<Inventory> beforeRemoval = Optional.empty();
+    private Optional<RetentionPlan.Removal> completedRemoval = Optional.empty();
 
     /** What the next survey has to list; later constants include the earlier ones. */
     private enum Need { NOTHING, RECENT_FILES, ALL_FILES }
@@ -210,6 +211,10 @@ final class Knowledge {
         if (removal.isEmpty()) {
             return Optional.empty();
         }
+        if (removal.equals(completedRemoval)) {
+            completedRemoval = Optional.empty();
+            return Optional.of(new Action.GiveUp("the target has confirmed the deletion of old objects, but still lists them"));
+        }
         BackupFile kept = removal.get().kept();
         if (intactBase.filter(checked -> checked.base.equals(kept) && !facts.now().hasPassed(Duration.ofDays(1), checked.time)).isEmpty()) {
             return Optional.of(new Action.CheckBase(head.timeline(), kept));
@@ -217,6 +222,10 @@ final class Knowledge {
         beforeRemoval = head.inventory();
         head.changeInventory(known -> known.withoutFilesBefore(kept, removal.get().bases()));
         return Optional.of(new Action.Remove(head.timeline(), kept, removal.get().bases()));
+    }
+
+    void onRemoved(Action.Remove done) {
+        completedRemoval = Optional.of(new RetentionPlan.Removal(done.kept(), done.bases()));
     }
 
     void onBaseChecked(BackupFile base, Outcome.BaseChecked found) {

@@ -282,7 +282,8 @@ final class Upkeep {
             onFailure(job, action, failed);
             return;
         }
-        if (!(action instanceof Action.CheckBase)) {
+        // A removal has succeeded when the next listing shows that it is no longer due.
+        if (job.task != Task.REMOVE) {
             retries.get(job.task).onSuccess();
             done.put(job.task, facts.now());
         }
@@ -322,7 +323,8 @@ final class Upkeep {
             case Action.CheckBase check -> known.onBaseChecked(check.base(), (Outcome.BaseChecked) outcome);
             case Action.RemoveOrphans _ -> facts.ages().track(Ages.Kind.ORPHAN, ((Outcome.Standing) outcome).names(), facts.now());
             case Action.ExpireTimelines _ -> facts.ages().track(Ages.Kind.NOTICE, ((Outcome.Standing) outcome).names(), facts.now());
-            case Action.Remove _, Action.WriteAges _ -> { }
+            case Action.Remove removal -> known.onRemoved(removal);
+            case Action.WriteAges _ -> { }
             case Action.OpenView _, Action.HashState _, Action.GiveUp _ -> throw new IllegalStateException(action + " has ended with " + outcome);
         }
     }

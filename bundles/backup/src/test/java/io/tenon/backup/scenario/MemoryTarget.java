@@ -17,7 +17,7 @@ import java.util.TreeSet;
 final class MemoryTarget {
     private final NavigableMap<String, Stored> objects = new TreeMap<>();
     private final Map<String, Integer> requests = new TreeMap<>();
-    /** Any of {@code down}, {@code no-delete} and {@code versioned}. */
+    /** Any of {@code down}, {@code no-delete}, {@code ignore-delete} and {@code versioned}. */
     private final Set<String> faults = new TreeSet<>();
     private long usedBytes;
     private long capacityBytes = Long.MAX_VALUE / 2;
@@ -104,7 +104,9 @@ final class MemoryTarget {
                 if (faults.contains("no-delete")) {
                     throw new IOException("access denied");
                 }
-                remove(name);
+                if (!faults.contains("ignore-delete")) {
+                    remove(name);
+                }
             }
 
             @Override
