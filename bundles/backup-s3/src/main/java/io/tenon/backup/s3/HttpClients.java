@@ -1,8 +1,8 @@
 package io.tenon.backup.s3;
 
-import io.tenon.tls.Tls;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.security.KeyStore;
 import java.time.Duration;
 import java.util.Optional;
 import javax.net.ssl.TrustManager;
@@ -10,7 +10,7 @@ import software.amazon.awssdk.http.SdkHttpService;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 
 /**
- * Makes the HTTP clients of the SDK. They trust the system's authorities or those of a file, because the Java runtime of the packages has no trust store.
+ * Makes the HTTP clients of the SDK. They trust the authorities of a file, or else those of {@link DefaultTrust}.
  * The SDK finds this class as a service when it makes a client of STS for a role.
  */
 public final class HttpClients implements SdkHttpService {
@@ -29,12 +29,17 @@ public final class HttpClients implements SdkHttpService {
 
     /** @throws IOException the file cannot be used */
     static UrlConnectionHttpClient.Builder trusting(Optional<CaFile> file) throws IOException {
+        return trusting(file, Optional.empty());
+    }
+
+    /** @param javaStore replaces the {@code cacerts} of the runtime */
+    static UrlConnectionHttpClient.Builder trusting(Optional<CaFile> file, Optional<KeyStore> javaStore) throws IOException {
         UrlConnectionHttpClient.Builder client = UrlConnectionHttpClient.builder().connectionTimeout(CONNECT_TIMEOUT).socketTimeout(READ_TIMEOUT);
         if (file.isEmpty() && CaFile.isJavaStoreNamed()) {
             // Released versions knew only this way. Java's rules stay with it: they accept certificates that have the host only as their common name.
             return client;
         }
-        TrustManager trust = file.isPresent() ? file.get().trustManager() : Tls.trustManager(Optional.empty());
+        TrustManager trust = file.isPresent() ? file.get().trustManager() : DefaultTrust.with(javaStore);
         return client.tlsTrustManagersProvider(() -> new TrustManager[] {trust});
     }
 }
