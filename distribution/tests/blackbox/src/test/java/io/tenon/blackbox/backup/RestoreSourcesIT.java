@@ -209,6 +209,27 @@ class RestoreSourcesIT {
     }
 
     @Test
+    void restoreWarnsIfTheBackupEndsBeforeAnUnrecordedTime() throws Exception {
+        String url = "--tenon-backup-url=" + folder.resolve("backups");
+        long saved;
+        try (TenonServer server = TenonServer.start(folder.resolve("node"), url); EtcdClient client = new EtcdClient(server)) {
+            awaitTools(server);
+            saved = client.putOk("/app/web", EtcdClient.bytes("good"));
+            BackupView.await(server, saved);
+        }
+        nextSeconds();
+        Instant whileStopped = nextSeconds();
+        try (TenonServer server = TenonServer.start(folder.resolve("node"), url, "--tenon-backup-delay=5m"); EtcdClient client = new EtcdClient(server)) {
+            awaitTools(server);
+            Await.until("the range of the backup", () -> json(server, "backup").toString().contains("\"ranges\":[{"));
+            client.putOk("/app/web", EtcdClient.bytes("bad"));
+            JsonObject answer = json(server, "restore /app/ --at " + whileStopped);
+            assertEquals("backup", answer.get("source").getAsString());
+            assertContains("the backup has no revision after " + saved + " yet", answer.get("warnings").toString());
+        }
+    }
+
+    @Test
     void recycleBinIsNamedAndTakesAnotherPrefix() throws Exception {
         try (TenonServer server = TenonServer.start(folder.resolve("node")); EtcdClient client = new EtcdClient(server)) {
             awaitTools(server);
