@@ -6,6 +6,8 @@ import static org.ops4j.pax.exam.CoreOptions.frameworkStartLevel;
 import static org.ops4j.pax.exam.CoreOptions.systemPackages;
 import static org.ops4j.pax.exam.CoreOptions.workingDirectory;
 
+import io.tenon.api.config.DeclaredFlags;
+import io.tenon.blackbox.ShippedFlags;
 import io.tenon.blackbox.update.EmbeddedNode;
 import io.tenon.servers.FileTree;
 import io.tenon.servers.FreePorts;
@@ -113,6 +115,7 @@ final class FrameworkExtension implements BeforeAllCallback, AfterAllCallback, I
                     frameworkProperty("felix.service.urlhandlers").value("false"),
                     frameworkProperty("ds.loglevel").value("warn"),
                     frameworkProperty("tenon.deploy.conf").value(patient.toString()),
+                    frameworkProperty("tenon.flags.shipped").value(DeclaredFlags.format(ShippedFlags.read())),
                     frameworkProperty("tenon.flag.data-dir").value(folder.resolve("node.etcd").toString()),
                     frameworkProperty("tenon.flag.listen-client-urls").value(url),
                     frameworkProperty("tenon.flag.listen-peer-urls").value("http://127.0.0.1:0"),

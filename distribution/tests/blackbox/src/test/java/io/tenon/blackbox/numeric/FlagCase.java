@@ -2,10 +2,12 @@ package io.tenon.blackbox.numeric;
 
 import io.tenon.api.config.BadFlagException;
 import io.tenon.api.config.Compat;
+import io.tenon.api.config.DeclaredFlags;
 import io.tenon.api.config.Flag;
 import io.tenon.api.config.FlagKind;
 import io.tenon.api.config.FlagTable;
 import io.tenon.api.config.Flags;
+import io.tenon.blackbox.ShippedFlags;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +27,7 @@ record FlagCase(Flag flag, Extreme extreme) {
 
     /** The only place at which these tests read the flags of the server. */
     private static Map<String, Flag> flagsByName() {
+        DeclaredFlags.replace(ShippedFlags.read());
         return FlagTable.of(Compat.V3_5);
     }
 
@@ -64,7 +67,7 @@ record FlagCase(Flag flag, Extreme extreme) {
         var flags = new HashMap<>(others);
         flags.put(flag.name(), value());
         try {
-            Flags.parse(flags);
+            ShippedFlags.check(Flags.parse(flags));
             return Optional.empty();
         } catch (BadFlagException refused) {
             return Optional.of(refused.getMessage());

@@ -64,6 +64,7 @@ class NumericFlagsIT {
         assertTrue(generated.containsAll(EFFECTS.keySet()) && generated.containsAll(EFFECTS_ON_ETCD.keySet()), generated::toString);
         assertTrue(generated.containsAll(NOT_FOR_ETCD), generated::toString);
         assertTrue(generated.containsAll(Set.of(SHORTEST_PING_TIMEOUT, "--auto-compaction-retention=0", "--tenon-backup-keep=-1ns")), generated::toString);
+        assertTrue(generated.containsAll(Set.of("--tenon-recycle-bin-age=0", "--tenon-delete-limit=1")), generated::toString);
     }
 
     @Test

@@ -1,8 +1,7 @@
 package io.tenon.blackbox.update;
 
-import io.tenon.api.config.BundleFlags;
 import io.tenon.api.config.DeclaredFlags;
-import io.tenon.api.deploy.BundleName;
+import io.tenon.blackbox.ShippedFlags;
 import io.tenon.harness.ServerKind;
 import io.tenon.servers.Await;
 import io.tenon.servers.FreePorts;
@@ -12,12 +11,10 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import java.util.zip.ZipFile;
 import org.apache.felix.framework.FrameworkFactory;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
@@ -77,26 +74,13 @@ public final class EmbeddedNode implements AutoCloseable {
                 "tenon.flag.listen-client-urls", url,
                 "tenon.flag.listen-peer-urls", "http://127.0.0.1:0",
                 "tenon.flag.advertise-client-urls", url));
-        properties.put("tenon.flags.shipped", declaredFlags());
+        properties.put("tenon.flags.shipped", DeclaredFlags.format(ShippedFlags.read()));
         properties.putAll(more);
         EmbeddedNode node = new EmbeddedNode(new FrameworkFactory().newFramework(properties), port);
         node.framework.init();
         node.install();
         node.framework.start();
         return node;
-    }
-
-    /** The flags that the image's bundles declare, as the launcher hands them to the kernel. */
-    private static String declaredFlags() throws IOException {
-        List<BundleFlags> declared = new ArrayList<>();
-        for (int level = 1; level <= NODE_LEVEL + 1; level++) {
-            for (Path jar : jarsOf(level)) {
-                try (ZipFile zip = new ZipFile(jar.toFile())) {
-                    BundleFlags.read(BundleName.ofFile(jar.getFileName().toString()), zip).ifPresent(declared::add);
-                }
-            }
-        }
-        return DeclaredFlags.format(declared);
     }
 
     private void install() throws IOException, BundleException {
