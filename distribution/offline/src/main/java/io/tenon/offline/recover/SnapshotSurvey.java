@@ -29,6 +29,8 @@ import java.util.stream.Stream;
 final class SnapshotSurvey {
     private static final Pattern SCHEDULED = Pattern.compile(".*-(\\d{8}T\\d{6}Z)\\.db");
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
+    /** Clients may have seen the revision of a damaged file, so the raise counts it. A higher one than this is taken for the damage itself. */
+    private static final long MAX_UNCHECKED_REVISION = 1L << 48;
 
     private final Limit limit;
     private final Workspace workspace;
@@ -83,9 +85,13 @@ final class SnapshotSurvey {
             failed.add(Source.without(file.toString(), Kind.SNAPSHOT, Status.UNREADABLE, Workspace.reason(unreadable)));
             return;
         }
+        Reach reach = Reach.UNKNOWN;
         try {
             Contents contents = Contents.of(file);
             Instant time = timeOf(file);
+            if (contents.revision() > 0 && contents.revision() <= MAX_UNCHECKED_REVISION) {
+                reach = new Reach(OptionalLong.empty(), contents.revision(), 0, Optional.of(time));
+            }
             boolean isWithinLimit = limit.includes(new Point(contents.revision(), time));
             Optional<Newest> later = newest.stream().filter(each -> each.isWithinLimit == isWithinLimit && each.follows(contents)).findFirst();
             if (later.isPresent()) {
@@ -100,7 +106,8 @@ final class SnapshotSurvey {
             newest.add(new Newest(new State(file, contents, time, time, Integrity.INTACT, 0), isWithinLimit, snapshot.hashed(), new ArrayList<>()));
         } catch (IOException damaged) {
             String reason = Workspace.reason(damaged);
-            failed.add(Source.without(file.toString(), Kind.SNAPSHOT, Status.DAMAGED, reason.startsWith("expected sha256") ? "its hash does not match" : reason));
+            failed.add(Source.without(file.toString(), Kind.SNAPSHOT, Status.DAMAGED, reason.startsWith("expected sha256") ? "its hash does not match" : reason)
+                    .reaching(reach));
         }
     }
 

@@ -138,6 +138,15 @@ class RecoverTest {
     }
 
     @Test
+    void revisionIsRaisedBeyondADamagedSnapshot() throws IOException {
+        byte[] bytes = Files.readAllBytes(original.resolve("late.db"));
+        bytes[bytes.length - 1] ^= 1;
+        String report = succeeds(original.resolve("early.db"), Files.write(folder.resolve("late.db"), bytes), "--data-dir", target());
+        assertTrue(report.contains("shows that revision " + late.revision() + " existed"), report);
+        assertServes(early, late.revision() + BUMP);
+    }
+
+    @Test
     void restoreWithSameIdsIsNotComparedByNumber() throws IOException {
         Path other = folder.resolve("other");
         UtilResult.of("snapshot", "restore", original.resolve("early.db"), "--data-dir", other).ok();
