@@ -138,9 +138,11 @@ final class Report {
         }
         if (plan.directories().size() > 1) {
             steps.add("Stop the old members, and put each directory in the place of its member's data, with the same owner.");
+            steps.add("Start " + String.join(", ", plan.directories().keySet()) + " with their usual flags.");
+        } else {
+            plan.directories().forEach((name, directory) -> steps.add("Start " + name + " with its usual flags, and --name " + word(name) + " --data-dir "
+                    + word(directory.toString())));
         }
-        plan.directories().forEach((name, directory) -> steps.add("Start " + name + " with its usual flags, and --name " + word(name) + " --data-dir "
-                + word(directory.toString())));
         if (!plan.leftOut().isEmpty()) {
             steps.add("Start " + String.join(" and ", plan.leftOut()) + " with no folder member. With --tenon-peers, members join by themselves; "
                     + "otherwise each first needs \"etcdctl member add\".");

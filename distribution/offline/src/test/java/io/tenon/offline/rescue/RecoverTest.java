@@ -196,6 +196,13 @@ class RecoverTest {
     }
 
     @Test
+    void movedDirectoriesAreNotStartedAtTheirOldPath() {
+        String out = succeeds(original.resolve("late.db"), "--initial-cluster", THREE, "--data-dirs", target());
+        assertTrue(out.contains("Start a, b, c with their usual flags."), out);
+        assertFalse(out.contains("--data-dir "), out);
+    }
+
+    @Test
     void failureOfOneDirectoryLeavesNoOther() throws IOException {
         Files.createFile(Files.createDirectories(folder.resolve("c.etcd")).resolve("foreign"));
         Map<Path, Integer> before = contents(folder);
