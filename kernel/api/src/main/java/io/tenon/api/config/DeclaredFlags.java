@@ -70,13 +70,19 @@ public final class DeclaredFlags {
                     throw BadFlagException.refused("the bundle " + version.bundle() + " declares --" + name + ", which is a flag of "
                             + (owner == null ? "the server" : "the bundle " + owner));
                 }
-                made.flags.put(name, declared);
+                made.flags.merge(name, declared, DeclaredFlags::keepingAuth);
                 if (declared.traits().contains(Trait.SECRET)) {
                     SECRET_NAMES.add(name);
                 }
             }
         }
         return made;
+    }
+
+    /** A later version cannot take back that a flag enables authentication, or the node would accept the flag and serve without it. */
+    private static Declared keepingAuth(Declared earlier, Declared later) {
+        Stream<Trait> kept = earlier.traits().stream().filter(trait -> trait == Trait.ENABLES_AUTH);
+        return new Declared(later.flag(), Stream.concat(kept, later.traits().stream()).collect(Collectors.toUnmodifiableSet()));
     }
 
     private static Table table() {

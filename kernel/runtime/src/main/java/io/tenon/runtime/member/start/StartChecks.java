@@ -55,6 +55,8 @@ public final class StartChecks {
 
     private void noteHolding() {
         declaredAsHolding().forEach(declared -> declared.startedBy(config).ifPresent(flag -> holding.putIfAbsent(declared.bundle(), flag)));
+        DeclaredFlags.with(BundleFlags.Trait.ENABLES_AUTH).stream().filter(flag -> DeclaredFlags.isSet(config, flag))
+                .forEach(flag -> DeclaredFlags.owner(flag).ifPresent(bundle -> holding.putIfAbsent(bundle, flag)));
     }
 
     /** The checks of bundles that hold the start come last, so that a member whose data differs from its peers' changes nothing. */

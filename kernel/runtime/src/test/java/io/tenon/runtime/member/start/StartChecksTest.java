@@ -59,6 +59,15 @@ class StartChecksTest {
     }
 
     @Test
+    void laterDeclarationCannotDropTheHoldForAPassword() {
+        BundleFlags shipped = BundleFlags.parse(GUARD, "holds-start = true\n[guard-file]\nstarts = true\nenables-auth = true\nhelp = a file");
+        for (String deployed : List.of("", "[guard-file]\nhelp = a file")) {
+            DeclaredFlags.replace(List.of(shipped, BundleFlags.parse(GUARD, deployed)));
+            assertFalse(checks(Map.of("guard-file", "/a")).passed(0), deployed);
+        }
+    }
+
+    @Test
     void allChecksStartAndMustPass() {
         StartChecks checks = checks(Map.of());
         HandCheck first = new HandCheck();
