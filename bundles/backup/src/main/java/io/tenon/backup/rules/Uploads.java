@@ -27,8 +27,8 @@ final class Uploads {
     /** A target that refuses deletions must not keep the member from its new timeline. */
     private static final Duration WITHDRAWAL_TIMEOUT = Duration.ofSeconds(15);
     private static final Duration CLAIM_INTERVAL = Duration.ofMillis(300);
-    /** After this time the process with the other claim has probably ended, and the member takes the next name. */
-    private static final Duration CLAIM_TIMEOUT = Duration.ofSeconds(4);
+    /** After this time the process with the other claim has probably ended, and the member takes the next name. A first upload can take many seconds. */
+    private static final Duration CLAIM_TIMEOUT = Duration.ofSeconds(12);
 
     private final Facts facts;
     private final Retry retry = new Retry();
