@@ -37,7 +37,7 @@ class RestoreSourcesIT {
         return JsonParser.parseString(server.shell().run(command + " --json").ok()).getAsJsonObject();
     }
 
-    /** Of the only deletion below {@code /gone/}; empty until it is recorded. */
+    /** The source of the values of the only deletion below {@code /gone/}; empty until it is recorded. */
     private static String values(TenonServer server) {
         return json(server, "deleted /gone/").getAsJsonArray("deleted").asList().stream().map(row -> row.getAsJsonObject())
                 .filter(row -> row.get("number").getAsInt() == 1).map(row -> row.get("values").getAsString()).findFirst().orElse("");
