@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /**
  * No deletion takes a revision out of the backup that was the present one within the last {@code --tenon-backup-keep} of true time, by the flag of the member
- * that deletes. An object that this member has read intact counts as intact, whatever has happened to it since. Source: ADR 64.
+ * that deletes. The member may rely on an object that it has read intact, whatever has happened to that since. Source: ADR 64.
  */
 final class RetentionIsSafe {
     private static final String NAME = "RetentionIsSafe";
@@ -74,7 +74,7 @@ final class RetentionIsSafe {
 
     void onDelete(BackupProcess by, String name, TargetRoute.Effect<Boolean> deletion) throws IOException {
         String timeline = name.substring(0, name.indexOf('/'));
-        Set<Long> lost = Coverage.of(target, timeline, by::hasReadIntact).revisions();
+        Set<Long> lost = Coverage.of(target, timeline).revisions();
         Set<Long> claimable = target.damaged().isEmpty() ? new TreeSet<>(lost) : Coverage.of(target, timeline, _ -> true).revisions();
         deletion.happen();
         Set<Long> left = Coverage.of(target, timeline, by::hasReadIntact).revisions();
