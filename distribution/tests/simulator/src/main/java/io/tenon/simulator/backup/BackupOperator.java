@@ -131,14 +131,15 @@ final class BackupOperator {
         }));
     }
 
-    /** Restarts the members one after the other with new flags. */
+    /** Restarts the members with new flags, one after the other or all at once. */
     void rollOut(MemberFlags next) {
         flags = next;
+        long maxStepNanos = random.happens(0.4) ? 0 : 12 * SECOND;
         long delayNanos = 0;
         for (ModelMember member : members()) {
             world.schedule().after(delayNanos, () -> member.process().filter(process -> !process.flags().equals(flags))
                     .ifPresent(_ -> restart(member, this::flags)));
-            delayNanos += random.between(0, 12 * SECOND);
+            delayNanos += random.between(0, maxStepNanos);
         }
     }
 

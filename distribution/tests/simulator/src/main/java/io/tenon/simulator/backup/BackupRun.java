@@ -40,9 +40,10 @@ public final class BackupRun {
 
     /** In the order of the last digits. */
     private enum Focus {
+        /** The last fault is a long outage. */
         OUTAGES(Fault.OUTAGE), CLOCKS(Fault.WRONG_CLOCK), DAMAGE(Fault.DAMAGE), KEYS(Fault.NEW_KEY, Fault.FORGOTTEN_KEY), RESTORES(Fault.RESTORE),
         /** Two clusters begin at about the same time. */
-        TWINS(Fault.TARGET),
+        TWINS(Fault.TARGET, Fault.NEW_KEY),
         /** At the end, a burst of writes fills the target, and it gets no more space. */
         FULL_TARGET(Fault.KILL),
         /** At the end, the uploader is gone for good, and the cluster is idle. */
@@ -97,6 +98,9 @@ public final class BackupRun {
                 countRequests();
             } else {
                 injectFaults();
+                if (focus == Focus.OUTAGES) {
+                    longOutage();
+                }
                 endFaults();
                 healing.check(this::watchFor);
                 ending();
@@ -126,7 +130,7 @@ public final class BackupRun {
     }
 
     private void injectFaults() {
-        long nanos = focus == Focus.OUTAGES ? random.between(60 * SECOND, 150 * SECOND) : random.between(25 * SECOND, 80 * SECOND);
+        long nanos = random.between(20 * SECOND, focus == Focus.OUTAGES ? 30 * SECOND : 70 * SECOND);
         List<Fault> selected = new ArrayList<>(List.of(focus.first, focus.second));
         boolean hasEnding = focus == Focus.FULL_TARGET || focus == Focus.LOST_UPLOADER;
         Stream.of(Fault.values()).filter(fault -> random.happens(0.2) && !(hasEnding && fault == Fault.NEW_KEEP)).forEach(selected::add);
@@ -145,6 +149,29 @@ public final class BackupRun {
                 operator.idleFor(random.exponentialNanos(15 * SECOND));
             }
         }
+    }
+
+    /** The target is down for long enough that every pause grows. The keys stay as they are for a while, and then a large write and a compaction make a gap. */
+    private void longOutage() {
+        faults.endAll();
+        operator.repair();
+        world.runFor(5 * SECOND);
+        long nanos = random.between(66 * SECOND, 100 * SECOND);
+        operator.members().forEach(member -> member.condition(TargetRoute.Condition.DOWN));
+        world.disturbBegins();
+        long idleNanos = random.between(0, nanos - 5 * SECOND);
+        operator.idleFor(idleNanos);
+        operator.running().forEach(cluster -> cluster.commit(clients -> clients.publish(1)));
+        watchFor(idleNanos);
+        operator.running().forEach(cluster -> cluster.commit(clients -> {
+            clients.putLarge(4 * LARGE_BYTES, random);
+            clients.put("/large", "small");
+            clients.compact(cluster.history().revision());
+        }));
+        operator.writeEvery(5 * SECOND);
+        watchFor(nanos - idleNanos);
+        operator.members().forEach(member -> member.condition(TargetRoute.Condition.HEALTHY));
+        world.disturbEnds();
     }
 
     private void endFaults() {
