@@ -1,4 +1,5 @@
 # docs/clusters.md explains these values. values.schema.json refuses unknown ones.
+# "helm upgrade --reuse-values" ignores this file, so the templates need their own default for each value that an older chart lacks.
 
 # The number of pods. Change it with "helm upgrade", not with "kubectl scale".
 replicaCount: 3
@@ -8,6 +9,15 @@ members: 0
 foundCluster: true
 # The version of etcd that the members behave as: "3.5", "3.6" or "3.7".
 etcdVersion: "3.6"
+
+# A parent chart shares these with its subcharts.
+global:
+  # Replaces the registry of image.repository.
+  imageRegistry: ""
+  # Added to image.pullSecrets.
+  imagePullSecrets: []
+  # The default of persistence.storageClass.
+  storageClass: ""
 
 image:
   repository: localhost/tenon
@@ -30,6 +40,20 @@ autoCompactionRetention: 1h
 # More flags, each as --name=value.
 extraArgs: []
 extraEnv: []
+extraVolumes: []
+extraVolumeMounts: []
+
+setup:
+  # A Job makes the missing Secrets, and records that the cluster was founded. Its Role allows that in this namespace.
+  enabled: true
+
+restore:
+  # A backup URL or a snapshot file from which a new cluster gets its data. It has no effect on a cluster that exists.
+  from: ""
+  # The point in time of the backup; empty for its end.
+  time: ""
+  # A volume with the snapshot or the backup, such as {persistentVolumeClaim: {claimName: snapshots}}.
+  volume: {}
 
 auth:
   # Enables authentication before the first request is served, with the user root.
@@ -56,6 +80,19 @@ tls:
   certManager:
     # An issuer that fills ca.crt, such as {kind: Issuer, name: my-ca}. Every user who can get certificates from it can act as a member.
     issuerRef: {}
+
+# The Service for clients.
+service:
+  type: ClusterIP
+  annotations: {}
+
+networkPolicy:
+  # Only the members reach the port for peers.
+  enabled: false
+  # Who else reaches the port for clients and the console, such as [{podSelector: {matchLabels: {app: apisix}}}]. Empty for all.
+  clients: []
+  # Who reaches the port for metrics. Empty for all.
+  metrics: []
 
 persistence:
   size: 16Gi
@@ -93,10 +130,18 @@ monitoring:
   alertRules: false
   # The labels by which your Prometheus selects them.
   labels: {}
+  # More labels on each alert, by which Alertmanager routes it.
+  alertLabels: {}
 
 # "preferred" or "required": whether two members may share a node.
 podAntiAffinity: preferred
+# The pods' affinity. Its podAntiAffinity, if it has one, replaces that of the chart.
+affinity: {}
 podDisruptionBudget: true
+# How long a pod may take to stop: three days. A member keeps serving for that long while the others would be no quorum without it.
+terminationGracePeriodSeconds: 259200
+# Skips the chart's checks that members are ready before an upgrade. The members still protect their quorum.
+skipReadinessChecks: false
 podAnnotations: {}
 podLabels: {}
 nodeSelector: {}
@@ -109,5 +154,7 @@ runAsUser: 65532
 
 clusterDomain: cluster.local
 fullnameOverride: ""
+# Whether the Services select pods also by the cluster's name, which two clusters in one release need. auto: in a subchart with fullnameOverride.
+selectByName: auto
 # The pods sleep instead of serving, so that tools can work on their volumes.
 maintenance: false

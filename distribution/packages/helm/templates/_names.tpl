@@ -22,8 +22,25 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 
 {{- define "tenon.image" -}}
 {{- $tags := dict "3.5" "v3.5.33-nonroot" "3.6" "v3.6.14-nonroot" "3.7" "v3.7.1-nonroot" -}}
-{{ .Values.image.repository }}:{{ .Values.image.tag | default (get $tags (toString .Values.etcdVersion)) }}
+{{- $repository := .Values.image.repository -}}
+{{- with (.Values.global).imageRegistry -}}
+{{- /* The first part of a repository is a registry if it has a dot or a port, or is localhost. */ -}}
+{{- $repository = printf "%s/%s" (trimSuffix "/" .) (regexReplaceAll "^(localhost|[^/]*[.:][^/]*)/" $repository "") -}}
 {{- end -}}
+{{ $repository }}:{{ .Values.image.tag | default (get $tags (toString .Values.etcdVersion)) }}
+{{- end -}}
+
+{{/* The imagePullSecrets of a pod, as a JSON array. Parent charts list the global ones as names or as objects. */}}
+{{- define "tenon.pullSecrets" -}}
+{{- $secrets := list -}}
+{{- range concat ((.Values.global).imagePullSecrets | default list) (.Values.image.pullSecrets | default list) -}}
+{{- $secrets = append $secrets (kindIs "map" . | ternary . (dict "name" .)) -}}
+{{- end -}}
+{{- $secrets | uniq | toJson -}}
+{{- end -}}
+
+{{/* Not empty if the Job of the setup runs. The values of an older release lack the key. */}}
+{{- define "tenon.setupEnabled" -}}{{ if dig "enabled" true (.Values.setup | default dict) }}true{{ end }}{{- end -}}
 
 {{- define "tenon.clientScheme" -}}{{ .Values.tls.client.enabled | ternary "https" "http" }}{{- end -}}
 {{- define "tenon.peerScheme" -}}{{ .Values.tls.peer.enabled | ternary "https" "http" }}{{- end -}}
