@@ -6,6 +6,7 @@ import io.tenon.membership.rules.PeerList;
 import io.tenon.membership.rules.Surroundings;
 import io.tenon.spi.transport.PeerCalls;
 import io.tenon.tls.DnsResolver;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executors;
@@ -20,6 +21,8 @@ final class RulesHost implements Surroundings.Scheduler, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RulesHost.class);
     private static final long LOOKUP_PAUSE_MILLIS = 1_000;
     private static final long STOP_TIMEOUT_MILLIS = 1_000;
+    /** All components of this bundle share it. An update of the bundle changes it, as a restart does. */
+    private static final long INCARNATION = new SecureRandom().nextLong(1, Long.MAX_VALUE);
 
     private final ScheduledExecutorService rules = thread("tenon-membership");
     private final ScheduledExecutorService lookups = thread("tenon-membership-list");
@@ -28,7 +31,7 @@ final class RulesHost implements Surroundings.Scheduler, AutoCloseable {
     private volatile PeerList list = new PeerList(List.of(), "it has not been read yet");
 
     RulesHost(NodeConfig config, PeersChoice choice, PeerCalls calls) {
-        surroundings = new Surroundings(Surroundings.Settings.of(config), () -> list, calls, this);
+        surroundings = new Surroundings(Surroundings.Settings.of(config), () -> list, calls, this, INCARNATION);
         PeerLookup lookup = new PeerLookup(choice, DnsResolver.SYSTEM_SERVERS);
         if (choice.source() instanceof PeersChoice.Listed) {
             list = lookup.read();

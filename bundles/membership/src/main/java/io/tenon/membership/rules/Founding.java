@@ -32,7 +32,7 @@ final class Founding {
     }
 
     private static Optional<Notice> obstacle(PeerState.Peer self, String address, PeerState answer) {
-        if (!(answer instanceof PeerState.Waiting(PeerState.Peer peer, long formerClusterId, boolean mayFound))) {
+        if (!(answer instanceof PeerState.Waiting(PeerState.Peer peer, long formerClusterId, boolean mayFound, _))) {
             return Optional.of(Notice.waiting(address + " is a member of a cluster"));
         }
         if (!mayFound) {

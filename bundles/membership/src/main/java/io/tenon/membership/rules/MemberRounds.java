@@ -44,6 +44,8 @@ public final class MemberRounds {
     private final Map<MemberChange.Kind, AtomicLong> changes = new EnumMap<>(MemberChange.Kind.class);
     /** An applicant has asked since the last round began. */
     private volatile boolean asked;
+    private volatile PeerState.StopPhase stop = PeerState.StopPhase.STAYING;
+    private volatile List<String> excluded = List.of();
     /** What the last round found. */
     private Optional<Outcome> last = Optional.empty();
 
@@ -94,6 +96,16 @@ public final class MemberRounds {
         return notices.current();
     }
 
+    /** Every answer that is made after this call has the phase. Thread-safe. */
+    void announce(PeerState.StopPhase phase) {
+        stop = phase;
+    }
+
+    /** Takes the names or URLs of the peers whose data the operator has given up, in the place of the earlier ones. Thread-safe. */
+    public void exclude(List<String> peers) {
+        excluded = List.copyOf(peers);
+    }
+
     /** How many changes of this kind this member has made. Thread-safe. */
     public long count(MemberChange.Kind kind) {
         return changes.get(kind).get();
@@ -114,8 +126,11 @@ public final class MemberRounds {
     }
 
     private PeerState.Running state(Progress now, List<ClusterMember> members, long asker) {
-        return new PeerState.Running(process.peer(now.consensus().id()), now.clusterId(), now.consensus().leader(), now.applied(), members,
-                member.isRemoved(asker));
+        ConsensusStatus status = now.consensus();
+        Optional<PeerState.LogEnd> logEnd = Optional.of(new PeerState.LogEnd(status.lastTerm(), status.lastIndex()))
+                .filter(end -> end.term() != 0 || end.index() == 0);
+        return new PeerState.Running(process.peer(status.id()), now.clusterId(), status.leader(), now.applied(), members, member.isRemoved(asker), logEnd,
+                stop, excluded);
     }
 
     private void tick() {

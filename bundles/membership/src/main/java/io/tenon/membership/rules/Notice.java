@@ -12,10 +12,12 @@ import org.slf4j.LoggerFactory;
 /**
  * Why a process waits.
  *
- * @param needsOperator true if waiting alone will not help
+ * @param advice what a person has to do; empty if waiting is enough
  */
-public record Notice(String text, boolean needsOperator) {
-    static final Notice NONE = new Notice("", false);
+public record Notice(String text, Optional<Advice> advice) {
+    /** The file in a member's data directory that has the names or URLs of the peers whose data the operator has given up. */
+    public static final String EXCLUDE_FILE = "exclude-peers";
+    static final Notice NONE = waiting("");
     private static final Logger LOG = LoggerFactory.getLogger(Notice.class);
     private static final int MAX_CHARS = 2_000;
 
@@ -24,16 +26,82 @@ public record Notice(String text, boolean needsOperator) {
         text = oneLine(text);
     }
 
+    /** An action of the operator. The printed words are made from it, so that the simulator can do exactly what a person reads. */
+    public sealed interface Advice {
+
+        /** An imperative sentence, without a final period. */
+        String text();
+
+        /** Makes a cluster of the named member alone. Writes that were only on lost or excluded disks are lost. */
+        record Force(String name) implements Advice {
+            @Override
+            public String text() {
+                return "If the missing volumes still exist, attach them again. Otherwise run 'tenon util recover' with all disks and backups "
+                        + "(docs/recovery.md), or accept that the last writes may be lost: create the empty file force-new-cluster in the data directory of "
+                        + name + " alone, and restart that member";
+            }
+        }
+
+        /** Starts the silent peers, given by name or URL. Those that are gone for good are written to {@link #EXCLUDE_FILE} of the member {@code at}. */
+        record StartOrExclude(List<String> peers, String at) implements Advice {
+            @Override
+            public String text() {
+                return "Start these peers, or scale up again: " + String.join(" ", peers) + ". If some are gone for good, accept that writes which only they "
+                        + "have are lost: write them, as they are spelled here, to the file " + EXCLUDE_FILE + " in the data directory of " + at;
+            }
+        }
+
+        /** Starts the silent peers, given by name or URL. */
+        record Start(List<String> peers) implements Advice {
+            @Override
+            public String text() {
+                return "Start these peers, or scale up again: " + String.join(" ", peers);
+            }
+        }
+
+        /** Gives up the data of the named processes, which then join as new members. */
+        record EmptyDisks(List<String> names) implements Advice {
+            @Override
+            public String text() {
+                return "Stop " + String.join(", ", names) + ", move the folder 'member' out of the data directory, and start again; writes that only "
+                        + "this folder has are lost, unless you recover from it (docs/recovery.md)";
+            }
+        }
+
+        /** Deletes a file or folder, given relative to the data directory, of each named process. */
+        record DeleteRecord(List<String> names, String file) implements Advice {
+            @Override
+            public String text() {
+                return "Delete " + file + " in the data directory of " + String.join(", ", names) + ", and restart there";
+            }
+        }
+
+        /** An action that needs a person's knowledge, such as the correction of a flag. */
+        record Manual(String text) implements Advice {
+        }
+    }
+
+    /** True if waiting alone will not help. */
+    public boolean needsOperator() {
+        return advice.isPresent();
+    }
+
     static String oneLine(String text) {
         return text.substring(0, Math.min(text.length(), MAX_CHARS)).replaceAll("\\p{Cntrl}", " ").replace('"', '\'');
     }
 
     static Notice waiting(String text) {
-        return new Notice(text, false);
+        return new Notice(text, Optional.empty());
     }
 
+    /** A notice whose text has both the reason and an action that needs a person's knowledge. */
     static Notice forOperator(String text) {
-        return new Notice(text, true);
+        return new Notice(text, Optional.of(new Advice.Manual(oneLine(text))));
+    }
+
+    /** A long reason is cut, so that the action is still printed. */
+    static Notice forOperator(String reason, Advice advice) {
+        return new Notice(reason.substring(0, Math.min(reason.length(), MAX_CHARS / 2)) + ". " + advice.text(), Optional.of(advice));
     }
 
     /** The notice for a cluster whose voters with data are no majority, as far as applicants prove a loss; empty for any other cluster. */
@@ -50,7 +118,8 @@ public record Notice(String text, boolean needsOperator) {
         return Optional.of(forOperator("cluster " + MemberIds.hex(cluster.clusterId()) + " has no quorum, because " + lost.size() + " of its " + voters.size()
                 + " voters have lost their data: " + String.join(", ", lost) + ". If their volumes still exist, attach them again. Otherwise "
                 + "run \"tenon util recover\" with all disks and backups (docs/recovery.md), "
-                + (!newest.isEmpty() && silent.isEmpty() ? "or accept that the last writes may be lost: create the empty file force-new-cluster in the data directory of " + newest
+                + (!newest.isEmpty() && silent.isEmpty()
+                ? "or accept that the last writes may be lost: create the empty file force-new-cluster in the data directory of " + newest
                 + " alone, and restart that member" : "or start all other voters, so that this message can name the one to go on with; without an answer: "
                 + silent)));
     }
@@ -82,7 +151,7 @@ public record Notice(String text, boolean needsOperator) {
             } else if (thread.nowNanos() - loggedNanos >= (notice.equals(logged) ? REPEAT_NANOS : MIN_PAUSE_NANOS)) {
                 logged = notice;
                 loggedNanos = thread.nowNanos();
-                if (notice.needsOperator) {
+                if (notice.needsOperator()) {
                     LOG.warn("membership needs an operator reason=\"{}\"", notice.text);
                 } else {
                     LOG.info("membership waits reason=\"{}\"", notice.text);

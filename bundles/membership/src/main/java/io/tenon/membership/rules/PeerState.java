@@ -8,8 +8,10 @@ import io.tenon.api.cluster.MemberJson;
 import io.tenon.api.config.UrlAddress;
 import io.tenon.spi.transport.PeerAnswer;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** What a process answers on its peer port. {@code docs/formats/membership.md} describes the JSON. */
 sealed interface PeerState {
@@ -18,10 +20,16 @@ sealed interface PeerState {
     /**
      * A process that runs this bundle.
      *
-     * @param id   of its disk
-     * @param urls that it advertises
+     * @param id          of its disk
+     * @param urls        that it advertises
+     * @param incarnation as in {@link Surroundings}; 0 from an older version
      */
-    record Peer(long id, String name, List<String> urls, String token, PeerList list) {
+    record Peer(long id, String name, List<String> urls, String token, PeerList list, long incarnation) {
+
+        /** A process of an older version. */
+        Peer(long id, String name, List<String> urls, String token, PeerList list) {
+            this(id, name, urls, token, list, 0);
+        }
 
         /** True if the process claims the address at which it was asked. */
         boolean isAt(String address) {
@@ -52,17 +60,43 @@ sealed interface PeerState {
      *
      * @param formerClusterId the only cluster that it may join; 0 for any
      * @param mayFound        false if it must not be a founder
+     * @param whyNotFound     the reason for that; empty if it may found, and from an older version
      */
-    record Waiting(Peer peer, long formerClusterId, boolean mayFound) implements Managed {
+    record Waiting(Peer peer, long formerClusterId, boolean mayFound, String whyNotFound) implements Managed {
+
+        /** An applicant that gives no reason. */
+        Waiting(Peer peer, long formerClusterId, boolean mayFound) {
+            this(peer, formerClusterId, mayFound, "");
+        }
     }
+
+    /** The last entry of a log. The order is that of Raft's elections (thesis, 3.6.1): the greater log has every committed entry that the other has. */
+    record LogEnd(long term, long index) implements Comparable<LogEnd> {
+
+        @Override
+        public int compareTo(LogEnd other) {
+            return term == other.term ? Long.compareUnsigned(index, other.index) : Long.compareUnsigned(term, other.term);
+        }
+    }
+
+    /** How far a member is with a stop that it was asked for. A member of an older version is always {@code STAYING}. */
+    enum StopPhase { STAYING, WAITING, CLAIMING, LEAVING }
 
     /**
      * A member with this bundle.
      *
      * @param leader       0 if it knows none
      * @param askerRemoved the id in the question was removed from its cluster
+     * @param logEnd       empty from an older version
+     * @param excluded     the names and URLs of the peers whose data the operator has given up, from this member's data directory
      */
-    record Running(Peer peer, long clusterId, long leader, long applied, List<ClusterMember> members, boolean askerRemoved) implements Managed, InCluster {
+    record Running(Peer peer, long clusterId, long leader, long applied, List<ClusterMember> members, boolean askerRemoved, Optional<LogEnd> logEnd,
+                   StopPhase stop, List<String> excluded) implements Managed, InCluster {
+
+        /** A member of an older version. */
+        Running(Peer peer, long clusterId, long leader, long applied, List<ClusterMember> members, boolean askerRemoved) {
+            this(peer, clusterId, leader, applied, members, askerRemoved, Optional.empty(), StopPhase.STAYING, List.of());
+        }
     }
 
     /** A member of etcd, or of Tenon without this bundle. */
@@ -73,13 +107,17 @@ sealed interface PeerState {
         Peer peer = state.peer();
         StringBuilder json = new StringBuilder("{\"id\":").append(Long.toUnsignedString(peer.id())).append(",\"name\":").append(text(peer.name()))
                 .append(",\"peerURLs\":").append(texts(peer.urls())).append(",\"token\":").append(text(peer.token()))
-                .append(",\"list\":").append(texts(peer.list().urls())).append(",\"listProblem\":").append(text(peer.list().problem()));
+                .append(",\"list\":").append(texts(peer.list().urls())).append(",\"listProblem\":").append(text(peer.list().problem()))
+                .append(",\"incarnation\":").append(Long.toUnsignedString(peer.incarnation()));
         switch (state) {
             case Waiting waiting -> json.append(",\"state\":\"applicant\",\"formerCluster\":").append(Long.toUnsignedString(waiting.formerClusterId()))
-                    .append(",\"mayFound\":").append(waiting.mayFound());
+                    .append(",\"mayFound\":").append(waiting.mayFound()).append(",\"whyNotFound\":").append(text(waiting.whyNotFound()));
             case Running running -> json.append(",\"state\":\"member\",\"cluster\":").append(Long.toUnsignedString(running.clusterId()))
                     .append(",\"leader\":").append(Long.toUnsignedString(running.leader())).append(",\"applied\":").append(running.applied())
                     .append(",\"askerRemoved\":").append(running.askerRemoved())
+                    .append(running.logEnd().map(end -> ",\"lastTerm\":" + end.term() + ",\"lastIndex\":" + end.index()).orElse(""))
+                    .append(",\"stop\":").append(text(running.stop().name().toLowerCase(Locale.ROOT)))
+                    .append(",\"excluded\":").append(texts(running.excluded()))
                     .append(",\"members\":").append(running.members().stream().map(MemberJson::write).collect(Collectors.joining(",", "[", "]")));
         }
         return PeerAnswer.of(Survey.OK, "application/json", ByteString.copyFromUtf8(json.append("}\n").toString()));
@@ -89,14 +127,14 @@ sealed interface PeerState {
     static Managed read(PeerAnswer answer) {
         JsonReader.Fields fields = JsonReader.object(answer.body().toStringUtf8());
         Peer peer = new Peer(fields.unsigned("id"), fields.text("name"), fields.texts("peerURLs"), fields.text("token"),
-                new PeerList(fields.texts("list"), fields.text("listProblem")));
+                new PeerList(fields.texts("list"), fields.text("listProblem")), fields.unsigned("incarnation"));
         if (peer.id() == 0 || peer.urls().isEmpty() || peer.urls().stream().anyMatch(url -> UrlAddress.complaint(url).isPresent())) {
             throw new IllegalArgumentException("no id, or no usable peer URLs");
         }
         return switch (fields.text("state")) {
-            case "applicant" -> new Waiting(peer, fields.unsigned("formerCluster"), fields.flag("mayFound"));
+            case "applicant" -> new Waiting(peer, fields.unsigned("formerCluster"), fields.flag("mayFound"), fields.text("whyNotFound"));
             case "member" -> new Running(peer, fields.unsigned("cluster"), fields.unsigned("leader"), fields.unsigned("applied"), members(fields),
-                    fields.flag("askerRemoved"));
+                    fields.flag("askerRemoved"), logEnd(fields), stopPhase(fields.text("stop")), fields.texts("excluded"));
             default -> throw new IllegalArgumentException("unknown state");
         };
     }
@@ -105,6 +143,16 @@ sealed interface PeerState {
     static Unmanaged readMembers(PeerAnswer answer) {
         return new Unmanaged(MemberIds.parseHex(answer.header("X-Etcd-Cluster-ID")),
                 members(JsonReader.object("{\"members\":" + answer.body().toStringUtf8() + "}")));
+    }
+
+    private static Optional<LogEnd> logEnd(JsonReader.Fields fields) {
+        return fields.has("lastTerm") ? Optional.of(new LogEnd(fields.unsigned("lastTerm"), fields.unsigned("lastIndex"))) : Optional.empty();
+    }
+
+    /** No member may count on a peer whose phase only a later version knows. */
+    private static StopPhase stopPhase(String text) {
+        return text.isEmpty() ? StopPhase.STAYING
+                : Stream.of(StopPhase.values()).filter(phase -> phase.name().equalsIgnoreCase(text)).findFirst().orElse(StopPhase.LEAVING);
     }
 
     private static List<ClusterMember> members(JsonReader.Fields fields) {

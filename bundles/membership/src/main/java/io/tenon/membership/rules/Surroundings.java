@@ -12,9 +12,10 @@ import java.util.function.Supplier;
 /**
  * What the rules need of their process.
  *
- * @param list the newest list; a volatile read, on any thread
+ * @param list        the newest list; a volatile read, on any thread
+ * @param incarnation a random number other than 0 that tells this process from every other, also from one with the same disk or a copy of it
  */
-public record Surroundings(Settings settings, Supplier<PeerList> list, PeerCalls calls, Scheduler thread) {
+public record Surroundings(Settings settings, Supplier<PeerList> list, PeerCalls calls, Scheduler thread, long incarnation) {
 
     /** The flags that matter for membership. */
     public record Settings(String name, List<String> peerUrls, String token, boolean mayFound, long maxLearners) {
@@ -41,6 +42,6 @@ public record Surroundings(Settings settings, Supplier<PeerList> list, PeerCalls
 
     /** This process, as it describes itself to others. */
     PeerState.Peer peer(long id) {
-        return new PeerState.Peer(id, settings.name(), settings.peerUrls(), settings.token(), list.get());
+        return new PeerState.Peer(id, settings.name(), settings.peerUrls(), settings.token(), list.get(), incarnation);
     }
 }

@@ -181,7 +181,7 @@ public final class RaftCore {
 
     public ConsensusStatus status() {
         return new ConsensusStatus(options.id(), member.role().kind(), member.role().leader(), member.term(), log.commit(),
-                log.lastIndex(), member.configuration().isLearner(options.id()), member.rules());
+                log.lastIndex(), member.configuration().isLearner(options.id()), member.rules(), log.lastTerm());
     }
 
     public long id() {

@@ -33,6 +33,7 @@ final class Pod {
     private final int number;
     private final Platform platform;
     private final RandomStream random;
+    private int starts;
     private String url;
     // The disk.
     private long nextId;
@@ -115,9 +116,9 @@ final class Pod {
     /** One process. */
     private final class Life implements Surroundings.Scheduler, Applicant {
         private final Surroundings surroundings = new Surroundings(new Surroundings.Settings(name(), List.of(url), "simulated", true, 1),
-                platform.listFor(Pod.this), platform.callsOf(Pod.this), this);
+                platform.listFor(Pod.this), platform.callsOf(Pod.this), this, ((long) number << Integer.SIZE) + ++starts);
         private BiConsumer<PeerRequest, Reply<PeerAnswer>> endpoint = (_, reply) -> reply.refuse(Refusals.SERVER_STOPPED);
-        private Supplier<Notice> notice = () -> new Notice("", false);
+        private Supplier<Notice> notice = () -> new Notice("", Optional.empty());
 
         void begin() {
             if (member.isPresent()) {
