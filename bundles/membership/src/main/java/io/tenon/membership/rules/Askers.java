@@ -5,6 +5,7 @@ import io.tenon.api.config.PeersChoice;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -19,8 +20,11 @@ final class Askers {
     private static final int MAX_IDS = 2 * PeersChoice.MAX_PEERS;
 
     private final Surroundings.Scheduler thread;
-    private final Map<Long, Long> askedNanos = new TreeMap<>();
+    private final Map<Long, Asked> lastAsked = new TreeMap<>();
     private final long startNanos;
+
+    private record Asked(long nanos, Optional<String> address) {
+    }
 
     Askers(Surroundings.Scheduler thread) {
         this.thread = thread;
@@ -29,14 +33,20 @@ final class Askers {
 
     synchronized void note(Survey.Question question) {
         forgetSilent();
-        if (question.role() == Survey.Question.Role.MEMBER && question.id() != 0 && (askedNanos.size() < MAX_IDS || askedNanos.containsKey(question.id()))) {
-            askedNanos.put(question.id(), thread.nowNanos());
+        if (question.role() == Survey.Question.Role.MEMBER && question.id() != 0 && (lastAsked.size() < MAX_IDS || lastAsked.containsKey(question.id()))) {
+            lastAsked.put(question.id(), new Asked(thread.nowNanos(), question.address()));
         }
     }
 
     private void forgetSilent() {
         long nowNanos = thread.nowNanos();
-        askedNanos.values().removeIf(nanos -> nowNanos - nanos > MEMORY_TIMEOUT.toNanos());
+        lastAsked.values().removeIf(asked -> nowNanos - asked.nanos() > MEMORY_TIMEOUT.toNanos());
+    }
+
+    /** The addresses that these members have told. */
+    synchronized List<String> addresses() {
+        forgetSilent();
+        return lastAsked.values().stream().flatMap(asked -> asked.address().stream()).toList();
     }
 
     /** The notice, unless it names a survivor while a member asks, or may soon ask, that no answer of the survey knows. */
@@ -48,7 +58,7 @@ final class Askers {
             return Notice.waiting("the cluster has lost its quorum. This process names a survivor when it has run for " + LISTEN_TIMEOUT.toSeconds() + " s");
         }
         forgetSilent();
-        List<String> unknown = askedNanos.keySet().stream().filter(id -> survey.all(PeerState.Running.class).values().stream()
+        List<String> unknown = lastAsked.keySet().stream().filter(id -> survey.all(PeerState.Running.class).values().stream()
                 .noneMatch(state -> state.peer().id() == id || state.member(id).isPresent())).map(MemberIds::hex).toList();
         return unknown.isEmpty() ? notice : Notice.forOperator("the cluster has lost its quorum, and no survivor is named, because members that no list has "
                 + "are running, and may have later writes: " + String.join(", ", unknown) + ". Add them to --tenon-peers, or follow the advice in their logs. "

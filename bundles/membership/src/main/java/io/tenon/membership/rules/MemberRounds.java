@@ -212,8 +212,12 @@ public final class MemberRounds {
     private void survey(Progress now, List<ClusterMember> members, Consumer<ClusterView> then) {
         PeerList list = process.list().get();
         Stream<String> registered = ClusterView.addressesOf(members).stream().limit(PeersChoice.MAX_PEERS);
-        Survey.Question question = new Survey.Question(now.consensus().id(), Survey.Question.Role.MEMBER);
-        Survey.take(process, Stream.of(list.urls().stream(), registered, heard.stream()).flatMap(urls -> urls).toList(), question, survey -> {
+        long self = now.consensus().id();
+        // A log that lacks this member's addition may name no present member, and the list may have no other peer.
+        Stream<String> asking = members.stream().anyMatch(known -> known.id() == self) ? Stream.empty() : askers.addresses().stream();
+        Survey.Question question = new Survey.Question(self, Survey.Question.Role.MEMBER,
+                ClusterView.addresses(process.settings().peerUrls().stream()).stream().findFirst());
+        Survey.take(process, Stream.of(list.urls().stream(), registered, heard.stream(), asking).flatMap(urls -> urls).toList(), question, survey -> {
             ClusterView view = copies.judge(now, new ClusterView(now.clusterId(), members, list, survey));
             conclude(now, view);
             copies.objection().ifPresentOrElse(_ -> tickLater(), () -> then.accept(view));

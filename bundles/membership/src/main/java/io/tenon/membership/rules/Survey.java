@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.tenon.api.Reply;
 import io.tenon.api.cluster.ClusterMember;
 import io.tenon.api.cluster.MemberIds;
+import io.tenon.api.config.PeersChoice;
 import io.tenon.spi.transport.PeerAnswer;
 import io.tenon.spi.transport.PeerRequest;
 import java.net.URI;
@@ -38,23 +39,33 @@ record Survey(SortedMap<String, PeerState> answers, SortedMap<String, String> fa
     private static final String STATUS = "HTTP status ";
     private static final int MAX_ANSWER_BYTES = 256 << 10;
 
-    /** The asking process. Its role is a hint for the process that answers, and grants nothing. */
-    record Question(long id, Role role) {
+    /**
+     * The asking process. Its role is a hint for the process that answers, and grants nothing.
+     *
+     * @param address the normalized one at which it can be asked in return; empty if it tells none
+     */
+    record Question(long id, Role role, Optional<String> address) {
+        /** An older version reads no query with a third part, but skips a header. */
+        private static final String ADDRESS_HEADER = "X-Tenon-Peer-URL";
         private static final Pattern QUERY = Pattern.compile("id=([0-9a-f]{1,16})&role=(member|applicant|founder)");
 
         /** A founder is an applicant that is first in its own list. */
         enum Role { MEMBER, APPLICANT, FOUNDER }
 
+        Question(long id, Role role) {
+            this(id, role, Optional.empty());
+        }
+
         /** A request without a query is a person's. */
         static Question of(PeerRequest request) {
             Matcher query = QUERY.matcher(request.query());
-            return query.matches() ? new Question(MemberIds.parseHex(query.group(1)), Role.valueOf(query.group(2).toUpperCase(Locale.ROOT)))
-                    : new Question(0, Role.MEMBER);
+            return query.matches() ? new Question(MemberIds.parseHex(query.group(1)), Role.valueOf(query.group(2).toUpperCase(Locale.ROOT)),
+                    PeersChoice.normalize(request.header(ADDRESS_HEADER))) : new Question(0, Role.MEMBER);
         }
 
         PeerRequest request() {
-            return new PeerRequest("GET", PeerState.PATH, "id=" + MemberIds.hex(id) + "&role=" + role.name().toLowerCase(Locale.ROOT), Map.of(),
-                    ByteString.EMPTY);
+            return new PeerRequest("GET", PeerState.PATH, "id=" + MemberIds.hex(id) + "&role=" + role.name().toLowerCase(Locale.ROOT),
+                    address.map(url -> Map.of(ADDRESS_HEADER, url)).orElse(Map.of()), ByteString.EMPTY);
         }
     }
 

@@ -256,6 +256,19 @@ class CopyCheckTest {
     }
 
     @Test
+    void memberWithEmptyLogAndNoListedPeerFindsThoseThatAskIt() {
+        list = listOf("m1");
+        leader = 2;
+        start("m2");
+        leader = 0;
+        members = List.of();
+        Node joined = start("m1");
+        pass(SOME_ROUNDS);
+        assertEquals(only(1, 2), joined.admitted);
+        assertTrue(joined.hints.contains(new PeerAddress(2, List.of(URI.create(url("m2"))))), joined.hints::toString);
+    }
+
+    @Test
     void rolledBackVolumeIsRefusedBeforeAnyMessage() {
         List<Node> cluster = startCluster();
         Node first = start("m1", rollBackFirst(cluster));
