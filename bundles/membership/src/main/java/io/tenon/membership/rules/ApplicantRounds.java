@@ -17,6 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -143,8 +144,7 @@ public final class ApplicantRounds {
         } else if (survey.all(PeerState.InCluster.class).isEmpty()) {
             found(self, survey);
         } else if (members.isEmpty()) {
-            waitFor(Notice.forOperator(survey.all(PeerState.InCluster.class).firstKey() + " is a member of a cluster that this process may not join: it has "
-                    + "another --initial-cluster-token, or this data directory has a folder member.removed-* of another cluster"));
+            waitFor(whyNotJoined(self, survey));
         } else if (members.stream().noneMatch(PeerState.Running.class::isInstance)) {
             clientApi.apply(self, survey, this::join, this::waitFor);
         } else {
@@ -153,8 +153,21 @@ public final class ApplicantRounds {
     }
 
     private boolean mayJoin(PeerState.Peer self, PeerState.InCluster state) {
-        return (applicant.formerClusterId() == 0 || applicant.formerClusterId() == state.clusterId())
-                && !(state instanceof PeerState.Running running && !running.peer().token().equals(self.token()));
+        return (applicant.formerClusterId() == 0 || applicant.formerClusterId() == state.clusterId()) && !hasOtherToken(self, state);
+    }
+
+    private static boolean hasOtherToken(PeerState.Peer self, PeerState.InCluster state) {
+        return state instanceof PeerState.Running running && !running.peer().token().equals(self.token());
+    }
+
+    /** The notice of a process that may join none of the members that have answered. */
+    private Notice whyNotJoined(PeerState.Peer self, Survey survey) {
+        SortedMap<String, PeerState.InCluster> members = survey.all(PeerState.InCluster.class);
+        return members.entrySet().stream().filter(answer -> !hasOtherToken(self, answer.getValue())).findFirst()
+                .map(answer -> Notice.forOperator("this process does not join cluster " + MemberIds.hex(answer.getValue().clusterId()) + " at "
+                        + answer.getKey() + ", because it " + permission.formerClusterReason(), permission.formerClusterAdvice(self)))
+                .orElseGet(() -> Notice.forOperator(members.firstKey() + " is a member of a cluster with another --initial-cluster-token; correct that flag "
+                        + "or the list of peers"));
     }
 
     /** An id that has run without this log was copied with the volume, while that was still empty. */

@@ -157,12 +157,24 @@ final class FoundingPermission {
                     + "a new one, start all peers with --initial-cluster-state new (Helm: foundCluster=true; then delete the pods)")));
         }
         if (formerClusterId != 0) {
-            String folder = "member.removed-" + MemberIds.hex(formerClusterId);
-            reasons.add("keeps the data of a removed member in " + folder + ". Start a member of that cluster, or recover it (docs/recovery.md). The next step "
-                    + "gives that data up");
-            advice = Optional.of(new Notice.Advice.DeleteRecord(List.of(self.name()), folder));
+            reasons.add(formerClusterReason());
+            advice = Optional.of(formerClusterAdvice(self));
         }
         return new Verdict(self.list(), witness, List.copyOf(reasons), advice);
+    }
+
+    /** Why a process that was removed from a cluster begins no other one, as the predicate of a sentence. */
+    String formerClusterReason() {
+        return "keeps the data of a removed member in " + formerFolder() + ". Start a member of that cluster, or recover it (docs/recovery.md). The next step "
+                + "gives that data up";
+    }
+
+    Notice.Advice formerClusterAdvice(PeerState.Peer self) {
+        return new Notice.Advice.DeleteRecord(List.of(self.name()), formerFolder());
+    }
+
+    private String formerFolder() {
+        return "member.removed-" + MemberIds.hex(formerClusterId);
     }
 
     private static String describe(Sighting sighting) {

@@ -132,6 +132,17 @@ class ApplicantRoundsTest {
     }
 
     @Test
+    void removedMemberOfAnotherClusterNamesTheFolderThatKeepsItOut() {
+        runMember(3, CLUSTER, List.of());
+        Disk removed = new Disk(1);
+        removed.formerCluster = 0xc0;
+        removed.start();
+        pass(5);
+        assertEquals(Optional.of(new Advice.DeleteRecord(List.of("m1"), "member.removed-c0")), removed.rounds.notice().advice());
+        assertTrue(removed.rounds.notice().text().contains("does not join cluster c1 at " + url(3)), removed.rounds.notice().text());
+    }
+
+    @Test
     void peerRemembersWitnessThatLeavesTheList() {
         witness(2);
         list = listOf(1, 2);
@@ -273,6 +284,7 @@ class ApplicantRoundsTest {
         private boolean isFull;
         private boolean hasFounded;
         private long joined;
+        private long formerCluster;
         private long id;
         private int life;
         private ApplicantRounds rounds;
@@ -339,7 +351,7 @@ class ApplicantRoundsTest {
 
         @Override
         public long formerClusterId() {
-            return 0;
+            return formerCluster;
         }
 
         @Override

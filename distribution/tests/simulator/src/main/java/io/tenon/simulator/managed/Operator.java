@@ -8,6 +8,7 @@ import io.tenon.simulator.check.Violation;
 import io.tenon.simulator.world.RandomStream;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** A person who reads the logs of all pods now and then, and follows every advice that they print, word for word. */
@@ -103,14 +104,14 @@ final class Operator {
         if (!file.startsWith("member.removed-")) {
             throw new IllegalArgumentException("no simulated volume has the file " + file);
         }
-        if (!startRemainingMembers()) {
+        if (!startRemainingMembers(log -> log.clusterId() == pod.volume().formerClusterId)) {
             pod.kill();
             pod.volume().formerClusterId = 0;
         }
     }
 
     private void foundAgain(Advice.FoundAgain advice) {
-        if (startRemainingMembers()) {
+        if (startRemainingMembers(_ -> true)) {
             return;
         }
         advice.witnesses().stream().flatMap(this::named).map(Pod::volume).forEach(volume -> {
@@ -126,9 +127,9 @@ final class Operator {
         }
     }
 
-    /** Lists and starts the pods that still have a log. False if there are none. */
-    private boolean startRemainingMembers() {
-        List<Pod> remaining = platform.pods().stream().filter(pod -> pod.log().isPresent()).toList();
+    /** Lists and starts the pods that still have such a log. False if there are none. */
+    private boolean startRemainingMembers(Predicate<Volume.Log> counts) {
+        List<Pod> remaining = platform.pods().stream().filter(pod -> pod.log().filter(counts).isPresent()).toList();
         if (!remaining.isEmpty() && remaining.getLast().number() > platform.wanted().size()) {
             platform.resize(remaining.getLast().number());
         }
