@@ -62,8 +62,9 @@ final class RestartCheck {
         // The bundle auth reports an invalid --auth-token, so this must not parse it strictly.
         Stream<String> jwtKeys = Stream.of(config.text("auth-token").split(",", -1))
                 .filter(option -> option.startsWith("priv-key=") || option.startsWith("pub-key=")).map(option -> option.substring(option.indexOf('=') + 1));
+        // A start does not need a file that is absent now. A bundle may create it later, as a record.
         Stream<String> ofBundles = config.flags().keySet().stream().filter(flag -> flag.endsWith("-file") && DeclaredFlags.has(flag, Trait.PROTECTS))
-                .map(config::text);
+                .map(config::text).filter(file -> Files.exists(Path.of(file)));
         Stream.concat(jwtKeys, ofBundles).filter(file -> !file.isEmpty()).map(Path::of).forEach(files::add);
         return files;
     }

@@ -145,6 +145,14 @@ class RestartCheckTest {
     }
 
     @Test
+    void foundedFileMayAppearAfterTheStart() throws IOException {
+        Path file = home.resolve("founded");
+        RestartCheck check = started("--tenon-peers=http://127.0.0.1:1", "--initial-advertise-peer-urls=http://127.0.0.1:1", "--tenon-founded-file=" + file);
+        Files.writeString(file, "cluster 1");
+        assertEquals(Optional.empty(), check.refusal(NEXT));
+    }
+
+    @Test
     void checkMakesNoSelfSignedCertificate() {
         started("--peer-auto-tls", "--data-dir=" + home.resolve("data"));
         assertFalse(Files.exists(home.resolve("data")));
