@@ -21,13 +21,18 @@ final class Askers {
 
     private final Surroundings.Scheduler thread;
     private final Map<Long, Asked> lastAsked = new TreeMap<>();
-    private final long startNanos;
+    private long startNanos;
 
     private record Asked(long nanos, Optional<String> address) {
     }
 
     Askers(Surroundings.Scheduler thread) {
         this.thread = thread;
+        startNanos = thread.nowNanos();
+    }
+
+    /** The member does not run, so its peer port may still be closed. The time until now does not count as listening. */
+    synchronized void listenAgain() {
         startNanos = thread.nowNanos();
     }
 

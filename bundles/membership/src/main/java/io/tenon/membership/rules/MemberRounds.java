@@ -179,8 +179,11 @@ public final class MemberRounds {
     }
 
     private void tick() {
-        Optional<Progress> now = member.progress().filter(this::isDue);
+        Optional<Progress> now = member.progress();
         if (now.isEmpty()) {
+            askers.listenAgain();
+        }
+        if (now.filter(this::isDue).isEmpty()) {
             tickLater();
             return;
         }

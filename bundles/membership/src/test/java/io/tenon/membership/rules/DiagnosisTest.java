@@ -195,6 +195,19 @@ class DiagnosisTest {
         assertAdvice(new Advice.Force("m1"), stale);
     }
 
+    /** The peer port opens only when the log has been read. */
+    @Test
+    void slowStartDoesNotCountAsListening() {
+        haveEmptyDisks(2, 3);
+        Node stale = new Node(1, voters(1, 2, 3), 2, 10);
+        stale.runs = false;
+        pass(Duration.ofMinutes(1));
+        stale.runs = true;
+        pass(Duration.ofSeconds(5));
+        assertEquals(Optional.empty(), stale.rounds.notice().advice());
+        assertAdvice(new Advice.Force("m1"), stale);
+    }
+
     @Test
     void unlistedMemberThatAsksPreventsAnotherChoice() {
         haveEmptyDisks(2, 3);
@@ -297,6 +310,7 @@ class DiagnosisTest {
         private final PeerState.LogEnd end;
         private final MemberRounds rounds;
         private long leader;
+        private boolean runs = true;
 
         Node(long id, List<ClusterMember> members, long lastTerm, long lastIndex) {
             this.id = id;
@@ -318,7 +332,7 @@ class DiagnosisTest {
         public Optional<MemberRounds.Progress> progress() {
             ConsensusStatus.Role role = leader == id ? ConsensusStatus.Role.LEADER : ConsensusStatus.Role.FOLLOWER;
             return Optional.of(new MemberRounds.Progress(CLUSTER, new ConsensusStatus(id, role, leader, end.term(), 0, end.index(), false, Set.of(),
-                    end.term()), 9 - id));
+                    end.term()), 9 - id)).filter(_ -> runs);
         }
 
         @Override
