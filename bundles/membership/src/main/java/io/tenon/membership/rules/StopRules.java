@@ -91,6 +91,10 @@ final class StopRules {
         if (view.survey().running(view.clusterId()).stream().anyMatch(PeerState.Running::askerRemoved)) {
             return leave(Release.Cause.SAFE, "it was removed from the cluster");
         }
+        if (round.isUnawareVoter()) {
+            claimedNanos = OptionalLong.of(claimedNanos.orElse(nowNanos));
+            return new Step.Claim();
+        }
         if (claimedNanos.isPresent() && round.isSpare(round::stays) && (round.isSpareAfterAnyChange() || hasLasted(claimedNanos, CHANGE_TIMEOUT, nowNanos))) {
             return leave(Release.Cause.SAFE, "the other voters are a quorum");
         }
@@ -175,6 +179,12 @@ final class StopRules {
 
         private boolean isVoter() {
             return voters().stream().anyMatch(voter -> voter.id() == self.id());
+        }
+
+        /** True if a peer has this member as a voter, and this member has not applied its own addition yet, as just after a start. */
+        boolean isUnawareVoter() {
+            return view.member(self.id()).isEmpty() && view.survey().all(PeerState.InCluster.class).values().stream()
+                    .anyMatch(state -> state.clusterId() == view.clusterId() && state.member(self.id()).filter(member -> !member.learner()).isPresent());
         }
 
         /** A member without this bundle tells neither its leader nor its position. */

@@ -80,6 +80,7 @@ class StopGuardTest {
         private boolean hangs;
         private boolean cutOff;
         private boolean applicant;
+        private boolean replaying;
 
         Node(long id) {
             this.id = id;
@@ -109,7 +110,7 @@ class StopGuardTest {
         @Override
         public void members(Reply<List<ClusterMember>> reply) {
             if (!hangs) {
-                reply.accept(List.copyOf(members));
+                reply.accept(replaying ? List.of() : List.copyOf(members));
             }
         }
 
@@ -360,6 +361,19 @@ class StopGuardTest {
         ask(1, 2);
         assertStops(1, Cause.NO_QUORUM, Duration.ZERO);
         assertStops(2, Cause.SAFE, Duration.ZERO);
+    }
+
+    @Test
+    void voterThatHasNotAppliedItsAdditionWaits() {
+        cluster(3, 0);
+        node(3).down = true;
+        node(2).replaying = true;
+        ask(2);
+        assertWaits(2, SOON);
+        node(2).replaying = false;
+        assertWaits(2, LONG);
+        restart(3);
+        assertStops(2, Cause.SAFE, SOON);
     }
 
     @Test
