@@ -74,6 +74,24 @@ final class CopyCheck {
         return generations.answerFor(asker);
     }
 
+    /** Called before each round, which may take seconds. A member that has not moved is no copy, so its token needs no answer. Blocks on the disk. */
+    void prepare(long self, List<ClusterMember> members) {
+        if (!hasMoved(self, members)) {
+            storeToken();
+        }
+    }
+
+    private boolean hasMoved(long self, List<ClusterMember> members) {
+        return members.stream().anyMatch(known -> known.id() == self && !isHere(known));
+    }
+
+    private void storeToken() {
+        if (!hasToken) {
+            hasToken = true;
+            disk.storeToken(process.settings().token());
+        }
+    }
+
     /** Judges the answers of a round, and returns them without those of other groups, which have this cluster's id but not this member. */
     ClusterView judge(MemberRounds.Progress now, ClusterView view) {
         long self = now.consensus().id();
@@ -128,7 +146,7 @@ final class CopyCheck {
 
     /** A member that runs where its log expects it is no copy, whatever runs elsewhere. */
     private Optional<Notice> ofCopy(ClusterView view, long self, Set<String> strangers) {
-        boolean moved = view.member(self).filter(known -> !isHere(known)).isPresent();
+        boolean moved = hasMoved(self, view.members());
         original = original.or(() -> view.survey().all(PeerState.Running.class).entrySet().stream()
                 .filter(answer -> moved && answer.getValue().clusterId() == view.clusterId() && answer.getValue().peer().id() == self
                         && answer.getValue().peer().incarnation() != process.incarnation()).map(Map.Entry::getKey).findFirst());
@@ -177,10 +195,7 @@ final class CopyCheck {
             member.hint(addresses, Set.of());
             return;
         }
-        if (!hasToken) {
-            hasToken = true;
-            disk.storeToken(process.settings().token());
-        }
+        storeToken();
         List<PeerState.Running> peers = peers(group, self);
         generations.hear(peers, group.members(), member::isRemoved);
         if (member.admitsAll() || isUpToDate(now, group)) {

@@ -216,6 +216,7 @@ public final class MemberRounds {
         PeerList list = process.list().get();
         Stream<String> registered = ClusterView.addressesOf(members).stream().limit(PeersChoice.MAX_PEERS);
         long self = now.consensus().id();
+        copies.prepare(self, members);
         // A log that lacks this member's addition may name no present member, and the list may have no other peer.
         Stream<String> asking = members.stream().anyMatch(known -> known.id() == self) ? Stream.empty() : askers.addresses().stream();
         Survey.Question question = new Survey.Question(self, Survey.Question.Role.MEMBER,

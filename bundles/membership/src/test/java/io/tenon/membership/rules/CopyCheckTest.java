@@ -132,6 +132,12 @@ class CopyCheckTest {
     }
 
     @Test
+    void tokenIsStoredWhileTheFirstRoundWaitsForAPeer() {
+        ports.put(url("m2"), (_, _) -> { });
+        assertEquals(Optional.of("token"), start("m1").disk.token);
+    }
+
+    @Test
     void anotherTokenIsRefusedWithCommand() {
         MemoryRecords disk = start("m1").disk.copy();
         token = "it's new";
