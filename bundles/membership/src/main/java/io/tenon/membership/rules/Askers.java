@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.LongPredicate;
 
 /**
  * The members that have asked this process lately. A member that no list has, and whose addition the other survivors have missed, shows itself only by its
@@ -48,10 +49,10 @@ final class Askers {
         lastAsked.values().removeIf(asked -> nowNanos - asked.nanos() > MEMORY_TIMEOUT.toNanos());
     }
 
-    /** The addresses that these members have told. */
-    synchronized List<String> addresses() {
+    /** The addresses that the members with such an id have told. */
+    synchronized List<String> addresses(LongPredicate counts) {
         forgetSilent();
-        return lastAsked.values().stream().flatMap(asked -> asked.address().stream()).toList();
+        return lastAsked.entrySet().stream().filter(asked -> counts.test(asked.getKey())).flatMap(asked -> asked.getValue().address().stream()).toList();
     }
 
     /** The notice, unless it names a survivor while a member asks, or may soon ask, that no answer of the survey knows. */

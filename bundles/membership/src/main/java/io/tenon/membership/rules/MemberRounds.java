@@ -217,8 +217,7 @@ public final class MemberRounds {
         Stream<String> registered = ClusterView.addressesOf(members).stream().limit(PeersChoice.MAX_PEERS);
         long self = now.consensus().id();
         copies.prepare(self, members);
-        // A log that lacks this member's addition may name no present member, and the list may have no other peer.
-        Stream<String> asking = members.stream().anyMatch(known -> known.id() == self) ? Stream.empty() : askers.addresses().stream();
+        Stream<String> asking = now.consensus().leader() == 0 ? unknownAskers(self, members).stream() : Stream.empty();
         Survey.Question question = new Survey.Question(self, Survey.Question.Role.MEMBER,
                 ClusterView.addresses(process.settings().peerUrls().stream()).stream().findFirst());
         Survey.take(process, Stream.of(list.urls().stream(), registered, heard.stream(), asking).flatMap(urls -> urls).toList(), question, survey -> {
@@ -226,6 +225,14 @@ public final class MemberRounds {
             conclude(now, view);
             copies.objection().ifPresentOrElse(_ -> tickLater(), () -> then.accept(view));
         });
+    }
+
+    /**
+     * The addresses of members that were added after this one's log ends. No list may have them, and they may be its only way to a leader. A known id is left
+     * out, because a copy of that member may be asking.
+     */
+    private List<String> unknownAskers(long self, List<ClusterMember> members) {
+        return askers.addresses(id -> id != self && !member.isRemoved(id) && members.stream().noneMatch(known -> known.id() == id));
     }
 
     private void conclude(Progress now, ClusterView view) {

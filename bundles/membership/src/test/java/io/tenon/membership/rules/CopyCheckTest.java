@@ -275,6 +275,14 @@ class CopyCheckTest {
     }
 
     @Test
+    void memberThatMissedAScaleUpAdmitsTheUnlistedVoterThatAsksIt() {
+        Node stale = start("m1");
+        members = voters("m1", "m2", "m3", "m4");
+        start("m4");
+        assertEquals(only(1, 4), stale.admitted);
+    }
+
+    @Test
     void rolledBackVolumeIsRefusedBeforeAnyMessage() {
         List<Node> cluster = startCluster();
         Node first = start("m1", rollBackFirst(cluster));

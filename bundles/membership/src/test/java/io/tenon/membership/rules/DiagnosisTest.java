@@ -209,11 +209,19 @@ class DiagnosisTest {
     }
 
     @Test
-    void unlistedMemberThatAsksPreventsAnotherChoice() {
+    void unlistedMemberThatAsksIsCompared() {
+        haveEmptyDisks(2, 3);
+        Node stale = new Node(1, voters(1, 2, 3), 2, 10);
+        assertAdvice(new Advice.Force("m4"), stale, new Node(4, voters(1, 2, 3, 4), 2, 20));
+    }
+
+    @Test
+    void unreachableMemberThatAsksPreventsAnotherChoice() {
         haveEmptyDisks(2, 3);
         Node stale = new Node(1, voters(1, 2, 3), 2, 10);
         assertAdvice(new Advice.Force("m1"), stale);
         Node unlisted = new Node(4, voters(1, 2, 3, 4), 2, 20);
+        ports.remove(url(4));
         assertManual("may have later writes: 4.", stale);
         assertAdvice(new Advice.Force("m4"), unlisted);
     }
@@ -227,6 +235,7 @@ class DiagnosisTest {
         new Node(2, voters(1, 2, 3, 4, 5), 2, 20);
         assertAdvice(new Advice.Force("m2"), stale);
         new Node(6, voters(1, 2, 3, 4, 5, 6), 2, 30);
+        ports.remove(url(6));
         assertManual("may have later writes: 6.", stale);
         assertEquals(MemberRounds.Standing.BEHIND, stale.rounds.standing());
     }
