@@ -106,7 +106,7 @@ final class CopyCheck {
         ClusterView group = new ClusterView(view.clusterId(), view.members(), view.list(), own);
         trust(group, strangers.keySet());
         if (refusal.isEmpty() && !member.admitsAll()) {
-            objection = ofCopy(view, self, strangers.keySet()).or(() -> ofRollback(group, self));
+            objection = ofCopy(view, self, strangers.keySet().stream().filter(address -> isKnown(view, address)).toList()).or(() -> ofRollback(group, self));
         }
         return group;
     }
@@ -114,11 +114,17 @@ final class CopyCheck {
     private boolean belongs(ClusterView view, long self, Map.Entry<String, PeerState.InCluster> answer) {
         List<String> urls = process.settings().peerUrls();
         boolean listed = isListed(view, answer);
-        return answer.getValue().member(self).filter(this::isHere).isPresent() || switch (answer.getValue()) {
-            case PeerState.Unmanaged _ -> listed;
-            case PeerState.Running state -> state.peer().list().hasAny(urls)
+        boolean hasThisMember = answer.getValue().member(self).filter(this::isHere).isPresent();
+        return switch (answer.getValue()) {
+            case PeerState.Unmanaged _ -> hasThisMember || listed;
+            case PeerState.Running state -> hasThisMember && (listed || isKnown(view, answer.getKey())) || state.peer().list().hasAny(urls)
                     || state.peer().token().equals(process.settings().token()) && (listed || state.peer().list().hasAny(view.list().urls()));
         };
+    }
+
+    /** False for an address that only a peer has told. A cluster of copies may run there, whose log still has this member at its present URL. */
+    private static boolean isKnown(ClusterView view, String address) {
+        return view.list().urls().contains(address) || ClusterView.addressesOf(view.members()).contains(address);
     }
 
     /** While the members change their URLs one at a time, the list of this one has the other processes under new names, or with another scheme. */
@@ -145,7 +151,7 @@ final class CopyCheck {
     }
 
     /** A member that runs where its log expects it is no copy, whatever runs elsewhere. */
-    private Optional<Notice> ofCopy(ClusterView view, long self, Set<String> strangers) {
+    private Optional<Notice> ofCopy(ClusterView view, long self, List<String> strangers) {
         boolean moved = hasMoved(self, view.members());
         original = original.or(() -> view.survey().all(PeerState.Running.class).entrySet().stream()
                 .filter(answer -> moved && answer.getValue().clusterId() == view.clusterId() && answer.getValue().peer().id() == self

@@ -215,24 +215,23 @@ public final class MemberRounds {
     private void survey(Progress now, List<ClusterMember> members, Consumer<ClusterView> then) {
         PeerList list = process.list().get();
         Stream<String> registered = ClusterView.addressesOf(members).stream().limit(PeersChoice.MAX_PEERS);
-        long self = now.consensus().id();
-        copies.prepare(self, members);
-        Stream<String> asking = now.consensus().leader() == 0 ? unknownAskers(self, members).stream() : Stream.empty();
-        Survey.Question question = new Survey.Question(self, Survey.Question.Role.MEMBER,
-                ClusterView.addresses(process.settings().peerUrls().stream()).stream().findFirst());
-        Survey.take(process, Stream.of(list.urls().stream(), registered, heard.stream(), asking).flatMap(urls -> urls).toList(), question, survey -> {
+        copies.prepare(now.consensus().id(), members);
+        List<String> addresses = Stream.of(list.urls().stream(), registered, heard.stream(), askersToAsk(now.consensus(), members).stream())
+                .flatMap(urls -> urls).toList();
+        Survey.take(process, addresses, Survey.Question.ofMember(now.consensus().id(), process.settings()), survey -> {
             ClusterView view = copies.judge(now, new ClusterView(now.clusterId(), members, list, survey));
             conclude(now, view);
             copies.objection().ifPresentOrElse(_ -> tickLater(), () -> then.accept(view));
         });
     }
 
-    /**
-     * The addresses of members that were added after this one's log ends. No list may have them, and they may be its only way to a leader. A known id is left
-     * out, because a copy of that member may be asking.
-     */
-    private List<String> unknownAskers(long self, List<ClusterMember> members) {
-        return askers.addresses(id -> id != self && !member.isRemoved(id) && members.stream().noneMatch(known -> known.id() == id));
+    /** The addresses of askers that this member's log may lack. No list may have them either, and they may be its only way to a leader. */
+    private List<String> askersToAsk(ConsensusStatus self, List<ClusterMember> members) {
+        List<Long> known = members.stream().map(ClusterMember::id).toList();
+        if (!known.contains(self.id())) {
+            return askers.addresses(id -> id != self.id());
+        }
+        return self.leader() == 0 ? askers.addresses(id -> !known.contains(id) && !member.isRemoved(id)) : List.of();
     }
 
     private void conclude(Progress now, ClusterView view) {

@@ -130,7 +130,7 @@ public final class StopGuard {
             }
             PeerList list = process.list().get();
             Stream<String> registered = ClusterView.addressesOf(members).stream().limit(PeersChoice.MAX_PEERS);
-            Survey.take(process, Stream.concat(list.urls().stream(), registered).toList(), new Survey.Question(self, Survey.Question.Role.MEMBER), survey -> {
+            Survey.take(process, Stream.concat(list.urls().stream(), registered).toList(), Survey.Question.ofMember(self, process.settings()), survey -> {
                 if (!ended) {
                     decide(now, new ClusterView(now.clusterId(), members, list, survey));
                 }

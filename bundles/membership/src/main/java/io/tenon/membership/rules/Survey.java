@@ -56,6 +56,10 @@ record Survey(SortedMap<String, PeerState> answers, SortedMap<String, String> fa
             this(id, role, Optional.empty());
         }
 
+        static Question ofMember(long id, Surroundings.Settings flags) {
+            return new Question(id, Role.MEMBER, ClusterView.addresses(flags.peerUrls().stream()).stream().findFirst());
+        }
+
         /** A request without a query is a person's. */
         static Question of(PeerRequest request) {
             Matcher query = QUERY.matcher(request.query());

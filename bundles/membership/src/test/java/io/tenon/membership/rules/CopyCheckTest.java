@@ -283,6 +283,32 @@ class CopyCheckTest {
     }
 
     @Test
+    void memberWithOldAddressesAndNoListedPeerFindsThoseThatAskIt() {
+        list = listOf("m1");
+        leader = 2;
+        start("m2");
+        members = voters("old2", "old3");
+        Node joined = start("m1");
+        pass(SOME_ROUNDS);
+        assertTrue(joined.hints.contains(new PeerAddress(2, List.of(URI.create(url("m2"))))), joined.hints::toString);
+    }
+
+    @Test
+    void newMemberOfTheCopiesIsNoPeerOfAnOriginal() {
+        list = listOf("c1", "c2", "c3", "c4");
+        members = voters("m1", "c2", "c3", "c4");
+        start("c2");
+        start("c4");
+        list = listOf("m1", "m2", "m3");
+        members = voters("m1", "m2", "m3");
+        Node original = start("m1");
+        assertEquals(only(1), original.admitted);
+        original.stop();
+        members = voters("old1", "m2", "m3");
+        assertEquals(only(1), start("m1").admitted, "an original that has moved");
+    }
+
+    @Test
     void rolledBackVolumeIsRefusedBeforeAnyMessage() {
         List<Node> cluster = startCluster();
         Node first = start("m1", rollBackFirst(cluster));

@@ -148,6 +148,8 @@ class StopGuardTest {
     }
 
     private void call(URI base, PeerRequest request, Duration limit, Reply<PeerAnswer> reply) {
+        Survey.Question question = Survey.Question.of(request);
+        assertEquals(Optional.of(url(question.id())), question.address());
         clock.schedule(latency(limit), () -> {
             Node asked = node(Long.parseLong(base.getHost().substring(1)));
             if (asked.down || namesAreGone) {
