@@ -1,0 +1,59 @@
+package io.tenon.spi.call;
+
+import io.tenon.api.Reply;
+import io.tenon.api.call.ClientCall;
+import io.tenon.api.call.EndedCall;
+import org.osgi.annotation.versioning.ConsumerType;
+
+/**
+ * Sees the calls of clients on all edges: it admits each now or later, and observes its end (ADR 71). Registered as a service of an immediate component. It
+ * decides before a request is logged, so it cannot make the members differ.
+ *
+ * <p>The methods are called on any thread, mostly on the event loops of the clients, and several at once. They never block, and take a microsecond or two. An
+ * exception is logged, and the call goes on as without this filter.
+ *
+ * <p>When the service is unregistered, the kernel lets the calls go on that still wait for it, and uses none of its permits any more. It keeps the ends of
+ * calls for the next filter with the same {@link #name}, within limits of time and memory, so that an update of the bundle loses none.
+ */
+@ConsumerType
+public interface CallFilter {
+
+    /** The order in which filters admit a call. */
+    enum Stage {
+        /** The filter only observes, and {@link #admit} is not called. */
+        NONE,
+        /** The filter refuses calls, or delays them by a rule that does not depend on the node's load. */
+        LIMIT,
+        /** The filter shares the node among the calls that the other filters have admitted. */
+        SCHEDULE
+    }
+
+    /** The same in every version of the bundle, and different from those of other filters. Read once. */
+    String name();
+
+    /** Read once. */
+    default Stage stage() {
+        return Stage.NONE;
+    }
+
+    /**
+     * Decides about a call.
+     *
+     * @param reply answered before this returns, or later on any thread. A filter that delays calls refuses those that are no longer wanted
+     */
+    default void admit(ClientCall call, Reply<CallPermit> reply) {
+        reply.accept(CallPermit.NONE);
+    }
+
+    /** A call has ended: it was answered, or refused by the gate, a filter or the node. It may have begun before this filter was registered. */
+    default void onEnd(EndedCall ended) {
+    }
+
+    /** Events were sent to the watcher that this call has created, perhaps before this filter was registered. */
+    default void onEvents(ClientCall watcher, int events, long sizeBytes) {
+    }
+
+    /** This many calls have ended since the previous filter with this name went, and could not be kept for this one. */
+    default void onMissed(long calls) {
+    }
+}
