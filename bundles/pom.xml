@@ -41,6 +41,9 @@
     <module>storage-rocksdb</module>
     <module>mvcc</module>
     <module>delete-limit</module>
+    <module>top</module>
+    <module>fairness</module>
+    <module>audit</module>
     <module>lease</module>
     <module>auth</module>
     <module>corruption</module>

@@ -1,0 +1,2 @@
+/** The heaviest clients, prefixes and kinds of request of this member. */
+package io.tenon.top;
