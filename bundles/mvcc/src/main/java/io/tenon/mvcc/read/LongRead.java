@@ -243,6 +243,11 @@ public final class LongRead {
         }
 
         @Override
+        public Optional<MessageLite> outline() {
+            return Optional.of(partialResponse.response());
+        }
+
+        @Override
         public void next(Taker taker) {
             last = Optional.of(taker);
             List<ByteString> bytes = new ArrayList<>();

@@ -1,7 +1,9 @@
 package io.tenon.api.answer;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
 import io.tenon.api.Refusal;
+import java.util.Optional;
 
 /**
  * An encoded response message that is read from the store in pieces while the client receives it. Its length is known; its bytes are not in
@@ -11,6 +13,11 @@ public interface LongAnswer extends AutoCloseable {
 
     /** Length of the whole message. */
     long sizeBytes();
+
+    /** The response without its keys and values, if it is known: it has the revision, and tells what a write has done. */
+    default Optional<MessageLite> outline() {
+        return Optional.empty();
+    }
 
     /**
      * Reads the next piece. The taker gets it on any thread, perhaps before this returns. Do not call this before the last piece has come, or

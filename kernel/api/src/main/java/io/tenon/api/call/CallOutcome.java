@@ -6,7 +6,7 @@ import java.util.Optional;
 /**
  * The node's answer to a call, also if the client has not waited for it.
  *
- * @param refusal       empty if the call was carried out. A write that has timed out may still be applied
+ * @param refusal       empty if the call was carried out. A write that has timed out or was cancelled may still be applied
  * @param revision      of the keyspace in the answer; 0 if it has none, and for the v2 API
  * @param changedKeys   the call has made that revision
  * @param branch        that a transaction has taken; {@code ALWAYS} for other calls

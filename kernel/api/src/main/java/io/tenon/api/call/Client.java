@@ -3,7 +3,7 @@ package io.tenon.api.call;
 /**
  * The sender of a call. The names are text that clients or administrators have chosen, of any length.
  *
- * @param user        the authenticated user; empty while authentication is off, and for a call that it has refused
+ * @param user        the authenticated user; empty while authentication is off, and for a call without valid credentials
  * @param certificate the common name of the verified certificate; empty without one
  * @param host        the IP address of the connection, or {@link #LOCAL_HOST}
  * @param connection  tells the open connections of one host apart: the client's port, or a serial number for a socket file; 0 if it is unknown

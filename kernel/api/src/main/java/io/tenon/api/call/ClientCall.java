@@ -1,5 +1,6 @@
 package io.tenon.api.call;
 
+import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.OptionalLong;
 
@@ -45,5 +46,16 @@ public record ClientCall(Client client, Kind kind, String operation, List<KeyAcc
     /** The same call, after its client was authenticated as this user. */
     public ClientCall withUser(String name) {
         return new ClientCall(client.withUser(name), kind, operation, keys, subject, requestBytes, arrivedNanos, deadlineNanos);
+    }
+
+    /** The same call with copies of its keys, so that keeping it does not keep the whole request in memory. */
+    public ClientCall withCopiedKeys() {
+        List<KeyAccess> copies = keys.stream()
+                .map(access -> new KeyAccess(access.use(), copy(access.key()), copy(access.rangeEnd()), access.valueBytes(), access.branch())).toList();
+        return new ClientCall(client, kind, operation, copies, subject, requestBytes, arrivedNanos, deadlineNanos);
+    }
+
+    private static ByteString copy(ByteString bytes) {
+        return bytes.isEmpty() ? ByteString.EMPTY : ByteString.copyFrom(bytes.asReadOnlyByteBuffer());
     }
 }

@@ -4,6 +4,7 @@ import io.tenon.api.NodeControl;
 import io.tenon.api.Slot;
 import io.tenon.api.answer.AnswerMemory;
 import io.tenon.api.backup.ChangeFeed;
+import io.tenon.api.call.ClientCalls;
 import io.tenon.api.cluster.Reconfiguration;
 import io.tenon.api.config.LiveFlags;
 import io.tenon.api.config.LogLevels;
@@ -40,14 +41,18 @@ import io.tenon.runtime.member.service.ChangeFeedService;
 import io.tenon.runtime.member.service.NodeMaintenance;
 import io.tenon.runtime.member.service.ProposalService;
 import io.tenon.runtime.member.snapshot.EtcdDatabaseFiles;
+import io.tenon.spi.call.CallFilter;
+import io.tenon.spi.call.FilterChain;
 import io.tenon.spi.transport.PeerBook;
 import io.tenon.spi.transport.PeerHints;
 import io.tenon.spi.transport.PeerLinks;
 import java.time.Duration;
 import java.util.Hashtable;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleEvent;
 import org.osgi.framework.InvalidSyntaxException;
@@ -65,6 +70,7 @@ public final class Kernel {
     private final PauseMonitor pauses;
     private final ProxySlots proxies;
     private final SynchronousBundleListener stopListener;
+    private final ProviderTracker filters;
 
     /** @param trialVersions bundles on trial, whose failures do not end the node */
     public Kernel(BundleContext bundles, NodeConfig config, TrialVersions trialVersions) throws Exception {
@@ -102,6 +108,7 @@ public final class Kernel {
         register(bundles, RequestMemory.class, requests);
         bundles.registerService(MetricSource.class, sink -> requests.report(sink, "tenon_"), new Hashtable<>());
         registerServices(config, slots, proposals, maintenance, shutdown);
+        filters = registerClientCalls(bundles);
         register(bundles, Contracts.class, proxies);
         proxies.register();
         register(bundles, StatusBoard.class, status);
@@ -133,6 +140,22 @@ public final class Kernel {
         register(bundles, EngineSwaps.class, lifecycle.engineSwaps());
         register(bundles, StoreChecks.class, lifecycle.storeChecks());
         register(bundles, NodeControl.class, shutdown);
+    }
+
+    private static ProviderTracker registerClientCalls(BundleContext bundles) {
+        FilterChain chain = new FilterChain();
+        register(bundles, ClientCalls.class, chain);
+        return new ProviderTracker(bundles, new ProviderTracker.Listener() {
+            @Override
+            public void added(Object filter, Bundle bundle) {
+                chain.add((CallFilter) filter);
+            }
+
+            @Override
+            public void removed(Object filter, Bundle bundle) {
+                chain.remove((CallFilter) filter);
+            }
+        });
     }
 
     /** Registers a permanent service, whose provider is the kernel. */
@@ -168,11 +191,13 @@ public final class Kernel {
 
     public void start() throws Exception {
         bundles.addBundleListener(stopListener);
+        filters.track(List.of(CallFilter.class));
         lifecycle.start();
     }
 
     public void stop() {
         lifecycle.stop();
+        filters.close();
         proxies.close();
         workers.close();
         pauses.close();

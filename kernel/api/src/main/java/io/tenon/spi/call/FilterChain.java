@@ -1,0 +1,132 @@
+package io.tenon.spi.call;
+
+import io.tenon.api.Reply;
+import io.tenon.api.call.AdmittedCall;
+import io.tenon.api.call.CallOutcome;
+import io.tenon.api.call.ClientCall;
+import io.tenon.api.call.ClientCalls;
+import io.tenon.api.call.EndedCall;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongSupplier;
+
+/**
+ * The {@link ClientCalls} of a node: it passes calls through the filters that were added (ADR 71). The kernel has one, and the tests of edges and filters make
+ * their own. Thread-safe. A call takes no lock of the chain unless a filter is being replaced.
+ */
+public final class FilterChain implements ClientCalls {
+    /** How long the ends of calls are kept for the successor of a filter. The update of a bundle takes less, even if it goes back to the old version. */
+    public static final Duration SUCCESSOR_TIMEOUT = Duration.ofSeconds(30);
+    /** The ends that are kept for one successor take at most the heap divided by this. */
+    private static final int HEAP_PARTS = 32;
+
+    private final long maxBacklogBytes;
+    private final LongSupplier clockNanos;
+    private final List<GuardedFilter> filters = new ArrayList<>();
+    /** The ends that were lost, by the name of a filter whose successor has not come in time. */
+    private final Map<String, Long> missed = new HashMap<>();
+    /** In the order of their stages. Both arrays are replaced as a whole. */
+    private volatile GuardedFilter[] admitting = {};
+    private volatile EndReceiver[] receivers = {};
+
+    /** A chain that fits this process. */
+    public FilterChain() {
+        this(Runtime.getRuntime().maxMemory() / HEAP_PARTS, System::nanoTime);
+    }
+
+    /** @param maxBacklogBytes limits the memory of the ends that are kept for the successor of one filter */
+    public FilterChain(long maxBacklogBytes, LongSupplier clockNanos) {
+        this.maxBacklogBytes = maxBacklogBytes;
+        this.clockNanos = clockNanos;
+    }
+
+    /** Adds a filter. Before this returns, the filter gets the ends that were kept for it. */
+    public void add(CallFilter filter) {
+        GuardedFilter added = new GuardedFilter(filter);
+        receiverFor(added).handTo(added);
+    }
+
+    private synchronized EndReceiver receiverFor(GuardedFilter added) {
+        filters.add(added);
+        orderFilters();
+        for (EndReceiver receiver : receivers) {
+            if (receiver.reserveFor(added)) {
+                return receiver;
+            }
+        }
+        Long lost = missed.remove(added.name());
+        EndReceiver receiver = new EndReceiver(added, maxBacklogBytes, lost == null ? 0 : lost);
+        List<EndReceiver> all = new ArrayList<>(List.of(receivers));
+        all.add(receiver);
+        receivers = all.toArray(EndReceiver[]::new);
+        return receiver;
+    }
+
+    /** Removes a filter, and lets the calls go on that wait for it. Blocks until its running methods have returned, so a filter must not call this. */
+    public void remove(CallFilter filter) {
+        takeOut(filter).forEach(GuardedFilter::close);
+    }
+
+    private synchronized List<GuardedFilter> takeOut(CallFilter filter) {
+        List<GuardedFilter> gone = filters.stream().filter(present -> present.guards(filter)).toList();
+        filters.removeAll(gone);
+        orderFilters();
+        for (EndReceiver receiver : receivers) {
+            gone.forEach(one -> receiver.vacate(one, nowNanos() + SUCCESSOR_TIMEOUT.toNanos()));
+        }
+        return gone;
+    }
+
+    private void orderFilters() {
+        admitting = filters.stream().filter(filter -> filter.stage() != CallFilter.Stage.NONE)
+                .sorted(Comparator.comparing(GuardedFilter::stage).thenComparing(GuardedFilter::name)).toArray(GuardedFilter[]::new);
+    }
+
+    /** Also true while the ends of calls are kept for the successor of a filter. */
+    @Override
+    public boolean hasFilters() {
+        return receivers.length > 0;
+    }
+
+    @Override
+    public void admit(ClientCall call, Reply<AdmittedCall> reply) {
+        new FilteredCall(this, admitting, call, reply).askFrom(0);
+    }
+
+    @Override
+    public void report(ClientCall call, CallOutcome outcome) {
+        ended(new EndedCall(call, outcome, 0, nowNanos()));
+    }
+
+    @Override
+    public void reportEvents(ClientCall watcher, int events, long sizeBytes) {
+        for (EndReceiver receiver : receivers) {
+            receiver.onEvents(watcher, events, sizeBytes);
+        }
+    }
+
+    long nowNanos() {
+        return clockNanos.getAsLong();
+    }
+
+    void ended(EndedCall ended) {
+        for (EndReceiver receiver : receivers) {
+            if (!receiver.onEnd(ended)) {
+                giveUp(receiver, ended.endedNanos());
+            }
+        }
+    }
+
+    /** The end of a call finds that no successor has come, so an idle node needs no timer. */
+    private synchronized void giveUp(EndReceiver receiver, long nowNanos) {
+        List<EndReceiver> all = new ArrayList<>(List.of(receivers));
+        if (receiver.isOverdue(nowNanos) && all.remove(receiver)) {
+            receivers = all.toArray(EndReceiver[]::new);
+            missed.merge(receiver.name(), receiver.undelivered(), Long::sum);
+        }
+    }
+}

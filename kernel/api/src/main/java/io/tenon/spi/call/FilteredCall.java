@@ -1,0 +1,191 @@
+package io.tenon.spi.call;
+
+import io.tenon.api.Refusal;
+import io.tenon.api.Reply;
+import io.tenon.api.call.AdmittedCall;
+import io.tenon.api.call.CallOutcome;
+import io.tenon.api.call.ClientCall;
+import io.tenon.api.call.EndedCall;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+
+/**
+ * One call on its way through the filters that were present when it began. It takes no lock, because a filter lets one call go on while it ends another, and
+ * two threads would then take the locks of two calls in opposite orders.
+ */
+final class FilteredCall implements AdmittedCall {
+    /** The state of a question that its filter has left open. */
+    private static final Object OPEN = new Object();
+
+    private final FilterChain chain;
+    private final GuardedFilter[] filters;
+    /** By the index of their filters; null if the filter has given none. */
+    private final CallPermit[] permits;
+    private final ClientCall call;
+    private final Reply<AdmittedCall> reply;
+    /** One until the call ends, and one more while a permit is asked to resume. The last one releases the permits, so none is used by two threads. */
+    private final AtomicInteger holds = new AtomicInteger(1);
+    private volatile CallOutcome outcome;
+    private volatile long queuedNanos;
+    /** The last question that a filter has left open; null if there was none. */
+    private volatile Question delayed;
+
+    FilteredCall(FilterChain chain, GuardedFilter[] filters, ClientCall call, Reply<AdmittedCall> reply) {
+        this.chain = chain;
+        this.filters = filters;
+        this.permits = new CallPermit[filters.length];
+        this.call = call;
+        this.reply = reply;
+    }
+
+    /** Asks this filter and the following ones to admit the call. */
+    void askFrom(int index) {
+        if (index == filters.length) {
+            reply.accept(this);
+            return;
+        }
+        Question question = new Question(filters[index]) {
+            @Override
+            void goOn(Object answer) {
+                if (answer instanceof Refusal refusal) {
+                    end(CallOutcome.refused(refusal));
+                    reply.refuse(refusal);
+                } else {
+                    permits[index] = answer == CallPermit.NONE ? null : (CallPermit) answer;
+                    askFrom(index + 1);
+                }
+            }
+        };
+        question.asked(filters[index].admit(call, question));
+    }
+
+    @Override
+    public void pause(long pieceBytes) {
+        for (int index = 0; index < permits.length && outcome == null; index++) {
+            CallPermit permit = permits[index];
+            if (permit != null) {
+                filters[index].run(() -> permit.pause(pieceBytes));
+            }
+        }
+    }
+
+    @Override
+    public void resume(Runnable next) {
+        resumeFrom(0, next);
+    }
+
+    private void resumeFrom(int index, Runnable next) {
+        if (outcome != null) {
+            return;
+        }
+        if (index == permits.length) {
+            next.run();
+        } else if (permits[index] == null) {
+            resumeFrom(index + 1, next);
+        } else if (holds.getAndUpdate(count -> count == 0 ? 0 : count + 1) > 0) {
+            Question question = new Question(filters[index]) {
+                @Override
+                void goOn(Object answer) {
+                    resumeFrom(index + 1, next);
+                }
+            };
+            GuardedFilter.Result result = filters[index].run(() -> permits[index].resume(question::pass));
+            letGo();
+            question.asked(result);
+        }
+    }
+
+    @Override
+    public void end(CallOutcome given) {
+        if (outcome == null) {
+            outcome = given;
+            letGo();
+        }
+    }
+
+    private void letGo() {
+        if (holds.decrementAndGet() > 0) {
+            return;
+        }
+        if (delayed != null) {
+            delayed.pass();
+        }
+        for (int index = permits.length - 1; index >= 0; index--) {
+            CallPermit permit = permits[index];
+            if (permit != null) {
+                filters[index].run(() -> permit.release(outcome));
+            }
+        }
+        chain.ended(new EndedCall(call, outcome, queuedNanos, chain.nowNanos()));
+    }
+
+    /**
+     * Asks one filter whether the call may begin or resume. Only the first answer counts. If it comes at once, the call goes on after the filter's method has
+     * returned, and the question costs neither a look at the clock nor an entry in a table.
+     */
+    abstract class Question implements Reply<CallPermit> {
+        private final GuardedFilter filter;
+        /** Null while the filter is asked, then perhaps {@link #OPEN}, and in the end a permit or a refusal. */
+        private final AtomicReference<Object> state = new AtomicReference<>();
+        private long sinceNanos;
+
+        Question(GuardedFilter filter) {
+            this.filter = filter;
+        }
+
+        abstract void goOn(Object answer);
+
+        /** The filter's method has returned. */
+        final void asked(GuardedFilter.Result result) {
+            if (result != GuardedFilter.Result.RETURNED) {
+                pass();
+            }
+            if (state.get() == null) {
+                sinceNanos = chain.nowNanos();
+                delayed = this;
+                if (state.compareAndSet(null, OPEN)) {
+                    filter.remember(this);
+                    if (outcome != null) {
+                        pass();
+                    }
+                    return;
+                }
+            }
+            goOn(state.get());
+        }
+
+        /** Lets the call go on without a new permit. */
+        final void pass() {
+            answer(CallPermit.NONE);
+        }
+
+        final boolean isAnswered() {
+            Object now = state.get();
+            return now != null && now != OPEN;
+        }
+
+        @Override
+        public final void accept(CallPermit permit) {
+            answer(permit);
+        }
+
+        @Override
+        public final void refuse(Refusal refusal) {
+            answer(refusal);
+        }
+
+        @Override
+        public final boolean isWanted() {
+            return reply.isWanted();
+        }
+
+        private void answer(Object answer) {
+            if (!state.compareAndSet(null, answer) && state.compareAndSet(OPEN, answer)) {
+                filter.forget(this);
+                long beforeNanos = queuedNanos;
+                queuedNanos = beforeNanos + chain.nowNanos() - sinceNanos;
+                goOn(answer);
+            }
+        }
+    }
+}

@@ -1,0 +1,108 @@
+package io.tenon.spi.call;
+
+import io.tenon.api.LogPace;
+import io.tenon.api.call.ClientCall;
+import io.tenon.api.call.EndedCall;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One version of a filter. Its exceptions reach no call, and no call reaches it after {@link #close}. Thread-safe. */
+final class GuardedFilter {
+    private static final Logger LOG = LoggerFactory.getLogger(GuardedFilter.class);
+    private static final long CLOSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long POLL_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
+
+    private final CallFilter filter;
+    private final String name;
+    private final CallFilter.Stage stage;
+    private final LogPace pace = new LogPace();
+    /** The methods of the filter and of its permits that are running. */
+    private final AtomicInteger running = new AtomicInteger();
+    private final Set<FilteredCall.Question> unanswered = ConcurrentHashMap.newKeySet();
+    private volatile boolean closed;
+
+    /** The result of calling a method of the filter. */
+    enum Result { RETURNED, THREW, CLOSED }
+
+    GuardedFilter(CallFilter filter) {
+        this.filter = filter;
+        name = filter.name();
+        stage = filter.stage();
+    }
+
+    String name() {
+        return name;
+    }
+
+    CallFilter.Stage stage() {
+        return stage;
+    }
+
+    boolean guards(CallFilter other) {
+        return filter == other;
+    }
+
+    /** Runs a method of the filter or of one of its permits, unless the filter is closed. */
+    Result run(Runnable method) {
+        running.incrementAndGet();
+        try {
+            if (closed) {
+                return Result.CLOSED;
+            }
+            method.run();
+            return Result.RETURNED;
+        } catch (RuntimeException | LinkageError | AssertionError bug) {
+            pace.pass(System.nanoTime()).ifPresent(leftOut -> LOG.error("call filter failed, the call goes on filter={} left-out={}", name, leftOut, bug));
+            return Result.THREW;
+        } finally {
+            running.decrementAndGet();
+        }
+    }
+
+    Result admit(ClientCall call, FilteredCall.Question question) {
+        return run(() -> filter.admit(call, question));
+    }
+
+    /** False if the filter is closed, and has not seen this end. */
+    boolean onEnd(EndedCall ended) {
+        return run(() -> filter.onEnd(ended)) != Result.CLOSED;
+    }
+
+    void onEvents(ClientCall watcher, int events, long sizeBytes) {
+        run(() -> filter.onEvents(watcher, events, sizeBytes));
+    }
+
+    void onMissed(long calls) {
+        run(() -> filter.onMissed(calls));
+    }
+
+    /** Records a question that the filter has left open, so that {@link #close} can answer it. */
+    void remember(FilteredCall.Question question) {
+        unanswered.add(question);
+        if (closed) {
+            question.pass();
+        }
+        if (question.isAnswered()) {
+            forget(question);
+        }
+    }
+
+    void forget(FilteredCall.Question question) {
+        unanswered.remove(question);
+    }
+
+    /** Waits for the running methods, because an end that reached the filter after its bundle has stopped would be lost. */
+    void close() {
+        closed = true;
+        long deadlineNanos = System.nanoTime() + CLOSE_TIMEOUT_NANOS;
+        while (running.get() > 0 && System.nanoTime() - deadlineNanos < 0) {
+            LockSupport.parkNanos(POLL_NANOS);
+        }
+        unanswered.forEach(FilteredCall.Question::pass);
+    }
+}
