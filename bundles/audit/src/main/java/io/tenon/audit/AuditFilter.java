@@ -1,0 +1,135 @@
+package io.tenon.audit;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.tenon.api.Refusal;
+import io.tenon.api.Reply;
+import io.tenon.api.StatusCode;
+import io.tenon.api.call.ClientCall;
+import io.tenon.api.call.EndedCall;
+import io.tenon.api.cluster.NodeIdentity;
+import io.tenon.api.config.NodeConfig;
+import io.tenon.api.metrics.MetricSink;
+import io.tenon.api.metrics.MetricSource;
+import io.tenon.audit.AuditPolicy.Result;
+import io.tenon.spi.call.CallFilter;
+import io.tenon.spi.call.CallPermit;
+import io.tenon.spi.node.StartCheck;
+import java.nio.channels.FileChannel;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Records calls in the audit log when they end. In the strict mode it refuses them while the log cannot be written (ADR 74). The start check passes when the
+ * first attempt to write has ended, or after {@link AuditWriter#STALL_TIMEOUT}, so the strict mode already decides about the first call. Thread-safe.
+ */
+@Component(service = {CallFilter.class, StartCheck.class, MetricSource.class}, immediate = true)
+public final class AuditFilter implements CallFilter, StartCheck, MetricSource {
+    static final Refusal NO_OUTPUT = Refusal.of(StatusCode.UNAVAILABLE, "etcdserver: the audit log cannot be written");
+    private static final Logger LOG = LoggerFactory.getLogger(AuditFilter.class);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(1);
+
+    private final boolean strict;
+    private final AuditPolicy policy;
+    private final AuditLines lines;
+    private final AuditQueue queue = new AuditQueue();
+    private final AuditWriter writer;
+    private final LongSupplier clockNanos;
+    private final Thread thread;
+
+    @Activate
+    public AuditFilter(@Reference NodeConfig config, @Reference NodeIdentity identity) {
+        this(config, new AuditLines(identity, config.name(), InstantSource.system()), FileChannel::write, System::nanoTime);
+        thread.start();
+    }
+
+    /** Does not start the writer's thread. */
+    AuditFilter(NodeConfig config, AuditLines lines, AuditFiles.Disk disk, LongSupplier clockNanos) {
+        this.lines = lines;
+        this.clockNanos = clockNanos;
+        strict = config.isOn("tenon-audit-strict");
+        policy = new AuditPolicy(config.text("tenon-audit-reads"));
+        writer = new AuditWriter(queue, lines, new AuditWriter.Output(AuditFolder.of(config), config.number("tenon-audit-max-bytes"), disk), clockNanos);
+        thread = Thread.ofPlatform().name("tenon-audit").daemon().unstarted(writer::run);
+    }
+
+    @Deactivate
+    void deactivate() throws InterruptedException {
+        queue.beginClose();
+        if (!thread.join(STOP_TIMEOUT)) {
+            LOG.warn("the writer of the audit log still waits for the disk queued-bytes={}", queue.sizeBytes());
+        }
+    }
+
+    AuditWriter writer() {
+        return writer;
+    }
+
+    @Override
+    public String name() {
+        return "audit";
+    }
+
+    @Override
+    public Stage stage() {
+        return strict ? Stage.LIMIT : Stage.NONE;
+    }
+
+    @Override
+    public boolean passed() {
+        return !writer.isOpening();
+    }
+
+    @Override
+    public void admit(ClientCall call, Reply<CallPermit> reply) {
+        if (strict && lacksOutput() && policy.requiresOutput(call)) {
+            reply.refuse(NO_OUTPUT);
+        } else {
+            reply.accept(CallPermit.NONE);
+        }
+    }
+
+    private boolean lacksOutput() {
+        return writer.isFailing() || queue.sizeBytes() >= AuditQueue.MAX_UNRESERVED_BYTES;
+    }
+
+    @Override
+    public void onEnd(EndedCall ended) {
+        Result result = AuditPolicy.resultOf(ended);
+        if (result != Result.DENIED && !policy.covers(ended.call())) {
+            return;
+        }
+        // Clients repeat these calls for as long as the output fails, and their records would fill the queue.
+        if (ended.outcome().refusal().filter(NO_OUTPUT::equals).isPresent()) {
+            queue.countRefused();
+            return;
+        }
+        byte[] record = lines.call(ended, TimeUnit.NANOSECONDS.toMillis(Math.max(0, clockNanos.getAsLong() - ended.endedNanos())));
+        if (!queue.add(record, result == Result.DENIED ? AuditQueue.Share.UNRESERVED : AuditQueue.Share.ALL)) {
+            LOG.warn("a call has ended after the audit log was closed record={}", new String(record, UTF_8).strip());
+        }
+    }
+
+    @Override
+    public void onMissed(long calls) {
+        queue.countDropped(calls);
+    }
+
+    @Override
+    public void report(MetricSink sink) {
+        sink.counter("tenon_audit_records_total", "Calls that were written to the audit log.", writer.writtenTotal());
+        sink.counter("tenon_audit_dropped_records_total", "Records that are missing in the audit log.", queue.droppedTotal());
+        sink.counter("tenon_audit_refused_total", "Requests that the strict mode of the audit log has refused.", queue.refusedTotal());
+        sink.counter("tenon_audit_write_errors_total", "Failed attempts to write the audit log.", writer.errorsTotal());
+        sink.gauge("tenon_audit_failing", "Whether the audit log cannot be written.", writer.isFailing() ? 1 : 0);
+        sink.gauge("tenon_audit_queue_bytes", "Memory of the records that wait to be written to the audit log.", queue.sizeBytes());
+    }
+}

@@ -1,0 +1,181 @@
+package io.tenon.audit;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Moves records from the queue to the files. After an error it keeps the lines that were not written, and tries again, so a failure of the disk loses records
+ * only when the queue is full. One thread calls {@link #run}, or {@link #step} and {@link #finish}; any thread reads the state.
+ */
+final class AuditWriter {
+    /** A write or a sync that takes longer counts as a failure of the output until it returns. */
+    static final Duration STALL_TIMEOUT = Duration.ofSeconds(5);
+    private static final Logger LOG = LoggerFactory.getLogger(AuditWriter.class);
+    private static final Duration GATHER_TIMEOUT = Duration.ofMillis(20);
+    private static final Duration SYNC_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration NO_TIMEOUT = Duration.ofNanos(Long.MAX_VALUE);
+
+    private final AuditQueue queue;
+    private final AuditFiles files;
+    private final AuditLines lines;
+    private final Path directory;
+    private final LongSupplier clockNanos;
+    /** The batch that is being written, and its lines that report counts. */
+    private Optional<AuditQueue.Batch> batch = Optional.empty();
+    private final Deque<byte[]> counts = new ArrayDeque<>();
+    private long syncedNanos;
+    private volatile State state = State.OPENING;
+    private volatile OptionalLong busySinceNanos;
+    private volatile long writtenTotal;
+    private volatile long errorsTotal;
+
+    private enum State { OPENING, WRITING, FAILING }
+
+    /** Where the log is written, and how large it may become. */
+    record Output(AuditFolder folder, long maxBytes, AuditFiles.Disk disk) {
+    }
+
+    AuditWriter(AuditQueue queue, AuditLines lines, Output output, LongSupplier clockNanos) {
+        this.queue = queue;
+        this.lines = lines;
+        this.clockNanos = clockNanos;
+        files = new AuditFiles(output.folder, lines, output.maxBytes, output.disk);
+        directory = output.folder.path();
+        syncedNanos = clockNanos.getAsLong();
+        busySinceNanos = OptionalLong.of(syncedNanos);
+    }
+
+    /** Writes until the queue is closed. An idle writer does not wake up. */
+    void run() {
+        try {
+            do {
+                step();
+                if (state == State.FAILING) {
+                    queue.awaitClosing(RETRY_INTERVAL);
+                } else {
+                    queue.awaitBatch(files.isUnsynced() ? SYNC_INTERVAL : NO_TIMEOUT, GATHER_TIMEOUT);
+                }
+            } while (!queue.isClosing());
+        } catch (InterruptedException interrupted) {
+            LOG.warn("the writer of the audit log was interrupted, and stops directory={}", directory);
+        } finally {
+            finish();
+        }
+    }
+
+    /** Writes the records that wait, and syncs if that is due. */
+    void step() {
+        busySinceNanos = OptionalLong.of(clockNanos.getAsLong());
+        try {
+            writeBatch();
+            begin(queue.take());
+            writeBatch();
+            if (state == State.FAILING || clockNanos.getAsLong() - syncedNanos >= SYNC_INTERVAL.toNanos()) {
+                files.sync();
+                syncedNanos = clockNanos.getAsLong();
+            }
+            if (state != State.WRITING) {
+                LOG.info("the audit log is being written directory={} dropped-records={}", directory, queue.droppedTotal());
+                state = State.WRITING;
+            }
+        } catch (IOException | RuntimeException failure) {
+            onFailure(failure);
+        } finally {
+            busySinceNanos = OptionalLong.empty();
+        }
+    }
+
+    private void begin(AuditQueue.Batch next) {
+        batch = Optional.of(next);
+        if (next.dropped() > 0) {
+            counts.add(lines.dropped(next.dropped()));
+        }
+        if (next.refused() > 0) {
+            counts.add(lines.refused(next.refused()));
+        }
+    }
+
+    private void writeBatch() throws IOException {
+        if (batch.isEmpty()) {
+            return;
+        }
+        Deque<byte[]> records = batch.get().records();
+        int before = records.size();
+        try {
+            files.append(records);
+        } finally {
+            writtenTotal = writtenTotal + before - records.size();
+        }
+        if (!counts.isEmpty()) {
+            files.append(counts);
+        }
+        queue.release(batch.get());
+        batch = Optional.empty();
+    }
+
+    private void onFailure(Exception failure) {
+        closeFiles();
+        errorsTotal = errorsTotal + 1;
+        if (state != State.FAILING) {
+            state = State.FAILING;
+            LOG.error("the audit log cannot be written; free the disk or repair the directory directory={} error={}", directory, failure.toString());
+        }
+    }
+
+    /** Writes the last records and the line of the type stop. Without that line, the next writer reports a crash. */
+    void finish() {
+        step();
+        AuditQueue.Batch last = queue.takeLast();
+        long lost = last.records().size() + last.dropped();
+        try {
+            writeBatch();
+            lost = 0;
+            begin(last);
+            counts.add(lines.stop());
+            writeBatch();
+            files.sync();
+        } catch (IOException | RuntimeException failure) {
+            lost += batch.map(unwritten -> unwritten.records().size() + unwritten.dropped()).orElse(0L);
+            LOG.error("the audit log was closed with records that could not be written directory={} lost-records={} error={}", directory, lost,
+                    failure.toString());
+        } finally {
+            state = State.FAILING;
+            closeFiles();
+        }
+    }
+
+    private void closeFiles() {
+        try {
+            files.close();
+        } catch (IOException failure) {
+            LOG.warn("a file of the audit log could not be closed directory={} error={}", directory, failure.toString());
+        }
+    }
+
+    /** True until the first attempt to write has ended or stalled. */
+    boolean isOpening() {
+        return state == State.OPENING && !isFailing();
+    }
+
+    boolean isFailing() {
+        OptionalLong since = busySinceNanos;
+        return state == State.FAILING || (since.isPresent() && clockNanos.getAsLong() - since.getAsLong() >= STALL_TIMEOUT.toNanos());
+    }
+
+    long writtenTotal() {
+        return writtenTotal;
+    }
+
+    long errorsTotal() {
+        return errorsTotal;
+    }
+}

@@ -1,0 +1,314 @@
+package io.tenon.audit;
+
+import static io.tenon.audit.Calls.ALICE;
+import static io.tenon.audit.Calls.access;
+import static io.tenon.audit.Calls.call;
+import static io.tenon.audit.Calls.changed;
+import static io.tenon.audit.Calls.put;
+import static io.tenon.audit.Calls.refused;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.tenon.api.Refusals;
+import io.tenon.api.Reply;
+import io.tenon.api.call.CallOutcome;
+import io.tenon.api.call.ClientCall;
+import io.tenon.api.call.ClientCall.Kind;
+import io.tenon.api.call.EndedCall;
+import io.tenon.api.call.KeyAccess.Use;
+import io.tenon.api.cluster.NodeIdentity;
+import io.tenon.api.config.BadFlagException;
+import io.tenon.api.config.Flags;
+import io.tenon.api.config.NodeConfig;
+import io.tenon.api.disk.DurableFiles;
+import io.tenon.testkit.RecordedMetrics;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Pattern;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The filter with real files. Most tests step the writer themselves. */
+class AuditFilterTest {
+    private static final Map<String, String> STRICT = Map.of("tenon-audit-strict", "true");
+    private static final ClientCall GET = call(ALICE, Kind.GET, "Range", access(Use.READ, "/a", ""));
+    private static final String LONG_KEY = "k".repeat(1_000);
+    private static final Pattern WHOLE_LINE = Pattern.compile("\\{\"time\":\"[^\"]{24}\",\"type\":(?!.*\"time\").*}");
+
+    @TempDir
+    private Path temporary;
+    private final List<AuditFilter> filters = new ArrayList<>();
+    private long freeBytes = Long.MAX_VALUE;
+    private long nowNanos;
+
+    @AfterEach
+    void closeFiles() {
+        filters.forEach(filter -> filter.writer().finish());
+    }
+
+    private AuditFolder folder() {
+        return new AuditFolder(temporary.resolve("audit"));
+    }
+
+    private NodeConfig config(Map<String, String> flags) {
+        var all = new HashMap<>(Map.of("tenon-audit-dir", folder().path().toString()));
+        all.putAll(flags);
+        return Flags.parse(all);
+    }
+
+    private AuditFilter start(Map<String, String> flags) {
+        var filter = new AuditFilter(config(flags), Calls.lines(), this::write, () -> nowNanos);
+        filters.add(filter);
+        filter.writer().step();
+        return filter;
+    }
+
+    private void stop(AuditFilter filter) {
+        filters.remove(filter);
+        filter.writer().finish();
+    }
+
+    private void write(FileChannel file, ByteBuffer bytes) throws IOException {
+        if (freeBytes == 0) {
+            throw new IOException("No space left on device");
+        }
+        int written = file.write(bytes.slice(bytes.position(), (int) Math.min(freeBytes, bytes.remaining())));
+        bytes.position(bytes.position() + written);
+        freeBytes -= written;
+    }
+
+    private static void record(AuditFilter filter, long from, long to) {
+        LongStream.range(from, to).forEach(revision -> filter.onEnd(changed(put(LONG_KEY), revision)));
+    }
+
+    private static boolean admits(AuditFilter filter, ClientCall call) {
+        var admitted = new AtomicBoolean();
+        filter.admit(call, Reply.of(_ -> admitted.set(true), refusal -> filter.onEnd(refused(call, refusal))));
+        return admitted.get();
+    }
+
+    /** The values of a field in all lines, each of which has to be whole. */
+    private List<String> values(String field) throws IOException {
+        Pattern value = Pattern.compile("\"" + field + "\":\"?([^\",}]*)");
+        var values = new ArrayList<String>();
+        for (Path file : folder().files()) {
+            for (String line : Files.readAllLines(file)) {
+                assertTrue(WHOLE_LINE.matcher(line).matches(), line);
+                value.matcher(line).results().forEach(match -> values.add(match.group(1)));
+            }
+        }
+        return values;
+    }
+
+    private static List<String> numbers(long from, long to) {
+        return LongStream.range(from, to).mapToObj(Long::toString).toList();
+    }
+
+    private static long metric(AuditFilter filter, String name) {
+        return RecordedMetrics.of(filter).get("tenon_audit_" + name).longValue();
+    }
+
+    @Test
+    void readIsRecordedOnlyWhenItIsDenied() throws IOException {
+        AuditFilter filter = start(Map.of());
+        filter.onEnd(new EndedCall(GET, CallOutcome.answered(5, 0), 0, 0));
+        List.of(Refusals.COMPACTED, Refusals.PERMISSION_DENIED, Refusals.INVALID_AUTH_TOKEN, Refusals.USER_NAME_IS_EMPTY)
+                .forEach(refusal -> filter.onEnd(refused(GET, refusal)));
+        stop(filter);
+        assertEquals(List.of("denied", "denied", "denied"), values("outcome"));
+    }
+
+    @Test
+    void onlyTheOwnerCanReadTheLog() throws IOException {
+        start(Map.of());
+        assertEquals("rwx------", PosixFilePermissions.toString(Files.getPosixFilePermissions(folder().path())));
+        assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(folder().file(1))));
+    }
+
+    @Test
+    void rotationKeepsTheNewestRecordsWithinTheLimit() throws IOException {
+        AuditFilter filter = start(Map.of("tenon-audit-max-bytes", "1048576"));
+        Path foreign = Files.writeString(folder().path().resolve("audit-notes.jsonl"), "not ours");
+        long totalBytes = 0;
+        for (int revision = 1; revision < 2_001; revision += 50) {
+            record(filter, revision, revision + 50);
+            filter.writer().step();
+            totalBytes = folder().files().stream().mapToLong(file -> file.toFile().length()).sum();
+            assertTrue(totalBytes <= 1 << 20);
+        }
+        assertTrue(totalBytes > 3 << 18);
+        List<String> revisions = values("revision");
+        assertEquals(numbers(2_001 - revisions.size(), 2_001), revisions);
+        assertEquals(folder().files().size(), values("format").size());
+        assertTrue(Files.exists(foreign));
+    }
+
+    @Test
+    void restartContinuesTheFileAndTellsHowItEnded() throws IOException {
+        stop(start(Map.of()));
+        stop(start(Map.of()));
+        Files.writeString(folder().file(1), "{\"time\":\"2026-03-01T12:00:00.042Z\",\"type\":\"dropped\",\"records\":1}\n{\"ti" + "\0".repeat(10_000),
+                StandardOpenOption.APPEND);
+        stop(start(Map.of()));
+        assertEquals(List.of("nothing", "stop", "crash"), values("after"));
+        assertEquals(1, folder().files().size());
+    }
+
+    @Test
+    void otherMemberBeginsANewFile() throws IOException {
+        stop(start(Map.of()));
+        stop(new AuditFilter(config(Map.of()), new AuditLines(new NodeIdentity(0xa2, 0xc1), "m1", Calls.CLOCK), this::write, () -> 0));
+        assertEquals(2, folder().files().size());
+    }
+
+    @Test
+    void diskThatIsFullAtAnyByteLosesAndRepeatsNothing() throws IOException {
+        for (int free = 0; free < 2_800; free += 67) {
+            DurableFiles.deleteTree(folder().path());
+            freeBytes = free;
+            AuditFilter filter = start(Map.of());
+            record(filter, 1, 4);
+            filter.writer().step();
+            assertEquals(1, metric(filter, "failing"));
+            freeBytes = Long.MAX_VALUE;
+            filter.writer().step();
+            assertEquals(List.of("file", "start", "call", "call", "call"), values("type"));
+            assertEquals(numbers(1, 4), values("revision"));
+            assertEquals(List.of("nothing"), values("after"));
+            assertEquals(List.of(0L, 3L), List.of(metric(filter, "failing"), metric(filter, "records_total")));
+            stop(filter);
+        }
+    }
+
+    @Test
+    void fullQueueDropsRecordsAndTheLogCountsThem() throws IOException {
+        AuditFilter filter = start(Map.of());
+        freeBytes = 0;
+        record(filter, 1, 15_001);
+        filter.writer().step();
+        record(filter, 15_001, 15_011);
+        assertTrue(admits(filter, put("k")));
+        assertTrue(metric(filter, "queue_bytes") <= AuditQueue.MAX_BYTES);
+        freeBytes = Long.MAX_VALUE;
+        filter.writer().step();
+        long dropped = values("records").stream().mapToLong(Long::parseLong).sum();
+        assertTrue(dropped > 10);
+        assertEquals(15_010, values("revision").size() + dropped);
+        assertEquals(List.of(dropped, 0L), List.of(metric(filter, "dropped_records_total"), metric(filter, "queue_bytes")));
+    }
+
+    @Test
+    void denialsDoNotDisplaceChanges() throws IOException {
+        AuditFilter filter = start(Map.of());
+        LongStream.range(0, 15_000).forEach(_ -> filter.onEnd(refused(put(LONG_KEY), Refusals.PERMISSION_DENIED)));
+        record(filter, 1, 101);
+        stop(filter);
+        assertEquals(numbers(1, 101), values("revision"));
+    }
+
+    @Test
+    void callsThatTheKernelMissedCountAsDropped() throws IOException {
+        AuditFilter filter = start(Map.of());
+        filter.onMissed(7);
+        stop(filter);
+        assertEquals(List.of("7"), values("records"));
+    }
+
+    @Test
+    void deletedLogIsBegunAgainWithANewNumber() throws IOException {
+        AuditFilter filter = start(Map.of());
+        DurableFiles.deleteTree(folder().path());
+        record(filter, 1, 2);
+        filter.writer().step();
+        assertEquals(List.of(folder().file(2)), folder().files());
+        assertEquals(List.of("file", "call"), values("type"));
+    }
+
+    @Test
+    void secondWriterOfADirectoryFails() throws IOException {
+        start(Map.of());
+        assertEquals(1, metric(start(Map.of()), "failing"));
+        assertEquals(List.of("file", "start"), values("type"));
+    }
+
+    @Test
+    void strictModeRefusesAuditedCallsUntilTheDiskHasRoom() throws IOException {
+        AuditFilter filter = start(STRICT);
+        assertTrue(admits(filter, put("k")));
+        freeBytes = 0;
+        record(filter, 1, 2);
+        filter.writer().step();
+        assertFalse(admits(filter, put("k")));
+        assertTrue(admits(filter, GET));
+        freeBytes = Long.MAX_VALUE;
+        filter.writer().step();
+        assertTrue(admits(filter, put("k")));
+        assertEquals(List.of("file", "start", "call", "refused"), values("type"));
+        assertEquals(1, metric(filter, "refused_total"));
+    }
+
+    @Test
+    void strictModeRefusesBeforeTheQueueDrops() {
+        AuditFilter filter = start(STRICT);
+        for (int revision = 1; revision < 15_000 && admits(filter, put("k")); revision++) {
+            record(filter, revision, revision + 1);
+        }
+        record(filter, 1, 1_000);
+        assertEquals(List.of(1L, 0L), List.of(metric(filter, "refused_total"), metric(filter, "dropped_records_total")));
+    }
+
+    @Test
+    void startWaitsUntilTheStrictModeCanDecide() {
+        freeBytes = 0;
+        var filter = new AuditFilter(config(STRICT), Calls.lines(), this::write, () -> nowNanos);
+        assertFalse(filter.passed());
+        filter.writer().step();
+        assertTrue(filter.passed());
+        assertFalse(admits(filter, put("k")));
+    }
+
+    @Test
+    void stalledDiskCountsAsFailing() {
+        var filter = new AuditFilter(config(STRICT), Calls.lines(), this::write, () -> nowNanos);
+        nowNanos += AuditWriter.STALL_TIMEOUT.toNanos();
+        assertTrue(filter.passed());
+        assertFalse(admits(filter, put("k")));
+    }
+
+    @Test
+    void threadWritesTheRecordsOfAllCallersBeforeItEnds() throws Exception {
+        var filter = new AuditFilter(config(Map.of()), new NodeIdentity(1, 2));
+        List<Thread> callers = LongStream.range(0, 4).mapToObj(at -> Thread.ofPlatform().start(() -> record(filter, 1 + at * 100, 101 + at * 100))).toList();
+        for (Thread caller : callers) {
+            caller.join();
+        }
+        long deadlineNanos = System.nanoTime() + 60_000_000_000L;
+        // A busy machine may need more than the time that one deactivation waits.
+        do {
+            filter.deactivate();
+        } while (metric(filter, "records_total") < 400 && System.nanoTime() < deadlineNanos);
+        assertEquals(LongStream.range(1, 401).boxed().toList(), values("revision").stream().map(Long::valueOf).sorted().toList());
+    }
+
+    @Test
+    void unusableFlagsAreRefused() throws IOException {
+        Path file = Files.createFile(temporary.resolve("file"));
+        new AuditFlagCheck().check(config(Map.of()));
+        Map.of("tenon-audit-dir", file.resolve("below").toString(), "tenon-audit-max-bytes", "1048575").forEach((flag, value) -> assertTrue(
+                assertThrows(BadFlagException.class, () -> new AuditFlagCheck().check(config(Map.of(flag, value)))).getMessage().contains(flag)));
+    }
+}
