@@ -2,6 +2,7 @@ package io.tenon.listener;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.grpc.Attributes;
 import io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.grpc.netty.InternalProtocolNegotiationEvent;
 import io.grpc.netty.InternalProtocolNegotiator;
@@ -14,6 +15,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.AsciiString;
 import io.netty.util.ReferenceCountUtil;
+import io.tenon.grpc.call.CallOrigin;
 import io.tenon.grpc.call.CertificateName;
 import io.tenon.listener.grpc.CallStreamFinder;
 import io.tenon.listener.grpc.MessageSizeGuard;
@@ -26,6 +28,7 @@ import io.tenon.listener.http.HttpHandlers;
 import io.tenon.listener.port.ClientAdmission;
 import io.tenon.listener.port.ListenAddress;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -159,6 +162,7 @@ final class SharedPortNegotiator implements InternalProtocolNegotiator.ProtocolN
         private void become(ChannelHandlerContext ctx, List<ChannelHandler> next) {
             ByteBuf all = seen;
             seen = null;
+            ctx.channel().attr(CallOrigin.CHANNEL_KEY).set(CallOrigin.of(ctx.channel().remoteAddress(), caller(ctx).orElse("")));
             next.reversed().forEach(handler -> ctx.pipeline().addAfter(ctx.name(), null, handler));
             if (negotiationEvent != null) {
                 ctx.fireUserEventTriggered(withCaller(ctx, negotiationEvent));
@@ -167,11 +171,16 @@ final class SharedPortNegotiator implements InternalProtocolNegotiator.ProtocolN
             ctx.pipeline().remove(this);
         }
 
-        /** Adds the name in the client's certificate to the attributes of every call of the connection. */
+        /** Adds the client's address and the name in its certificate to the attributes of every call of the connection. */
         private static ProtocolNegotiationEvent withCaller(ChannelHandlerContext ctx, ProtocolNegotiationEvent event) {
-            String caller = ctx.channel().attr(ClientAdmission.CALLER).get();
-            return caller == null ? event : InternalProtocolNegotiationEvent.withAttributes(event,
-                    InternalProtocolNegotiationEvent.getAttributes(event).toBuilder().set(CertificateName.KEY, caller).build());
+            Attributes.Builder attributes = InternalProtocolNegotiationEvent.getAttributes(event).toBuilder()
+                    .set(CallOrigin.KEY, ctx.channel().attr(CallOrigin.CHANNEL_KEY).get());
+            caller(ctx).ifPresent(name -> attributes.set(CertificateName.KEY, name));
+            return InternalProtocolNegotiationEvent.withAttributes(event, attributes.build());
+        }
+
+        private static Optional<String> caller(ChannelHandlerContext ctx) {
+            return Optional.ofNullable(ctx.channel().attr(ClientAdmission.CALLER).get());
         }
 
         private ByteBuf joined(ChannelHandlerContext ctx, ByteBuf more) {

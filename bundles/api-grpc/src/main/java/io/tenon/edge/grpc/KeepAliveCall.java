@@ -8,9 +8,12 @@ import io.tenon.api.Refusal;
 import io.tenon.api.RefusedException;
 import io.tenon.api.Reply;
 import io.tenon.api.auth.Demand;
+import io.tenon.api.call.CallOutcome;
+import io.tenon.api.call.EtcdCalls;
 import io.tenon.api.lease.Leases;
 import io.tenon.edge.grpc.call.CallServices;
 import io.tenon.edge.grpc.call.EventLoopQueue;
+import io.tenon.edge.grpc.call.ObservedRequest;
 import io.tenon.edge.grpc.call.ResponseWriter;
 import io.tenon.edge.grpc.call.StreamCall;
 import io.tenon.wire.etcdserverpb.LeaseKeepAliveRequest;
@@ -42,14 +45,9 @@ final class KeepAliveCall extends StreamCall<LeaseKeepAliveRequest> {
     protected void take(LeaseKeepAliveRequest asked) {
         // Unknown fields would wait with it for the leader's answer.
         var request = asked.getUnknownFields().getSerializedSize() == 0 ? asked : LeaseKeepAliveRequest.newBuilder().setID(asked.getID()).build();
-        var answer = new Answer();
+        var answer = new Answer(observe("LeaseKeepAlive", request));
         outstanding.add(answer);
-        if (calls.gate().isOpen()) {
-            renew(request, context, answer);
-        } else {
-            calls.admit(context, new Demand.KeysOfLease(request.getID(), Demand.Use.WRITE),
-                    admission -> renew(request, admission.call(), answer), answer::refuse);
-        }
+        admit(answer.observed, new Demand.KeysOfLease(request.getID(), Demand.Use.WRITE), caller -> renew(request, caller, answer), answer);
     }
 
     private void renew(LeaseKeepAliveRequest request, CallContext context, Answer answer) {
@@ -112,10 +110,15 @@ final class KeepAliveCall extends StreamCall<LeaseKeepAliveRequest> {
 
     /** The answer to one keep-alive, in the queue. */
     private final class Answer extends EventLoopQueue.Task.Linked implements Reply<LeaseKeepAliveResponse> {
+        private final ObservedRequest observed;
         private LeaseKeepAliveResponse response;
         private Refusal refusal;
         /** Set on the event loop, once one of the two above has arrived there. */
         private boolean arrived;
+
+        Answer(ObservedRequest observed) {
+            this.observed = observed;
+        }
 
         @Override
         public void accept(LeaseKeepAliveResponse answer) {
@@ -137,7 +140,19 @@ final class KeepAliveCall extends StreamCall<LeaseKeepAliveRequest> {
         @Override
         public void run() {
             arrived = true;
+            report();
             sendAnswered();
+        }
+
+        @Override
+        public void drop() {
+            report();
+        }
+
+        private void report() {
+            if (observed.isOpen()) {
+                observed.end(refusal != null ? CallOutcome.refused(refusal) : EtcdCalls.outcome(response, response.getSerializedSize()));
+            }
         }
     }
 }

@@ -5,19 +5,23 @@ import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.tenon.api.CallContext;
 import io.tenon.api.Refusal;
+import io.tenon.api.Refusals;
 import io.tenon.api.RefusedException;
 import io.tenon.api.Reply;
+import io.tenon.api.call.CallOutcome;
 import io.tenon.api.loop.LoopHost;
 import io.tenon.api.maintenance.DatabaseSnapshot;
 import io.tenon.api.maintenance.Maintenance;
 import io.tenon.edge.grpc.call.CallServices;
 import io.tenon.edge.grpc.call.Demands;
+import io.tenon.edge.grpc.call.ObservedRequest;
 import io.tenon.edge.grpc.call.ResponseWriter;
 import io.tenon.edge.grpc.call.StreamCall;
 import io.tenon.wire.etcdserverpb.SnapshotRequest;
 import io.tenon.wire.etcdserverpb.SnapshotResponse;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,6 +37,10 @@ final class SnapshotCall extends StreamCall<SnapshotRequest> implements Reply<Da
     private final SnapshotPieces pieces;
     /** Pieces that were passed to the call while its transport was not ready. */
     private int unsent;
+    /** Present once the gate and the filters have admitted the request. */
+    private Optional<ObservedRequest> admitted = Optional.empty();
+    /** True while the filters delay the next pieces. */
+    private boolean resuming;
 
     /**
      * Shared by all calls.
@@ -51,22 +59,32 @@ final class SnapshotCall extends StreamCall<SnapshotRequest> implements Reply<Da
 
     @Override
     protected void take(SnapshotRequest request) {
-        if (calls.gate().isOpen()) {
-            ask(context);
-        } else {
-            calls.admit(context, Demands.OPERATOR, admission -> ask(admission.call()), this::refuse);
-        }
+        ObservedRequest asked = observe("Snapshot", request);
+        admit(asked, Demands.OPERATOR, caller -> ask(asked, caller),
+                step(_ -> { }, refusal -> refused(asked, refusal, () -> end(calls.status(refusal)))));
     }
 
-    private void ask(CallContext context) {
+    private void ask(ObservedRequest asked, CallContext context) {
         if (hasEnded()) {
+            asked.end(CallOutcome.refused(Refusals.REQUEST_CANCELED));
             return;
         }
+        admitted = Optional.of(asked);
         try {
             parts.maintenance.snapshot(context, this);
         } catch (RefusedException e) {
-            end(calls.status(e.refusal()));
+            finish(Optional.of(e.refusal()));
         }
+    }
+
+    private void finish(Optional<Refusal> failure) {
+        admitted.ifPresent(request -> request.endPieces(Optional.empty(), failure));
+        end(failure.map(calls::status).orElse(Status.OK));
+    }
+
+    @Override
+    public boolean isWanted() {
+        return !hasEnded();
     }
 
     @Override
@@ -76,7 +94,7 @@ final class SnapshotCall extends StreamCall<SnapshotRequest> implements Reply<Da
 
     @Override
     public void refuse(Refusal refusal) {
-        loopQueue.execute(() -> end(calls.status(refusal)));
+        loopQueue.execute(() -> finish(Optional.of(refusal)));
     }
 
     /** Sends the whole snapshot, on a thread of its own. */
@@ -88,15 +106,15 @@ final class SnapshotCall extends StreamCall<SnapshotRequest> implements Reply<Da
             snapshot.writeTo(pieces);
             pieces.end();
             LOG.info("successfully sent database snapshot to client total-bytes={}", sizeBytes);
-            loopQueue.execute(() -> end(Status.OK));
+            loopQueue.execute(() -> finish(Optional.empty()));
         } catch (IOException failure) {
             if (!pieces.isCancelled()) {
                 LOG.warn("sending a snapshot to a client was aborted error=\"{}\"", failure.getMessage());
-                loopQueue.execute(() -> end(calls.status(Refusal.unknown(failure.getMessage()))));
+                refuse(Refusal.unknown(String.valueOf(failure.getMessage())));
             }
         } catch (RuntimeException bug) {
             LOG.error("sending a snapshot to a client failed", bug);
-            loopQueue.execute(() -> end(calls.status(Refusal.unknown(String.valueOf(bug.getMessage())))));
+            refuse(Refusal.unknown(String.valueOf(bug.getMessage())));
         }
     }
 
@@ -105,6 +123,7 @@ final class SnapshotCall extends StreamCall<SnapshotRequest> implements Reply<Da
             if (hasEnded()) {
                 return;
             }
+            admitted.orElseThrow().pause(piece.getSerializedSize());
             send(ResponseWriter.of(piece));
             unsent++;
             onReady();
@@ -113,14 +132,19 @@ final class SnapshotCall extends StreamCall<SnapshotRequest> implements Reply<Da
 
     @Override
     public void onReady() {
-        if (call.isReady() && unsent > 0) {
-            pieces.sent(unsent);
-            unsent = 0;
+        if (call.isReady() && unsent > 0 && !resuming) {
+            resuming = true;
+            admitted.orElseThrow().resume(() -> {
+                resuming = false;
+                pieces.sent(unsent);
+                unsent = 0;
+            });
         }
     }
 
     @Override
     protected void release() {
         pieces.cancel();
+        admitted.ifPresent(request -> request.endPieces(Optional.empty(), Optional.of(Refusals.REQUEST_CANCELED)));
     }
 }

@@ -4,13 +4,17 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.tenon.api.Refusal;
+import io.tenon.api.Refusals;
 import io.tenon.api.RefusedException;
+import io.tenon.api.Reply;
 import io.tenon.api.auth.Demand;
+import io.tenon.api.call.CallOutcome;
 import io.tenon.api.watch.WatchReply;
 import io.tenon.api.watch.WatchSink;
 import io.tenon.api.watch.WatchStream;
 import io.tenon.edge.grpc.call.CallServices;
 import io.tenon.edge.grpc.call.EventLoopQueue;
+import io.tenon.edge.grpc.call.ObservedRequest;
 import io.tenon.edge.grpc.call.ResponseWriter;
 import io.tenon.edge.grpc.call.StreamCall;
 import io.tenon.wire.etcdserverpb.ResponseHeader;
@@ -39,6 +43,10 @@ final class WatchCall extends StreamCall<WatchRequest> implements WatchSink {
     /** After this many requests, other clients of the event loop are served: a window has space for a hundred thousand. */
     private static final int MOST_IN_TURN = 32;
 
+    /** The maker of a response. The watch engine does not know the watchers that the gate or a filter has refused. */
+    private enum Source { ENGINE, EDGE }
+
+    private final ObservedWatchers watchers;
     private final Supplier<ResponseHeader> header;
     private final int fragmentLimitBytes;
     private final AtomicLong queuedBytes = new AtomicLong();
@@ -50,6 +58,7 @@ final class WatchCall extends StreamCall<WatchRequest> implements WatchSink {
 
     WatchCall(CallServices calls, WatchService.Dependencies parts, ServerCall<InputStream, ResponseWriter> call, Metadata headers) {
         super(calls, WatchRequest.parser(), call, headers);
+        watchers = new ObservedWatchers(calls.filters());
         header = parts.header();
         fragmentLimitBytes = calls.config().limits().maxRequestBytes() + MESSAGE_OVERHEAD_BYTES;
         stream = parts.watches().open(context, this);
@@ -60,11 +69,22 @@ final class WatchCall extends StreamCall<WatchRequest> implements WatchSink {
     /** Reads no other request until this one is admitted or refused, so that their order is kept. */
     @Override
     protected void take(WatchRequest request) {
-        if (!request.hasCreateRequest() || calls.gate().isOpen()) {
+        if (!request.hasCreateRequest()) {
             passAndGoOn(request);
             return;
         }
-        calls.admit(context, Demand.of(request.getCreateRequest()), admission -> passAndGoOn(request), this::refuseWatcher);
+        ObservedRequest creation = describe("Watch", request.getCreateRequest());
+        Reply<?> refusals = Reply.of(_ -> { }, refusal -> refused(creation, refusal, () -> refuseWatcher(refusal))).wantedWhile(() -> !hasEnded());
+        admit(creation, Demand.of(request.getCreateRequest()), _ -> create(request, creation), refusals);
+    }
+
+    private void create(WatchRequest request, ObservedRequest creation) {
+        if (hasEnded()) {
+            creation.end(CallOutcome.refused(Refusals.REQUEST_CANCELED));
+        } else {
+            watchers.expect(creation);
+            passAndGoOn(request);
+        }
     }
 
     private void passAndGoOn(WatchRequest request) {
@@ -80,9 +100,9 @@ final class WatchCall extends StreamCall<WatchRequest> implements WatchSink {
         }
     }
 
-    /** Refuses only the watcher; the stream stays open. Thread-safe. */
+    /** Refuses only the watcher; the stream stays open. */
     private void refuseWatcher(Refusal refusal) {
-        send(new WatchReply(header.get(), NO_WATCHER, WatchReply.Kind.REFUSED, 0, reason(calls.status(refusal)), List.of(), false));
+        enqueue(new WatchReply(header.get(), NO_WATCHER, WatchReply.Kind.REFUSED, 0, reason(calls.status(refusal)), List.of(), false), Source.EDGE);
         loopQueue.execute(() -> {
             requestOwed = true;
             requestNext();
@@ -120,7 +140,11 @@ final class WatchCall extends StreamCall<WatchRequest> implements WatchSink {
 
     @Override
     public boolean send(WatchReply reply) {
-        var sending = new Sending(reply, WatchResponseWriter.of(reply, fragmentLimitBytes));
+        return enqueue(reply, Source.ENGINE);
+    }
+
+    private boolean enqueue(WatchReply reply, Source source) {
+        var sending = new Sending(reply, source, WatchResponseWriter.of(reply, fragmentLimitBytes));
         boolean writable = queuedBytes.addAndGet(sending.sizeBytes) < QUEUED_LIMIT_BYTES && transportIsReady;
         if (!writable) {
             writableOwed = true;
@@ -148,16 +172,19 @@ final class WatchCall extends StreamCall<WatchRequest> implements WatchSink {
     @Override
     protected void release() {
         stream.close();
+        watchers.close();
     }
 
     /** A response on its way from the engine's thread to the event loop. */
     private final class Sending extends EventLoopQueue.Task.Linked {
         private final WatchReply reply;
+        private final Source source;
         private final List<WatchResponseWriter> parts;
         private final long sizeBytes;
 
-        Sending(WatchReply reply, List<WatchResponseWriter> parts) {
+        Sending(WatchReply reply, Source source, List<WatchResponseWriter> parts) {
             this.reply = reply;
+            this.source = source;
             this.parts = parts;
             long size = 0;
             for (WatchResponseWriter part : parts) {
@@ -171,6 +198,9 @@ final class WatchCall extends StreamCall<WatchRequest> implements WatchSink {
             queuedBytes.addAndGet(-sizeBytes);
             if (hasEnded()) {
                 return;
+            }
+            if (source == Source.ENGINE) {
+                watchers.onReply(reply, sizeBytes);
             }
             long startNanos = calls.times().beginSending();
             for (WatchResponseWriter part : parts) {

@@ -4,9 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.grpc.Attributes;
 import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
-import io.grpc.ServerCall;
-import io.grpc.Status;
 import io.netty.util.concurrent.ImmediateEventExecutor;
 import io.tenon.api.CallContext;
 import io.tenon.edge.grpc.call.CallServices;
@@ -39,50 +36,7 @@ class CallContextTest {
         for (int i = 0; i < headers.length; i += 2) {
             metadata.put(Metadata.Key.of(headers[i], Metadata.ASCII_STRING_MARSHALLER), headers[i + 1]);
         }
-        return CallServices.context(new EventLoopQueue(ImmediateEventExecutor.INSTANCE), new CertifiedCall(commonName), metadata);
-    }
-
-    /** A call of which only the attributes are read. */
-    private static final class CertifiedCall extends ServerCall<Void, Void> {
-        private final Attributes attributes;
-
-        CertifiedCall(String commonName) {
-            attributes = Attributes.newBuilder().set(CertificateName.KEY, commonName).build();
-        }
-
-        @Override
-        public Attributes getAttributes() {
-            return attributes;
-        }
-
-        @Override
-        public void request(int messages) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public void sendHeaders(Metadata headers) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public void sendMessage(Void message) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public void close(Status status, Metadata trailers) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public boolean isCancelled() {
-            return false;
-        }
-
-        @Override
-        public MethodDescriptor<Void, Void> getMethodDescriptor() {
-            throw new UnsupportedOperationException();
-        }
+        Attributes attributes = Attributes.newBuilder().set(CertificateName.KEY, commonName).build();
+        return CallServices.context(new EventLoopQueue(ImmediateEventExecutor.INSTANCE), attributes, metadata);
     }
 }

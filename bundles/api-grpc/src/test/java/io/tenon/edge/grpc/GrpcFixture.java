@@ -22,6 +22,7 @@ import io.tenon.edge.grpc.call.CallServices;
 import io.tenon.listener.ClientPorts;
 import io.tenon.listener.PortSettings;
 import io.tenon.listener.port.ClientPortException;
+import io.tenon.spi.call.FilterChain;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
@@ -39,6 +40,7 @@ final class GrpcFixture {
     final FakeProposals log = new FakeProposals();
     final ThreadPerTask threads = new ThreadPerTask();
     final RequestMemory requests = new RequestMemory(32 << 20, RequestMemory.STALL_TIME, System::nanoTime);
+    final FilterChain filters = new FilterChain();
     final CallServices calls;
     final List<BindableService> services;
     final ClientPorts ports;
@@ -51,7 +53,7 @@ final class GrpcFixture {
     GrpcFixture(int port, Compat compat) throws ClientPortException {
         NodeConfig config = Flags.parse(Map.of("tenon-compat", compat.minorVersion(), "heartbeat-interval", "10", "election-timeout", "100",
                 "listen-client-urls", "http://127.0.0.1:" + port, "advertise-client-urls", "http://127.0.0.1:2379"));
-        calls = new CallServices(config, node, node, gate, requests);
+        calls = new CallServices(config, node, node, gate, requests, filters);
         services = List.of(new KvService(calls, keyValues), new LeaseService(calls, leases), new WatchService(calls, watches, log, log),
                 new ClusterService(calls, node), new MaintenanceService(calls, node, keyValues, node, threads), new HealthService(calls),
                 new AuthService(calls, log, log));

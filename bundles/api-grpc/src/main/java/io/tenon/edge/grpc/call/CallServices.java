@@ -1,5 +1,6 @@
 package io.tenon.edge.grpc.call;
 
+import io.grpc.Attributes;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
@@ -14,6 +15,7 @@ import io.tenon.api.Slot;
 import io.tenon.api.auth.Admission;
 import io.tenon.api.auth.Demand;
 import io.tenon.api.auth.Gate;
+import io.tenon.api.call.ClientCalls;
 import io.tenon.api.cluster.Cluster;
 import io.tenon.api.config.Compat;
 import io.tenon.api.config.NodeConfig;
@@ -30,6 +32,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
@@ -64,19 +67,21 @@ public final class CallServices implements MetricSource, RequestParser.Memory {
     private final LeaderView leader;
     private final Gate gate;
     private final RequestMemory requests;
+    private final ClientCalls filters;
     /** Stays true once the cluster version is known, as in etcd. */
     private volatile boolean capable;
 
     @Activate
     public CallServices(@Reference NodeConfig config, @Reference(target = Slot.TARGET) Cluster cluster,
                  @Reference(target = Slot.TARGET) LeaderView leader, @Reference(target = Slot.TARGET) Gate gate,
-                 @Reference(target = Slot.TARGET) RequestMemory requests) {
+                 @Reference(target = Slot.TARGET) RequestMemory requests, @Reference(target = Slot.TARGET) ClientCalls filters) {
         this.config = config;
         this.cluster = cluster;
         this.leader = leader;
         this.gate = gate;
         times = new CallTimes(config.compat());
         this.requests = requests;
+        this.filters = filters;
         warnNanos = SlowWarnings.of(config.flags()).call().toNanos();
     }
 
@@ -96,6 +101,11 @@ public final class CallServices implements MetricSource, RequestParser.Memory {
     /** Every call has to pass this gate. */
     public Gate gate() {
         return gate;
+    }
+
+    /** Every request passes the filters after the gate. */
+    public ClientCalls filters() {
+        return filters;
     }
 
     public CallTimes times() {
@@ -142,7 +152,7 @@ public final class CallServices implements MetricSource, RequestParser.Memory {
                 if (loopQueue.loop().inEventLoop()) {
                     enter.accept(admission);
                 } else {
-                    loopQueue.execute(() -> enter.accept(admission));
+                    loopQueue.execute(() -> enter.accept(admission), () -> refuse.accept(Refusals.SERVER_STOPPED));
                 }
             }
 
@@ -198,9 +208,9 @@ public final class CallServices implements MetricSource, RequestParser.Memory {
     }
 
     /** The context of a call that has just begun, with its client's token and the name in its certificate, if certificates log clients in. */
-    public static CallContext context(EventLoopQueue loopQueue, ServerCall<?, ?> call, Metadata headers) {
+    public static CallContext context(EventLoopQueue loopQueue, Attributes attributes, Metadata headers) {
         CallContext context = loopQueue.context(token(headers));
-        String name = call.getAttributes().get(CertificateName.KEY);
+        String name = attributes.get(CertificateName.KEY);
         return name == null || headers.containsKey(FROM_GATEWAY) ? context : context.certified(name);
     }
 
@@ -227,6 +237,14 @@ public final class CallServices implements MetricSource, RequestParser.Memory {
         while (!loopQueues.values().stream().allMatch(EventLoopQueue::isIdle) && System.nanoTime() < deadlineNanos) {
             LockSupport.parkNanos(POLL_NANOS);
         }
+        loadAnswerClasses();
+    }
+
+    /** A call that a filter delays for longer is still answered by this version of the bundle, which can load none of its classes once it is replaced. */
+    private static void loadAnswerClasses() {
+        int loaded = Stream.of(UnaryCall.class, ObservedRequest.class, EventLoopQueue.class, Demands.class, CallTimes.class, ResponseWriter.class,
+                RangeResponseWriter.class, LongAnswerSender.class, RangePagesSender.class).mapToInt(host -> host.getNestMembers().length).sum();
+        LOG.debug("classes loaded for the calls that outlast this bundle count={}", loaded);
     }
 
     private static Metadata.Key<String> ascii(String name) {

@@ -62,12 +62,20 @@ public final class EventLoopQueue implements Executor {
             loop.execute(drain);
         } catch (RejectedExecutionException e) {
             LOG.debug("answers dropped: the client ports have closed");
+            for (Task next = oldestFirst(newest.getAndSet(null)); next != null; next = next.link()) {
+                next.drop();
+            }
         }
     }
 
     @Override
     public void execute(Runnable work) {
-        complete(new Work(work));
+        execute(work, () -> { });
+    }
+
+    /** @param ifEnded runs in the place of the work, on any thread, if the event loop has ended */
+    void execute(Runnable work, Runnable ifEnded) {
+        complete(new Work(work, ifEnded));
     }
 
     private void drain() {
@@ -135,9 +143,16 @@ public final class EventLoopQueue implements Executor {
     /** A task from a plain runnable. */
     private static final class Work extends Task.Linked {
         private final Runnable work;
+        private final Runnable ifEnded;
 
-        Work(Runnable work) {
+        Work(Runnable work, Runnable ifEnded) {
             this.work = work;
+            this.ifEnded = ifEnded;
+        }
+
+        @Override
+        public void drop() {
+            ifEnded.run();
         }
 
         @Override
@@ -154,6 +169,10 @@ public final class EventLoopQueue implements Executor {
 
         /** Runs on the event loop. */
         void run();
+
+        /** Called in the place of {@link #run}, on any thread, if the event loop has ended. The filters of calls outlive it, and wait for the call's end. */
+        default void drop() {
+        }
 
         /** The link; only for {@link EventLoopQueue}. */
         Task link();

@@ -1,6 +1,7 @@
 package io.tenon.edge.grpc.call;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.tenon.api.Refusal;
@@ -22,6 +23,7 @@ final class LongAnswerSender implements UnaryCall.AnswerSender, LongAnswer.Taker
     private final LongAnswer answer;
     private final ServerCall<?, ?> call;
     private final EventLoopQueue loopQueue;
+    private final ObservedRequest observed;
     private final Consumer<Optional<Refusal>> over;
     private final Optional<MessagePieces> message;
     private long unwrittenBytes;
@@ -31,10 +33,11 @@ final class LongAnswerSender implements UnaryCall.AnswerSender, LongAnswer.Taker
     private boolean ended;
 
     /** @param over called once, when everything is sent or nothing more will come; its value is empty if the answer is complete */
-    LongAnswerSender(LongAnswer answer, ServerCall<?, ?> call, EventLoopQueue loopQueue, Consumer<Optional<Refusal>> over) {
+    LongAnswerSender(LongAnswer answer, UnaryCall.Outlet outlet, Consumer<Optional<Refusal>> over) {
         this.answer = answer;
-        this.call = call;
-        this.loopQueue = loopQueue;
+        this.call = outlet.call();
+        this.loopQueue = outlet.loopQueue();
+        this.observed = outlet.observed();
         this.over = over;
         message = Optional.ofNullable(call.getAttributes().get(MessagePieces.KEY));
         unwrittenBytes = answer.sizeBytes();
@@ -49,10 +52,15 @@ final class LongAnswerSender implements UnaryCall.AnswerSender, LongAnswer.Taker
         }
     }
 
+    @Override
+    public Optional<MessageLite> outline() {
+        return answer.outline();
+    }
+
     private void goOn() {
         if (unwrittenBytes > 0 && !reading && untaken < MOST_UNTAKEN) {
             reading = true;
-            answer.next(this);
+            observed.resume(() -> answer.next(this));
         } else if (unwrittenBytes == 0 && untaken == 0) {
             end(Optional.empty());
         }
@@ -72,6 +80,7 @@ final class LongAnswerSender implements UnaryCall.AnswerSender, LongAnswer.Taker
             call.sendHeaders(new Metadata());
             message.orElseThrow().begin((int) answer.sizeBytes());
         }
+        observed.pause(bytes.size());
         reading = false;
         untaken++;
         unwrittenBytes -= bytes.size();

@@ -1,6 +1,7 @@
 package io.tenon.edge.grpc.call;
 
 import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.MessageLite;
 import com.google.protobuf.WireFormat;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -9,6 +10,7 @@ import io.tenon.api.Reply;
 import io.tenon.api.kv.RangePages;
 import io.tenon.api.kv.RangePages.Page;
 import io.tenon.api.kv.RangeResult;
+import io.tenon.wire.etcdserverpb.RangeResponse;
 import io.tenon.wire.etcdserverpb.RangeStreamResponse;
 import io.tenon.wire.etcdserverpb.ResponseHeader;
 import java.io.IOException;
@@ -23,23 +25,31 @@ final class RangePagesSender implements UnaryCall.AnswerSender, Reply<Page> {
     private final RangePages pages;
     private final ServerCall<?, ResponseWriter> call;
     private final EventLoopQueue loopQueue;
+    private final ObservedRequest observed;
     private final Consumer<Optional<Refusal>> over;
+    private Optional<ResponseHeader> lastHeader = Optional.empty();
     private boolean reading;
     private boolean begun;
     private boolean ended;
 
     /** @param over called once, when everything is sent or nothing more will come; its value is empty if the answer is complete */
-    RangePagesSender(RangePages pages, ServerCall<?, ResponseWriter> call, EventLoopQueue loopQueue, Consumer<Optional<Refusal>> over) {
+    RangePagesSender(RangePages pages, UnaryCall.Outlet outlet, Consumer<Optional<Refusal>> over) {
         this.pages = pages;
-        this.call = call;
-        this.loopQueue = loopQueue;
+        this.call = outlet.call();
+        this.loopQueue = outlet.loopQueue();
+        this.observed = outlet.observed();
         this.over = over;
     }
 
     @Override
     public void begin() {
         reading = true;
-        pages.next(this);
+        observed.resume(() -> pages.next(this));
+    }
+
+    @Override
+    public Optional<MessageLite> outline() {
+        return lastHeader.map(header -> RangeResponse.newBuilder().setHeader(header).build());
     }
 
     /** The transport is ready. */
@@ -65,15 +75,22 @@ final class RangePagesSender implements UnaryCall.AnswerSender, Reply<Page> {
         }
         switch (page) {
             case Page.Part part -> {
-                call.sendMessage(new RangePageWriter(new RangeResult(ResponseHeader.getDefaultInstance(), part.kvs(), false, 0)));
+                write(new RangeResult(ResponseHeader.getDefaultInstance(), part.kvs(), false, 0));
                 goOn();
             }
             case Page.End end -> {
-                call.sendMessage(new RangePageWriter(new RangeResult(end.header(), end.kvs(), end.more(), end.count())));
+                write(new RangeResult(end.header(), end.kvs(), end.more(), end.count()));
+                lastHeader = Optional.of(end.header());
                 cancel();
                 over.accept(Optional.empty());
             }
         }
+    }
+
+    private void write(RangeResult page) {
+        var message = new RangePageWriter(page);
+        observed.pause(message.sizeBytes());
+        call.sendMessage(message);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.tenon.edge.grpc.call;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
+import io.grpc.Attributes;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
@@ -10,10 +11,15 @@ import io.tenon.api.CallContext;
 import io.tenon.api.Refusal;
 import io.tenon.api.Refusals;
 import io.tenon.api.RefusedException;
+import io.tenon.api.Reply;
+import io.tenon.api.auth.Demand;
+import io.tenon.api.call.CallOutcome;
+import io.tenon.api.call.EtcdCalls;
 import java.io.InputStream;
 import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * A call whose answers may take long. Used on the call's event loop.
@@ -28,6 +34,7 @@ public abstract class StreamCall<Q extends MessageLite> extends ServerCall.Liste
     protected final ServerCall<InputStream, ResponseWriter> call;
     protected final EventLoopQueue loopQueue;
     protected final CallContext context;
+    private final Attributes attributes;
     private final Parser<Q> parser;
     private final boolean takesOne;
     private Optional<Future<?>> leaderCheck = Optional.empty();
@@ -42,7 +49,8 @@ public abstract class StreamCall<Q extends MessageLite> extends ServerCall.Liste
         this.parser = parser;
         this.call = call;
         loopQueue = calls.loopQueue();
-        context = CallServices.context(loopQueue, call, headers);
+        attributes = call.getAttributes();
+        context = CallServices.context(loopQueue, attributes, headers);
         takesOne = call.getMethodDescriptor().getType().clientSendsOneMessage();
     }
 
@@ -73,6 +81,43 @@ public abstract class StreamCall<Q extends MessageLite> extends ServerCall.Liste
         if (takesOne && !asked) {
             end(Status.INTERNAL.withDescription("the call ended without a request"));
         }
+    }
+
+    /** Describes a request for the filters of calls, if there are any. Called from {@link #take}. */
+    protected final ObservedRequest observe(String operation, MessageLite request) {
+        return calls.filters().hasFilters() ? describe(operation, request) : ObservedRequest.UNOBSERVED;
+    }
+
+    /** As {@link #observe}, for a request whose effect lasts: a filter that comes later needs the description too. */
+    protected final ObservedRequest describe(String operation, MessageLite request) {
+        return new ObservedRequest(calls, loopQueue, context, EtcdCalls.describe(ObservedRequest.arrival(attributes, System.nanoTime()), operation, request));
+    }
+
+    /**
+     * Passes a request through the gate and the filters. One that the filters have delayed passes the gate again, because its permission may have ended.
+     *
+     * @param enter called on the event loop, at once if there is nothing to wait for. The stream may have ended meanwhile
+     * @param reply gets a refusal, on any thread, and must then end the request
+     */
+    protected final void admit(ObservedRequest request, Demand demand, Consumer<CallContext> enter, Reply<?> reply) {
+        Consumer<CallContext> filter = caller -> {
+            if (request.admit(caller, () -> admit(request, demand, enter, reply), reply)) {
+                enter.accept(caller);
+            }
+        };
+        if (calls.gate().isOpen()) {
+            filter.accept(context);
+        } else {
+            calls.admit(context, demand, admission -> filter.accept(admission.call()), reply::refuse);
+        }
+    }
+
+    /** Ends a request that was refused, and then runs this on the event loop. Thread-safe. */
+    protected final void refused(ObservedRequest request, Refusal refusal, Runnable then) {
+        loopQueue.execute(() -> {
+            request.end(CallOutcome.refused(refusal));
+            then.run();
+        }, () -> request.end(CallOutcome.refused(refusal)));
     }
 
     protected Status status(Refusal refusal) {

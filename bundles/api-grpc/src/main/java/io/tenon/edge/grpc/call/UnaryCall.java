@@ -2,6 +2,7 @@ package io.tenon.edge.grpc.call;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
+import io.grpc.Attributes;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
@@ -12,6 +13,9 @@ import io.tenon.api.RefusedException;
 import io.tenon.api.answer.LongAnswer;
 import io.tenon.api.answer.LongReply;
 import io.tenon.api.auth.Admission;
+import io.tenon.api.call.CallOutcome;
+import io.tenon.api.call.ClientCall;
+import io.tenon.api.call.EtcdCalls;
 import io.tenon.api.kv.RangePages;
 import io.tenon.api.request.RequestMemory;
 import java.io.InputStream;
@@ -34,6 +38,8 @@ final class UnaryCall<Q extends MessageLite, A> extends ServerCall.Listener<Inpu
     private final ServerCall<InputStream, ResponseWriter> call;
     private final EventLoopQueue loopQueue;
     private final CallContext context;
+    private final Attributes attributes;
+    private ObservedRequest observed = ObservedRequest.UNOBSERVED;
     private EventLoopQueue.Task link;
     private int requestBytes;
     private boolean asked;
@@ -57,7 +63,8 @@ final class UnaryCall<Q extends MessageLite, A> extends ServerCall.Listener<Inpu
         this.calls = calls;
         this.call = call;
         this.loopQueue = calls.loopQueue();
-        this.context = CallServices.context(loopQueue, call, headers);
+        this.attributes = call.getAttributes();
+        this.context = CallServices.context(loopQueue, attributes, headers);
     }
 
     @Override
@@ -84,6 +91,10 @@ final class UnaryCall<Q extends MessageLite, A> extends ServerCall.Listener<Inpu
             asked = true;
             askedNanos = System.nanoTime();
             this.request = request;
+            if (calls.filters().hasFilters()) {
+                ClientCall described = EtcdCalls.describe(ObservedRequest.arrival(attributes, askedNanos), method.name(), request);
+                observed = new ObservedRequest(calls, loopQueue, context, described);
+            }
             loopQueue.callBegins();
             ask();
         }
@@ -118,7 +129,7 @@ final class UnaryCall<Q extends MessageLite, A> extends ServerCall.Listener<Inpu
         attempts++;
         if (calls.gate().isOpen()) {
             admission = null;
-            begin(context);
+            filter(context);
             return;
         }
         calls.admit(context, method.demand().apply(request), this::enter,
@@ -127,12 +138,34 @@ final class UnaryCall<Q extends MessageLite, A> extends ServerCall.Listener<Inpu
 
     private void enter(Admission given) {
         if (ended) {
-            forgetRequest();
-            loopQueue.callEnds();
+            abandon();
             return;
         }
         admission = given;
-        begin(given.call());
+        filter(given.call());
+    }
+
+    private void filter(CallContext caller) {
+        if (!observed.isOpen() || observed.admit(caller, this::afterWait, this)) {
+            begin(caller);
+        }
+    }
+
+    /** The filters have delayed the call. Its client may have left meanwhile, or lost its permission. */
+    private void afterWait() {
+        if (ended) {
+            abandon();
+        } else if (isOutdated()) {
+            ask();
+        } else {
+            begin(admission == null ? context : admission.call());
+        }
+    }
+
+    private void abandon() {
+        observed.end(CallOutcome.refused(Refusals.REQUEST_CANCELED));
+        forgetRequest();
+        loopQueue.callEnds();
     }
 
     private void begin(CallContext context) {
@@ -159,6 +192,7 @@ final class UnaryCall<Q extends MessageLite, A> extends ServerCall.Listener<Inpu
         left = true;
         if (sending.isPresent()) {
             sending.get().cancel();
+            observed.endPieces(Optional.empty(), Optional.of(Refusals.REQUEST_CANCELED));
             sending = Optional.empty();
             loopQueue.callEnds();
         }
@@ -183,8 +217,20 @@ final class UnaryCall<Q extends MessageLite, A> extends ServerCall.Listener<Inpu
             answer.close();
             askAgain();
         } else {
-            loopQueue.execute(() -> begin(new LongAnswerSender(answer, call, loopQueue, this::sent)));
+            loopQueue.execute(() -> {
+                endIfChanged(answer);
+                begin(new LongAnswerSender(answer, new Outlet(call, loopQueue, observed), this::sent));
+            }, () -> {
+                endIfChanged(answer);
+                observed.end(CallOutcome.refused(Refusals.SERVER_STOPPED));
+                answer.close();
+            });
         }
+    }
+
+    /** The filters learn of a change at once: a client that does not read its answer must not keep the change out of the audit log. */
+    private void endIfChanged(LongAnswer answer) {
+        answer.outline().map(outline -> EtcdCalls.outcome(outline, answer.sizeBytes())).filter(CallOutcome::changedKeys).ifPresent(observed::end);
     }
 
     private void begin(AnswerSender bitByBit) {
@@ -192,6 +238,7 @@ final class UnaryCall<Q extends MessageLite, A> extends ServerCall.Listener<Inpu
         if (ended) {
             loopQueue.callEnds();
             bitByBit.cancel();
+            observed.end(CallOutcome.refused(Refusals.REQUEST_CANCELED));
         } else {
             sending = Optional.of(bitByBit);
             bitByBit.begin();
@@ -199,6 +246,7 @@ final class UnaryCall<Q extends MessageLite, A> extends ServerCall.Listener<Inpu
     }
 
     private void sent(Optional<Refusal> failure) {
+        observed.endPieces(sending.flatMap(AnswerSender::outline), failure);
         sending = Optional.empty();
         loopQueue.callEnds();
         end(failure.map(calls::status).orElse(Status.OK));
@@ -224,7 +272,7 @@ final class UnaryCall<Q extends MessageLite, A> extends ServerCall.Listener<Inpu
         } else if (attempts == MOST_ATTEMPTS) {
             refuse(Refusals.REVISION_OF_AUTH_STORE_IS_OLD);
         } else {
-            loopQueue.execute(this::ask);
+            loopQueue.execute(this::ask, () -> refuse(Refusals.SERVER_STOPPED));
         }
     }
 
@@ -242,20 +290,34 @@ final class UnaryCall<Q extends MessageLite, A> extends ServerCall.Listener<Inpu
         calls.times().answered(method.name(), Optional.ofNullable(refusal), tookNanos);
         forgetRequest();
         if (answer instanceof RangePages pages) {
-            begin(new RangePagesSender(pages, call, loopQueue, this::sent));
+            begin(new RangePagesSender(pages, new Outlet(call, loopQueue, observed), this::sent));
             return;
         }
         loopQueue.callEnds();
-        if (ended) {
-            return;
-        }
         if (refusal != null) {
-            end(calls.status(refusal));
+            observed.end(CallOutcome.refused(refusal));
+            if (!ended) {
+                end(calls.status(refusal));
+            }
             return;
         }
-        call.sendHeaders(new Metadata());
-        call.sendMessage(method.encoder().apply(answer));
-        end(Status.OK);
+        ResponseWriter response = method.encoder().apply(answer);
+        if (observed.isOpen()) {
+            observed.end(EtcdCalls.outcome(answer, response.sizeBytes()));
+        }
+        if (!ended) {
+            call.sendHeaders(new Metadata());
+            call.sendMessage(response);
+            end(Status.OK);
+        }
+    }
+
+    @Override
+    public void drop() {
+        observed.end(refusal != null ? CallOutcome.refused(refusal) : EtcdCalls.outcome(answer, 0));
+        if (answer instanceof RangePages pages) {
+            pages.close();
+        }
     }
 
     private void end(Status status) {
@@ -273,10 +335,17 @@ final class UnaryCall<Q extends MessageLite, A> extends ServerCall.Listener<Inpu
         link = other;
     }
 
+    /** The call to which the pieces of an answer go, and the filters' view of it, which gives each piece its turn. */
+    record Outlet(ServerCall<InputStream, ResponseWriter> call, EventLoopQueue loopQueue, ObservedRequest observed) {
+    }
+
     /** An answer that is sent in pieces. Runs on the event loop. */
     interface AnswerSender {
 
         void begin();
+
+        /** The response without its keys and values, if it is known. */
+        Optional<MessageLite> outline();
 
         /** The client has left. Idempotent. */
         void cancel();

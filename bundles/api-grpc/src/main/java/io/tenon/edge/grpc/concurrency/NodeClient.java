@@ -10,6 +10,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.tenon.edge.grpc.call.EventLoopQueue;
+import io.tenon.grpc.call.CallOrigin;
 import io.tenon.grpc.call.CertificateName;
 import io.tenon.grpc.call.EncodedMessages;
 import io.tenon.grpc.call.MessagePieces;
@@ -23,6 +24,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.HashSet;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -42,7 +44,7 @@ final class NodeClient {
     private final Set<OwnCall<?>> endWithClient = new HashSet<>();
     private boolean left;
 
-    /** What tells who the client is: its token is in the headers, and the name in its certificate among the attributes. */
+    /** What tells who the client is: its token is in the headers, and its address and the name in its certificate among the attributes. */
     record Identity(Metadata headers, Attributes attributes) {
     }
 
@@ -50,8 +52,12 @@ final class NodeClient {
     NodeClient(NodeCalls methods, Identity identity, EventLoopQueue loopQueue, BooleanSupplier ready) {
         this.methods = methods;
         this.headers = identity.headers;
-        String name = identity.attributes.get(CertificateName.KEY);
-        this.identity = name == null ? Attributes.EMPTY : Attributes.newBuilder().set(CertificateName.KEY, name).build();
+        Attributes.Builder kept = Attributes.newBuilder();
+        Optional.ofNullable(identity.attributes.get(CertificateName.KEY)).ifPresent(name -> kept.set(CertificateName.KEY, name));
+        // The calls have no deadline, because the key of a lock is deleted after the client's deadline too.
+        Optional.ofNullable(identity.attributes.get(CallOrigin.KEY))
+                .ifPresent(origin -> kept.set(CallOrigin.KEY, origin.forCall(origin.protocol(), OptionalLong.empty())));
+        this.identity = kept.build();
         this.loopQueue = loopQueue;
         this.ready = ready;
     }

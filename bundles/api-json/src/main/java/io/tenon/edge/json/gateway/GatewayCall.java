@@ -6,6 +6,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.tenon.edge.json.gateway.JsonClient.RequestSource.Next;
+import io.tenon.grpc.call.CallOrigin;
 import io.tenon.grpc.call.EncodedMessages;
 import io.tenon.grpc.call.MessagePieces;
 import java.io.ByteArrayInputStream;
@@ -13,6 +14,7 @@ import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -30,9 +32,9 @@ final class GatewayCall extends ServerCall<InputStream, InputStream> implements 
     private final JsonClient client;
     private final BiConsumer<GatewayCall, Consumer<Listener<InputStream>>> method;
     private final JsonResponseWriter responseWriter;
-    private final Attributes attributes;
     private final List<Runnable> afterwards = new ArrayList<>();
     private final AtomicBoolean stopping = new AtomicBoolean();
+    private Attributes attributes;
     private Optional<Listener<InputStream>> listener = Optional.empty();
     /** A request that the method has not asked for yet. */
     private Optional<Next.Message> arrived = Optional.empty();
@@ -56,7 +58,12 @@ final class GatewayCall extends ServerCall<InputStream, InputStream> implements 
         this.client = client;
         this.method = method;
         this.responseWriter = new JsonResponseWriter(route, shared, client, this);
-        this.attributes = Attributes.newBuilder().set(MessagePieces.KEY, responseWriter).build();
+        this.attributes = Attributes.newBuilder().set(MessagePieces.KEY, responseWriter).set(CallOrigin.KEY, client.origin(OptionalLong.empty())).build();
+    }
+
+    /** Tells the method when the client stops waiting. Must be called before the call starts. */
+    void expireAt(long deadlineNanos) {
+        attributes = attributes.toBuilder().set(CallOrigin.KEY, client.origin(OptionalLong.of(deadlineNanos))).build();
     }
 
     /** Registers work for the end of the call. Must be called before the call starts. */

@@ -4,8 +4,10 @@ import io.grpc.Status;
 import io.netty.channel.Channel;
 import io.tenon.edge.json.gateway.JsonClient.ResponseSink;
 import io.tenon.edge.json.proto.JsonBuffer;
+import io.tenon.grpc.call.CallOrigin;
 import io.tenon.http.ChunkJoiner;
 import io.tenon.http.RequestExecutor;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.io.EndPoint;
@@ -34,6 +36,11 @@ record JsonClient(RequestSource requests, ResponseSink responseSink, RequestExec
 
     Channel channel() {
         return (Channel) connection.getTransport();
+    }
+
+    /** The connection as the client port has described it; no header has a part in it. */
+    CallOrigin origin(OptionalLong deadlineNanos) {
+        return channel().attr(CallOrigin.CHANNEL_KEY).get().forCall(CallOrigin.Protocol.JSON, deadlineNanos);
     }
 
     /** The event loop of the connection, which is the call's. */

@@ -17,6 +17,8 @@ final class OpenCalls {
     /** Time for open calls to end when the gateway goes. */
     private static final long DRAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+    /** A client may ask for thousands of years, which no number of nanoseconds can hold. */
+    private static final long MAX_TIMEOUT_NANOS = TimeUnit.DAYS.toNanos(365);
     private static final Status STOPPED = Status.UNAVAILABLE.withDescription(Refusals.SERVER_STOPPED.text());
     private static final Status TOO_LATE = Status.DEADLINE_EXCEEDED.withDescription("context deadline exceeded");
 
@@ -39,7 +41,9 @@ final class OpenCalls {
         client.loop().execute(() -> {
             call.afterwards(() -> open.remove(call));
             patience.ifPresent(time -> {
-                var alarm = client.channel().eventLoop().schedule(() -> call.end(TOO_LATE), time.toNanos(), TimeUnit.NANOSECONDS);
+                long timeoutNanos = Math.min(MAX_TIMEOUT_NANOS, TimeUnit.NANOSECONDS.convert(time));
+                call.expireAt(System.nanoTime() + timeoutNanos);
+                var alarm = client.channel().eventLoop().schedule(() -> call.end(TOO_LATE), timeoutNanos, TimeUnit.NANOSECONDS);
                 call.afterwards(() -> alarm.cancel(false));
             });
             call.start();
