@@ -71,7 +71,7 @@ final class LeadershipCheck {
         }
         asking = true;
         long asked = pauses;
-        proposals.awaitLinearizable(Reply.of(index -> {
+        proposals.confirmLeadership(Reply.of(index -> {
             asking = false;
             settled = asked;
             runAll();

@@ -28,8 +28,8 @@ final class LeaseRevoker {
     /** Leases that may be found expired in one search, and that may wait for their revocation. */
     private static final int MOST_EXPIRED = 500;
     private static final int MOST_LOOKS = 16_000;
-    /** Revocations in flight through the log at once. */
-    private static final int MOST_IN_FLIGHT = 16;
+    /** Revocations in flight at once. Each round through the log takes long under load, so the leases of one search share a round. */
+    private static final int MOST_IN_FLIGHT = MOST_EXPIRED;
     private static final int CHECKPOINTS_PER_ENTRY = 1000;
     private static final Lessor.Limits LIMITS = new Lessor.Limits(MOST_EXPIRED, MOST_LOOKS);
 
@@ -125,7 +125,7 @@ final class LeaseRevoker {
             return;
         }
         confirming = true;
-        proposals.awaitLinearizable(inThisLeadership(() -> {
+        proposals.confirmLeadership(inThisLeadership(() -> {
             confirming = false;
             send();
         }, refusal -> {

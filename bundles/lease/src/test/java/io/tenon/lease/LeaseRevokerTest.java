@@ -26,7 +26,7 @@ class LeaseRevokerTest {
             int before = node.proposals.proposed().size();
             node.node.tick(LeaseNode.TICK_NANOS);
             while (node.proposals.held() > 0) {
-                assertTrue(node.proposals.held() <= 16, node.proposals.held() + " on their way");
+                assertTrue(node.proposals.held() <= 500, node.proposals.held() + " on their way");
                 node.proposals.release();
             }
             most = Math.max(most, node.proposals.proposed().size() - before);
@@ -35,6 +35,14 @@ class LeaseRevokerTest {
         assertEquals(500, most);
         assertEquals(0, leases());
         assertEquals(0, node.rows());
+    }
+
+    @Test
+    void leasesOfOneSearchShareOneRoundThroughTheLog() {
+        grant(300);
+        node.proposals.hold = true;
+        node.pass(Duration.ofMillis(10_600));
+        assertEquals(300, node.proposals.held());
     }
 
     @Test

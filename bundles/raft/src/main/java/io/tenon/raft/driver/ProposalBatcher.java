@@ -25,10 +25,11 @@ final class ProposalBatcher {
     /** Proposals in one core step, and their payload bytes (exceeded by one chunk at most). */
     static final int MAX_PROPOSALS_PER_STEP = 2_048;
     static final long MAX_PROPOSAL_BYTES_PER_STEP = 1 << 20;
-    private static final int PROPOSAL_CHUNK = 16;
+    static final int PROPOSAL_CHUNK = 16;
 
     private final RaftCore core;
     private final Inbox<Proposal> inbox;
+    private final Inbox<Proposal> urgent;
     private final MessageSink peers;
     /** Made once: until a method is optimized, the JVM makes such an object by a native call. */
     private final Consumer<Proposal> gatherProposal = this::gather;
@@ -37,16 +38,18 @@ final class ProposalBatcher {
     private List<ByteString> payloads = new ArrayList<>();
     private long proposalBytes;
 
-    ProposalBatcher(RaftCore core, Inbox<Proposal> inbox, MessageSink peers) {
+    ProposalBatcher(RaftCore core, RaftDriver.Inboxes inboxes, MessageSink peers) {
         this.core = core;
-        this.inbox = inbox;
+        inbox = inboxes.proposals;
+        urgent = inboxes.urgent;
         this.peers = peers;
     }
 
     /** Makes one core step of all that wait: one append to the log and one message to each follower, however many there are. */
     int take() {
         proposalBytes = 0;
-        int taken = 0;
+        // The proposer limits the memory of urgent proposals. Each step also takes a chunk of the others, so they cannot starve.
+        int taken = urgent.drain(gatherProposal, MAX_PROPOSALS_PER_STEP / 2);
         int chunk;
         do {
             chunk = inbox.drain(gatherProposal, PROPOSAL_CHUNK);

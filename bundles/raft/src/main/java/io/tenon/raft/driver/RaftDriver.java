@@ -40,6 +40,8 @@ import java.util.function.Consumer;
 public final class RaftDriver implements Consensus {
     /** Proposals that wait for the raft loop. */
     public static final int MOST_PROPOSALS = 16_384;
+    /** {@linkplain Proposal#isUrgent Urgent} proposals that wait ahead of the others. */
+    static final int MAX_URGENT_PROPOSALS = 8_192;
     /** Read requests that wait for the raft loop. */
     public static final int MOST_READS = 16_384;
     /** Messages of peers that wait for the raft loop. */
@@ -64,6 +66,7 @@ public final class RaftDriver implements Consensus {
     /** The inboxes of the loop. */
     static final class Inboxes {
         final Inbox<Proposal> proposals = new Inbox<>(MOST_PROPOSALS);
+        final Inbox<Proposal> urgent = new Inbox<>(MAX_URGENT_PROPOSALS);
         final Inbox<ReadIndexReply> reads = new Inbox<>(MOST_READS);
         final Inbox<Message> messages = new Inbox<>(MOST_MESSAGES);
         /** Occasional calls of the loop, which it makes itself. */
@@ -75,6 +78,7 @@ public final class RaftDriver implements Consensus {
 
         void onOffer(Runnable wake, Runnable soon) {
             proposals.onOffer(soon);
+            urgent.onOffer(soon);
             reads.onOffer(soon);
             messages.onOffer(wake);
             requests.onOffer(wake);
@@ -128,11 +132,17 @@ public final class RaftDriver implements Consensus {
     public void propose(Proposal proposal) {
         if (closing) {
             proposal.dropped(Proposal.DropReason.CLOSED);
-        } else if (!inboxes.proposals.offer(proposal)) {
+        } else if (!enqueue(proposal)) {
             proposal.dropped(Proposal.DropReason.BUSY);
         } else if (detached) {
             refuseWaiting();
         }
+    }
+
+    /** An urgent proposal overtakes only a queue that the next step may not empty. */
+    private boolean enqueue(Proposal proposal) {
+        boolean overtakes = proposal.isUrgent() && inboxes.proposals.size() >= ProposalBatcher.PROPOSAL_CHUNK;
+        return (overtakes && inboxes.urgent.offer(proposal)) || inboxes.proposals.offer(proposal);
     }
 
     @Override
@@ -248,6 +258,7 @@ public final class RaftDriver implements Consensus {
         sink.counter("tenon_raft_stall_transfers_total", "Transfers of leadership that this member began because it made no progress.",
                 loop.stall.transfers());
         waiting(sink, "proposals", inboxes.proposals);
+        waiting(sink, "urgent", inboxes.urgent);
         waiting(sink, "reads", inboxes.reads);
         waiting(sink, "messages", inboxes.messages);
         waiting(sink, "requests", inboxes.requests);
@@ -295,6 +306,7 @@ public final class RaftDriver implements Consensus {
     /** The loop has ended: callers that still wait for it, or arrive after it, are refused on this thread. */
     private synchronized void refuseWaiting() {
         inboxes.proposals.drain(proposal -> proposal.dropped(Proposal.DropReason.CLOSED), MOST_PROPOSALS);
+        inboxes.urgent.drain(proposal -> proposal.dropped(Proposal.DropReason.CLOSED), MAX_URGENT_PROPOSALS);
         inboxes.reads.drain(ReadIndexReply::failed, MOST_READS);
     }
 }

@@ -115,7 +115,7 @@ final class RaftLoop implements Loop {
         writer = new OutboxWriter(log, core, peers);
         loops = start.loops();
         forwarded = new ForwardedProposals(core, start.electionTicks());
-        proposals = new ProposalBatcher(core, inboxes.proposals, peers);
+        proposals = new ProposalBatcher(core, inboxes, peers);
         reads = new ReadIndexRounds(core, id, start.random().nextLong(), start.electionTicks());
         receiveMessage = forwarded::receive;
         gatherRead = reads::gather;

@@ -163,6 +163,7 @@ final class DriverHarness implements CommitSink, MessageSink {
         private final ByteString data;
         OptionalLong onlyInTerm = OptionalLong.empty();
         boolean abandoned;
+        boolean urgent;
 
         RecordedProposal(String text) {
             this(EntryType.NORMAL, ByteString.copyFromUtf8(text));
@@ -181,6 +182,11 @@ final class DriverHarness implements CommitSink, MessageSink {
         @Override
         public ByteString data() {
             return data;
+        }
+
+        @Override
+        public boolean isUrgent() {
+            return urgent || Proposal.super.isUrgent();
         }
 
         @Override

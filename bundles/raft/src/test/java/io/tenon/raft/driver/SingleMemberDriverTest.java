@@ -221,6 +221,21 @@ class SingleMemberDriverTest {
     }
 
     @Test
+    void urgentProposalOvertakesAFullInbox() {
+        var driver = driverHarness.startLeading();
+        for (int i = 0; i < RaftDriver.MOST_PROPOSALS; i++) {
+            driver.propose(new RecordedProposal("x"));
+        }
+        var expiry = new RecordedProposal("expiry");
+        expiry.urgent = true;
+        driver.propose(expiry);
+        driverHarness.settle();
+        assertEquals(List.of(), expiry.dropped);
+        assertEquals("expiry", driverHarness.committedText().getFirst());
+        assertEquals(RaftDriver.MOST_PROPOSALS + 1, driverHarness.committedText().size());
+    }
+
+    @Test
     void keepsOrderWhenTheLogRefuses() {
         var driver = driverHarness.startLeading();
         driverHarness.log.capacity = 1;

@@ -1,5 +1,6 @@
 package io.tenon.api.config;
 
+import java.util.Optional;
 import java.util.SortedMap;
 import org.osgi.annotation.versioning.ProviderType;
 
@@ -9,6 +10,11 @@ public interface LiveFlags {
 
     /** Current values by name. */
     SortedMap<String, String> values();
+
+    /** The value that was last {@linkplain #set set} since the node's start. A bundle reads it when it starts, so that its update keeps the value. */
+    default Optional<String> changed(String name) {
+        return Optional.empty();
+    }
 
     /**
      * Changes a value, and logs the change.

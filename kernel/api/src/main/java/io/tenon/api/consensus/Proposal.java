@@ -23,6 +23,11 @@ public interface Proposal {
         return false;
     }
 
+    /** True if it keeps the cluster working, like an expiry or a change of members. It may then overtake waiting proposals. Asked on the proposing thread. */
+    default boolean isUrgent() {
+        return type() != EntryType.NORMAL;
+    }
+
     /** Taken into this leader's log at this place, or sent to the leader ({@link LogMark#ZERO}). Not yet durable, not yet committed. */
     void accepted(LogMark mark);
 

@@ -25,7 +25,8 @@ public interface Proposals {
 
     /**
      * As {@link #propose(InternalRaftRequest, Reply)}, for decisions that only a leader may make: logged in the term of leadership that
-     * {@code leadershipChanged} last announced to the state machines, or refused. Called on the apply loop.
+     * {@code leadershipChanged} last announced to the state machines, or refused. Small ones have reserved places, so the load from clients
+     * does not refuse them. Called on the apply loop.
      */
     <T> void proposeWhileLeading(InternalRaftRequest request, Reply<T> reply);
 
@@ -35,6 +36,11 @@ public interface Proposals {
      * @param reply accepts the index that was waited for, on the apply loop
      */
     void awaitLinearizable(Reply<Long> reply);
+
+    /** As {@link #awaitLinearizable}, in places that the reads of clients cannot take. For a caller that has one such request open at a time. */
+    default void confirmLeadership(Reply<Long> reply) {
+        awaitLinearizable(reply);
+    }
 
     /**
      * True if readers already see every write that was acknowledged before this call: then a linearizable read need not wait. May be false although they do.

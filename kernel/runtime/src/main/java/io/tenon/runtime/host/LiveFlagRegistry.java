@@ -4,9 +4,11 @@ import io.tenon.api.config.BadFlagException;
 import io.tenon.api.config.LiveFlag;
 import io.tenon.api.config.LiveFlags;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.InvalidSyntaxException;
@@ -19,6 +21,7 @@ final class LiveFlagRegistry implements LiveFlags {
     private static final Logger LOG = LoggerFactory.getLogger(LiveFlagRegistry.class);
 
     private final BundleContext bundles;
+    private final Map<String, String> changed = new ConcurrentHashMap<>();
 
     LiveFlagRegistry(BundleContext bundles) {
         this.bundles = bundles;
@@ -38,6 +41,12 @@ final class LiveFlagRegistry implements LiveFlags {
         if (!found) {
             throw BadFlagException.refused("--" + name + " cannot be changed while the node runs; these can: " + String.join(", ", values().keySet()));
         }
+        changed.put(name, value);
+    }
+
+    @Override
+    public Optional<String> changed(String name) {
+        return Optional.ofNullable(changed.get(name));
     }
 
     private static boolean set(LiveFlag flag, String name, String value) {

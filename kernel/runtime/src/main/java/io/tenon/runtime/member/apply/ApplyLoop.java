@@ -182,7 +182,8 @@ public final class ApplyLoop implements Loop, CommitSink {
 
     /** Runs work between entries, also while the loop is paused. False when the queue is full. Thread-safe. */
     public boolean run(Runnable work) {
-        return tasks.size() < MOST_REFUSABLE_TASKS && tasks.offer(work);
+        // Confirmed reads have their own limit. If they counted here, a flood of reads would refuse renewals.
+        return tasks.size() - reads.tasks() < MOST_REFUSABLE_TASKS && tasks.offer(work);
     }
 
     /** As {@link #run}, for work that is limited elsewhere and must not be lost. */

@@ -22,6 +22,8 @@ import java.util.function.LongSupplier;
 public final class LinearizableReads {
     /** Reads that may wait at once; each takes a place among the apply loop's tasks when it is confirmed. */
     static final int MOST_WAITING = 65_536;
+    /** Further places, with which a leader confirms itself before it renews or revokes leases. */
+    static final int MAX_RESERVED = 64;
 
     private final Consumer<Runnable> onApplyLoop;
     private final long timeoutNanos;
@@ -33,6 +35,7 @@ public final class LinearizableReads {
     private final Queue<PendingRead> again = new ConcurrentLinkedQueue<>();
 
     private final AtomicInteger waiting = new AtomicInteger();
+    private final AtomicInteger tasks = new AtomicInteger();
     private final LongAdder timedOut = new LongAdder();
     private final LongAdder failedRounds = new LongAdder();
 
@@ -61,7 +64,11 @@ public final class LinearizableReads {
 
         @Override
         public void confirmed(long index) {
-            onApplyLoop.accept(() -> confirmed.add(new Confirmed(index, this)));
+            tasks.incrementAndGet();
+            onApplyLoop.accept(() -> {
+                tasks.decrementAndGet();
+                confirmed.add(new Confirmed(index, this));
+            });
         }
 
         @Override
@@ -81,7 +88,16 @@ public final class LinearizableReads {
 
     /** Thread-safe. */
     void ask(Optional<Consensus> consensus, Reply<Long> reply) {
-        if (waiting.incrementAndGet() > MOST_WAITING) {
+        ask(consensus, MOST_WAITING, reply);
+    }
+
+    /** As {@link #ask}, with the reserved places. */
+    public void askReserved(Optional<Consensus> consensus, Reply<Long> reply) {
+        ask(consensus, MOST_WAITING + MAX_RESERVED, reply);
+    }
+
+    private void ask(Optional<Consensus> consensus, int maxWaiting, Reply<Long> reply) {
+        if (waiting.incrementAndGet() > maxWaiting) {
             waiting.decrementAndGet();
             reply.refuse(Refusals.TOO_MANY_REQUESTS);
             return;
@@ -102,6 +118,11 @@ public final class LinearizableReads {
     /** How many wait now. Thread-safe. */
     public int waiting() {
         return waiting.get();
+    }
+
+    /** How many are among the apply loop's tasks now. Thread-safe. */
+    int tasks() {
+        return tasks.get();
     }
 
     /** How many have timed out. Thread-safe. */

@@ -23,6 +23,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 
@@ -33,6 +34,9 @@ import java.util.function.LongSupplier;
 public final class ProposalPipeline {
     /** Limit of requests that are proposed again at one tick: less than the queue of consensus holds, so that new ones fit. */
     static final int MOST_AGAIN_A_TICK = 8_192;
+    /** Memory that is reserved for each kind of urgent request, and the least that one request takes of it. */
+    static final long MAX_RESERVED_BYTES = 1 << 20;
+    static final long MIN_RESERVATION_BYTES = 1 << 10;
     /** Bytes of a payload in addition to a key and a value. */
     private static final int MOST_PLAIN_BYTES = 64;
     private static final int MAX_START_ENTRY_BYTES = 4 << 10;
@@ -53,6 +57,8 @@ public final class ProposalPipeline {
     private final Queue<PendingRequest> dropped = new ConcurrentLinkedQueue<>();
     private final CurrentConsensus consensus = new CurrentConsensus();
     private final AtomicLong waitingBytes = new AtomicLong();
+    /** Taken by waiting requests, by their kind: a client that repeats alarms or compactions must not take the places of expiry. */
+    private final AtomicLongArray reservedBytes = new AtomicLongArray(RequestKind.values().length);
     private final LongAdder failed = new LongAdder();
     private final SlowRequestRecorder slow;
     private volatile boolean stopped;
@@ -141,12 +147,13 @@ public final class ProposalPipeline {
         long id = ids.next();
         ByteString data = codec.encode(request, id);
         long heapBytes = heapBytes(kind, request, data);
-        Optional<Refusal> refusal = refusal(kind, request, data, heapBytes);
+        Content content = new Content(id, kind, request, data, heapBytes, onlyInTerm, reservation(kind, onlyInTerm, heapBytes));
+        Optional<Refusal> refusal = refusal(content);
         if (refusal.isPresent()) {
             reply.refuse(refusal.get());
             return;
         }
-        PendingRequest pending = new PendingRequest(new Content(id, kind, request, data, heapBytes, onlyInTerm), precondition, reply);
+        PendingRequest pending = new PendingRequest(content, precondition, reply);
         add(pending);
         if (stopped && remove(pending)) {
             reply.refuse(Refusals.SERVER_STOPPED);
@@ -162,18 +169,34 @@ public final class ProposalPipeline {
         return plain ? data.size() : data.size() + PARSED.objectBytes(data.asReadOnlyByteBuffer());
     }
 
-    private Optional<Refusal> refusal(RequestKind kind, InternalRaftRequest request, ByteString data, long heapBytes) {
+    /**
+     * The reserved memory that a request gets; 0 if it has to compete with the writes of clients. Expiry, compaction and alarms must pass under any load,
+     * because they free the store or protect it. The revocation of a lease is urgent only as the leader's decision.
+     */
+    private long reservation(RequestKind kind, OptionalLong onlyInTerm, long heapBytes) {
+        boolean urgent = onlyInTerm.isPresent() || switch (kind) {
+            case COMPACTION, ALARM, LEASE_CHECKPOINT, CLUSTER_VERSION_SET, CLUSTER_MEMBER_ATTR_SET, DOWNGRADE_INFO_SET -> true;
+            case PUT, TXN, RANGE, DELETE_RANGE, LEASE_GRANT, LEASE_REVOKE, AUTH, V2 -> false;
+        };
+        long bytes = Math.max(heapBytes, MIN_RESERVATION_BYTES);
+        return urgent && reservedBytes.get(kind.ordinal()) + bytes <= MAX_RESERVED_BYTES ? bytes : 0;
+    }
+
+    private Optional<Refusal> refusal(Content content) {
         if (stopped) {
             return Optional.of(Refusals.SERVER_STOPPED);
         }
-        if (data.size() > bounds.maxRequestBytes() && !isNeededForStart(kind, request, data)) {
+        if (content.data.size() > bounds.maxRequestBytes() && !isNeededForStart(content.kind, content.request, content.data)) {
             return Optional.of(Refusals.REQUEST_IS_TOO_LARGE);
         }
-        boolean noRoom = waitingBytes.get() + heapBytes > bounds.mostWaitingBytes() && !waiting.isEmpty();
+        if (content.reservedBytes > 0) {
+            return check.checkAgain(content.kind, content.request);
+        }
+        boolean noRoom = waitingBytes.get() + content.heapBytes > bounds.mostWaitingBytes() && !waiting.isEmpty();
         if (noRoom || waiting.mappingCount() >= bounds.mostWaiting()) {
             return Optional.of(Refusals.TOO_MANY_REQUESTS);
         }
-        return check.check(kind, request);
+        return check.check(content.kind, content.request);
     }
 
     /** A member publishes its attributes and the cluster's version with these kinds, so a tiny {@code --max-request-bytes} must not refuse them. */
@@ -183,7 +206,7 @@ public final class ProposalPipeline {
     }
 
     private void add(PendingRequest pending) {
-        waitingBytes.addAndGet(pending.content.heapBytes);
+        account(pending.content, 1);
         waiting.put(pending.id(), pending);
     }
 
@@ -191,9 +214,16 @@ public final class ProposalPipeline {
     private boolean remove(PendingRequest pending) {
         boolean taken = waiting.remove(pending.id(), pending);
         if (taken) {
-            waitingBytes.addAndGet(-pending.content.heapBytes);
+            account(pending.content, -1);
         }
         return taken;
+    }
+
+    private void account(Content content, int sign) {
+        waitingBytes.addAndGet(sign * content.heapBytes);
+        if (content.reservedBytes > 0) {
+            reservedBytes.addAndGet(content.kind.ordinal(), sign * content.reservedBytes);
+        }
     }
 
     private void onDropped(PendingRequest pending, DropReason reason) {
@@ -345,7 +375,8 @@ public final class ProposalPipeline {
      *
      * @param heapBytes of the payload, and of the request's objects
      */
-    private record Content(long id, RequestKind kind, InternalRaftRequest request, ByteString data, long heapBytes, OptionalLong onlyInTerm) {
+    private record Content(long id, RequestKind kind, InternalRaftRequest request, ByteString data, long heapBytes, OptionalLong onlyInTerm,
+                           long reservedBytes) {
     }
 
     /**
@@ -400,6 +431,11 @@ public final class ProposalPipeline {
         @Override
         public OptionalLong onlyInTerm() {
             return content.onlyInTerm;
+        }
+
+        @Override
+        public boolean isUrgent() {
+            return content.reservedBytes > 0;
         }
 
         @Override
@@ -524,7 +560,7 @@ public final class ProposalPipeline {
         /** Why the request is not proposed, or empty. */
         Optional<Refusal> check(RequestKind kind, InternalRaftRequest request);
 
-        /** Why the request is not proposed again, or empty. */
+        /** As {@link #check}, without limits of the load: for a later attempt, and for a request with a reserved place. */
         default Optional<Refusal> checkAgain(RequestKind kind, InternalRaftRequest request) {
             return check(kind, request);
         }

@@ -70,6 +70,11 @@ public final class ProposalService implements Proposals, LeaderView, Reconfigura
     }
 
     @Override
+    public void confirmLeadership(Reply<Long> reply) {
+        node.ifPresentOrElse(now -> now.applyLoop().reads().askReserved(now.consensus().get(), reply), () -> reply.refuse(Refusals.SERVER_STOPPED));
+    }
+
+    @Override
     public boolean isCurrent() {
         Optional<NodeParts> now = node;
         return now.isPresent() && now.get().applyLoop().isCurrent();

@@ -434,6 +434,19 @@ class ApplyLoopTest {
     }
 
     @Test
+    void confirmedReadsLeaveRenewalsTheirPlaces() {
+        for (int count = 0; count < LinearizableReads.MOST_WAITING; count++) {
+            loop.awaitLinearizable(new RecordedReply<>());
+        }
+        consensus.reads.forEach(read -> read.confirmed(0));
+        int taken = 0;
+        while (loop.run(() -> { })) {
+            taken++;
+        }
+        assertEquals(16_384, taken);
+    }
+
+    @Test
     void noMoreProposalsWaitThanTheLimit() {
         for (int count = 0; count < 16; count++) {
             put("a");

@@ -25,6 +25,20 @@ class LinearizableReadsTest {
     };
 
     @Test
+    void leaderConfirmsItselfWhileClientsTakeAllPlaces() {
+        LinearizableReads reads = new LinearizableReads(Runnable::run, 1000, System::nanoTime, () -> { });
+        for (int number = 0; number < LinearizableReads.MOST_WAITING; number++) {
+            reads.ask(Optional.empty(), reply);
+        }
+        for (int number = 0; number < LinearizableReads.MAX_RESERVED; number++) {
+            reads.askReserved(Optional.empty(), reply);
+        }
+        assertEquals(List.of(), refusals);
+        reads.askReserved(Optional.empty(), reply);
+        assertEquals(List.of(Refusals.TOO_MANY_REQUESTS), refusals);
+    }
+
+    @Test
     void readsBeyondLimitAreRefused() {
         LinearizableReads reads = new LinearizableReads(Runnable::run, 1000, System::nanoTime, () -> { });
         for (int number = 0; number < LinearizableReads.MOST_WAITING; number++) {
