@@ -15,6 +15,7 @@ import io.tenon.audit.AuditPolicy.Result;
 import io.tenon.spi.call.CallFilter;
 import io.tenon.spi.call.CallPermit;
 import io.tenon.spi.node.StartCheck;
+import io.tenon.spi.transport.LocalMember;
 import java.nio.channels.FileChannel;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -45,8 +46,13 @@ public final class AuditFilter implements CallFilter, StartCheck, MetricSource {
     private final LongSupplier clockNanos;
     private final Thread thread;
 
+    /** The kernel registers the local member when it has opened its log, and the service {@link NodeIdentity} only after the start checks. */
     @Activate
-    public AuditFilter(@Reference NodeConfig config, @Reference NodeIdentity identity) {
+    public AuditFilter(@Reference NodeConfig config, @Reference LocalMember self) {
+        this(config, new NodeIdentity(self.memberId(), self.clusterId()));
+    }
+
+    AuditFilter(NodeConfig config, NodeIdentity identity) {
         this(config, new AuditLines(identity, config.name(), InstantSource.system()), FileChannel::write, System::nanoTime);
         thread.start();
     }

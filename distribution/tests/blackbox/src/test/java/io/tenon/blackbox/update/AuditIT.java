@@ -1,0 +1,128 @@
+package io.tenon.blackbox.update;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import io.grpc.Status;
+import io.tenon.blackbox.EtcdClient;
+import io.tenon.blackbox.TenonServer;
+import io.tenon.servers.Await;
+import io.tenon.wire.etcdserverpb.AuthEnableRequest;
+import io.tenon.wire.etcdserverpb.AuthUserAddRequest;
+import io.tenon.wire.etcdserverpb.AuthUserGrantRoleRequest;
+import io.tenon.wire.etcdserverpb.AuthenticateRequest;
+import io.tenon.wire.etcdserverpb.AuthenticateResponse;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The audit log of a real node. */
+class AuditIT {
+    private static final String SECRET = "sesame";
+
+    @TempDir
+    private Path folder;
+
+    private static List<JsonObject> lines(Path directory) throws IOException {
+        var lines = new ArrayList<JsonObject>();
+        try (Stream<Path> files = Files.list(directory)) {
+            for (Path file : files.filter(entry -> entry.toString().endsWith(".jsonl")).sorted().toList()) {
+                Files.readAllLines(file).forEach(line -> lines.add(JsonParser.parseString(line).getAsJsonObject()));
+            }
+        }
+        return lines;
+    }
+
+    private static List<String> values(List<JsonObject> lines, String field) {
+        return lines.stream().filter(line -> line.has(field)).map(line -> line.get(field).getAsString()).toList();
+    }
+
+    @Test
+    void logHasChangesLoginsAndDenialsButNoSecrets() throws Exception {
+        String token;
+        try (TenonServer server = TenonServer.start(folder.resolve("data"), "--tenon-audit-reads=/s/", "--bcrypt-cost=4");
+                EtcdClient client = new EtcdClient(server)) {
+            client.putOk("/s/a", EtcdClient.bytes(SECRET));
+            client.get("/s/a");
+            client.get("/not-audited");
+            client.ok("Auth/UserAdd", AuthUserAddRequest.newBuilder().setName("root").setPassword(SECRET).build());
+            client.ok("Auth/UserGrantRole", AuthUserGrantRoleRequest.newBuilder().setUser("root").setRole("root").build());
+            client.ok("Auth/AuthEnable", AuthEnableRequest.getDefaultInstance());
+            client.call("Auth/Authenticate", AuthenticateRequest.newBuilder().setName("root").setPassword(SECRET + "?").build()).status();
+            token = AuthenticateResponse.parseFrom(client.ok("Auth/Authenticate", AuthenticateRequest.newBuilder().setName("root").setPassword(SECRET).build()))
+                    .getToken();
+            client.put("/denied", EtcdClient.bytes(SECRET)).status();
+            server.stop();
+        }
+        List<JsonObject> lines = lines(folder.resolve("data/member/tenon/audit"));
+        assertEquals(List.of("AuthEnable ok", "Authenticate denied", "Authenticate ok", "Put denied", "Put ok", "Range ok", "UserAdd ok", "UserGrantRole ok"),
+                lines.stream().filter(line -> line.has("operation"))
+                        .map(line -> line.get("operation").getAsString() + " " + line.get("outcome").getAsString()).sorted().toList());
+        assertEquals(List.of("127.0.0.1"), values(lines, "client").stream().distinct().toList());
+        assertEquals("stop", values(lines, "type").getLast());
+        Stream.of(SECRET, token).forEach(secret -> assertFalse(lines.toString().contains(secret), lines::toString));
+    }
+
+    @Test
+    void strictLogMissesNoWriteInAnUpdateOrAFailure() throws Exception {
+        ImageCopy image = ImageCopy.in(folder);
+        Path disk = Files.createDirectory(folder.resolve("disk"));
+        Path log = Files.createSymbolicLink(folder.resolve("link"), disk).resolve("audit");
+        try (TenonServer server = TenonServer.startFrom(image.home(), folder.resolve("data"), "--tenon-audit-strict", "--tenon-audit-dir=" + log);
+                EtcdClient client = new EtcdClient(server)) {
+            List<String> revisions = writeDuringUpdate(image, server, client);
+            Files.move(Files.createFile(folder.resolve("no-directory")), log.getParent(), StandardCopyOption.ATOMIC_MOVE);
+            Await.until("a write is refused", () -> !client.put("/unnoticed", EtcdClient.ZERO).status().isOk());
+            Status refused = client.put("/refused", EtcdClient.ZERO).status();
+            assertEquals("UNAVAILABLE etcdserver: the audit log cannot be written", refused.getCode() + " " + refused.getDescription());
+            assertEquals(0, client.get("/refused").getCount());
+            Files.move(Files.createSymbolicLink(folder.resolve("repaired"), disk), log.getParent(), StandardCopyOption.ATOMIC_MOVE);
+            Await.until("a write is served", () -> client.put("/again", EtcdClient.ZERO).status().isOk());
+            long last = client.putOk("/last", EtcdClient.ZERO);
+            server.stop();
+            List<JsonObject> lines = lines(log);
+            List<String> recorded = values(lines.stream().filter(line -> line.has("changed")).toList(), "revision");
+            assertTrue(recorded.containsAll(revisions));
+            assertEquals(last - 1, recorded.size());
+            assertEquals(List.of("nothing", "stop"), values(lines, "after"));
+        }
+    }
+
+    private static List<String> writeDuringUpdate(ImageCopy image, TenonServer server, EtcdClient client) throws Exception {
+        var updated = new AtomicBoolean();
+        var load = new FutureTask<List<String>>(() -> {
+            var revisions = new ArrayList<String>();
+            while (!updated.get()) {
+                revisions.add(Long.toString(client.putOk("/load", EtcdClient.ZERO)));
+            }
+            return revisions;
+        });
+        Thread.ofPlatform().start(load);
+        try {
+            image.deploy("audit.jar", ImageCopy.version(ImageCopy.jar("audit"), "0.1.1"));
+            server.awaitPrinted("\"file\":\"audit.jar\",\"state\":\"deployed\"");
+        } finally {
+            updated.set(true);
+        }
+        return load.get();
+    }
+
+    @Test
+    void misspelledVariableEndsTheStart() {
+        try (TenonServer server = TenonServer.launchWith(Map.of("ETCD_TENON_AUDIT_STRIKT", "true"), folder.resolve("data"))) {
+            server.awaitPrinted("asks for protection and would be ignored. Remove it, or use --tenon-audit-strict");
+        }
+    }
+}
