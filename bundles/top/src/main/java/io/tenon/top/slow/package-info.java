@@ -1,0 +1,2 @@
+/** The slowest calls of clients, for the command {@code slow}. */
+package io.tenon.top.slow;
