@@ -1,5 +1,7 @@
 package io.tenon.shell;
 
+import io.tenon.api.Slot;
+import io.tenon.api.call.ClientCalls;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.shell.command.Command;
 import io.tenon.shell.command.CommandRegistry;
@@ -46,26 +48,35 @@ public final class ShellServer {
 
     private final CommandProcessor processor;
     private final CommandRegistry commandRegistry;
+    private final ClientCalls calls;
     private final String name;
     private final Optional<Path> socket;
     private final Map<SocketChannel, OpenSession> sessions = new ConcurrentHashMap<>();
     private volatile Optional<ServerSocketChannel> server = Optional.empty();
+    /** The number of sessions so far. Owned by the accepting thread. */
+    private long lastSession;
 
     private record OpenSession(ShellSession session, Thread thread) {
     }
 
+    /** @param socket empty if the shell is switched off */
+    record Entrance(String memberName, Optional<Path> socket) {
+    }
+
     @Activate
-    public ShellServer(BundleContext bundles, @Reference CommandProcessor processor, @Reference NodeConfig config) {
-        this(processor, CommandRegistry.of(bundles), config.name(),
-                ShellSocket.of(Optional.ofNullable(bundles.getProperty(ShellSocket.PROPERTY)), config.dataDirectory()));
+    public ShellServer(BundleContext bundles, @Reference CommandProcessor processor, @Reference NodeConfig config,
+                       @Reference(target = Slot.TARGET) ClientCalls calls) {
+        this(processor, CommandRegistry.of(bundles), calls,
+                new Entrance(config.name(), ShellSocket.of(Optional.ofNullable(bundles.getProperty(ShellSocket.PROPERTY)), config.dataDirectory())));
     }
 
     /** Opens the socket; if that fails, the node runs without a shell. */
-    ShellServer(CommandProcessor processor, CommandRegistry commandRegistry, String name, Optional<Path> socket) {
+    ShellServer(CommandProcessor processor, CommandRegistry commandRegistry, ClientCalls calls, Entrance entrance) {
         this.processor = processor;
         this.commandRegistry = commandRegistry;
-        this.name = name;
-        this.socket = socket;
+        this.calls = calls;
+        name = entrance.memberName();
+        socket = entrance.socket();
         socket.ifPresent(this::open);
     }
 
@@ -116,13 +127,15 @@ public final class ShellServer {
     }
 
     private void admit(SocketChannel channel, String owner) throws IOException {
-        boolean admitted = PeerCredentials.of(channel).mayEnter(owner);
+        PeerCredentials peer = PeerCredentials.of(channel);
+        boolean admitted = peer.mayEnter(owner);
         if (!admitted || sessions.size() >= MOST_SESSIONS) {
             LOG.warn("a shell connection was refused sessions={} user-allowed={}", sessions.size(), admitted);
             channel.close();
             return;
         }
-        ShellSession session = new ShellSession(processor, commandRegistry, name, channel);
+        var reporter = new CommandReporter(calls, commandRegistry, CommandReporter.client(peer.user(), ++lastSession));
+        ShellSession session = new ShellSession(processor, reporter, name, channel);
         Thread thread = Thread.ofPlatform().daemon().name("tenon-shell").unstarted(() -> serve(channel, session));
         sessions.put(channel, new OpenSession(session, thread));
         thread.start();

@@ -1,6 +1,5 @@
 package io.tenon.shell;
 
-import io.tenon.shell.command.CommandRegistry;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.FilterOutputStream;
@@ -60,7 +59,7 @@ final class ShellSession implements AutoCloseable {
     private final SessionOutput raw;
     private final PrintStream out;
     private final CommandProcessor processor;
-    private final CommandRegistry commandRegistry;
+    private final CommandReporter reporter;
     private final String name;
     /** The empty element ends the answering thread. */
     private final BlockingQueue<Optional<String>> requests = new ArrayBlockingQueue<>(MOST_WAITING);
@@ -72,11 +71,11 @@ final class ShellSession implements AutoCloseable {
     private volatile boolean leaving;
 
     /** @param name of the member */
-    ShellSession(CommandProcessor processor, CommandRegistry commandRegistry, String name, SocketChannel channel) {
+    ShellSession(CommandProcessor processor, CommandReporter reporter, String name, SocketChannel channel) {
         in = new BufferedInputStream(Channels.newInputStream(channel));
         raw = new SessionOutput(Channels.newOutputStream(channel));
         out = new PrintStream(new WithoutEnd(raw), false, StandardCharsets.UTF_8);
-        this.commandRegistry = commandRegistry;
+        this.reporter = reporter;
         this.name = name;
         this.processor = processor;
         session = open();
@@ -162,14 +161,14 @@ final class ShellSession implements AutoCloseable {
     private boolean handle(String line) {
         return switch (line.isEmpty() ? ' ' : line.charAt(0)) {
             case COMPLETE -> {
-                commandRegistry.completions(line.substring(1), session).forEach(out::println);
+                reporter.commands().completions(line.substring(1), session).forEach(out::println);
                 yield true;
             }
             case NAME -> {
                 out.println(name);
                 yield true;
             }
-            default -> execute(line);
+            default -> reporter.run(line, session, () -> execute(line));
         };
     }
 

@@ -4,11 +4,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.tenon.api.Refusals;
+import io.tenon.api.Reply;
+import io.tenon.api.call.ClientCall;
+import io.tenon.api.call.EndedCall;
 import io.tenon.shell.ShellServer.PeerCredentials;
 import io.tenon.shell.ShellServer.ShellSocket;
 import io.tenon.shell.command.Command;
 import io.tenon.shell.command.CommandArguments;
 import io.tenon.shell.command.CommandRegistry;
+import io.tenon.spi.call.CallFilter;
+import io.tenon.spi.call.CallPermit;
+import io.tenon.spi.call.FilterChain;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Proxy;
@@ -24,6 +31,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -35,6 +43,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** With the real Gogo, outside a framework. */
 class ShellServerTest {
@@ -44,6 +54,7 @@ class ShellServerTest {
     private CommandProcessorImpl processor;
     private Path socket;
     private ShellServer server;
+    private final FilterChain calls = new FilterChain();
 
     /** Commands of the test; Gogo finds them by name. */
     public static final class Commands {
@@ -82,8 +93,9 @@ class ShellServerTest {
         server = server(processor, Optional.of(socket));
     }
 
-    private static ShellServer server(CommandProcessor processor, Optional<Path> socket) {
-        return new ShellServer(processor, new CommandRegistry(() -> List.of(new Greeting())), "m1", socket);
+    private ShellServer server(CommandProcessor processor, Optional<Path> socket) {
+        return new ShellServer(processor, new CommandRegistry(() -> List.of(new Greeting(), new Settings())), calls,
+                new ShellServer.Entrance("m1", socket));
     }
 
     /** Completes the words after {@code greet}. */
@@ -101,6 +113,18 @@ class ShellServerTest {
         @Override
         public List<String> candidates(List<String> before) {
             return before.isEmpty() ? List.of("you", "me", "your-neighbour") : List.of();
+        }
+    }
+
+    @Command.Name(function = "config")
+    private static final class Settings extends Command {
+        Settings() {
+            super(new Help("sets", List.of("config"), "config"));
+        }
+
+        @Override
+        protected String run(CommandArguments arguments) {
+            return "";
         }
     }
 
@@ -146,6 +170,85 @@ class ShellServerTest {
             ask(channel, "name = kept");
             assertEquals("hello kept\n|0", ask(channel, "greet $name"));
         }
+    }
+
+    /** Adds a filter that would refuse every call, and returns the ends that it sees. */
+    private List<EndedCall> observe() {
+        List<EndedCall> ends = new CopyOnWriteArrayList<>();
+        calls.add(new CallFilter() {
+            @Override
+            public String name() {
+                return "test";
+            }
+
+            @Override
+            public Stage stage() {
+                return Stage.LIMIT;
+            }
+
+            @Override
+            public void admit(ClientCall call, Reply<CallPermit> reply) {
+                reply.refuse(Refusals.TOO_MANY_REQUESTS);
+            }
+
+            @Override
+            public void onEnd(EndedCall ended) {
+                ends.add(ended);
+            }
+        });
+        return ends;
+    }
+
+    @Test
+    void filtersSeeCommandsAndCannotRefuseThem() throws IOException {
+        List<EndedCall> ends = observe();
+        try (SocketChannel channel = connect()) {
+            assertEquals("hello you\n|0", ask(channel, "greet you"));
+            ask(channel, " ");
+            ask(channel, ShellSession.COMPLETE + "gr");
+            ask(channel, "fail");
+            ask(channel, "x = 1");
+        }
+        assertEquals(List.of("greet true", "fail false", "script true"),
+                ends.stream().map(end -> end.call().operation() + " " + end.outcome().refusal().isEmpty()).toList());
+        assertEquals("unix:" + Files.getOwner(socket).getName(), ends.getFirst().call().client().name());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiterString = "=>", quoteCharacter = '~', textBlock = """
+            greet 'a; b'                                => greet 'a; b'
+            print sesame | greet you; zero              => print ******** | greet you ; zero
+            sesame                                      => ********
+            x = sesame                                  => ********
+            greet = sesame                              => greet ********
+            greet (print sesame) sesame                 => greet ( print ******** ) ********
+            print 'open; greet sesame                   => print ********
+            greet https://me:sesame@host/a.jar          => greet https://********
+            greet https://me:sesame;x@host/a.jar        => greet https://******** ; ********
+            greet https://host/a.jar?signature=sesame   => greet https://********
+            greet --discovery-password sesame           => greet --discovery-password ********
+            config set log-level debug                  => config set log-level debug
+            config --json set discovery-password sesame => config set discovery-password ********
+            config set discovery-pasword sesame         => config ********
+            config set discovery-password=sesame        => config ********
+            """)
+    void subjectOfACommandHasNoSecret(String line, String subject) throws IOException {
+        processor.addCommand("test", new Settings(), "config");
+        List<EndedCall> ends = observe();
+        try (SocketChannel channel = connect()) {
+            ask(channel, line);
+        }
+        assertEquals(subject, ends.getFirst().call().subject());
+        assertFalse(ends.toString().contains("sesame"), ends::toString);
+    }
+
+    @Test
+    void subjectOfALongLineIsTruncated() throws IOException {
+        List<EndedCall> ends = observe();
+        try (SocketChannel channel = connect()) {
+            ask(channel, "greet \"" + "a\\b".repeat(20_000) + "\"");
+        }
+        assertTrue(ends.getFirst().call().subject().matches("greet .{4000,4096}"));
     }
 
     @Test

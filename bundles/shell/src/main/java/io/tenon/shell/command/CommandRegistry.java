@@ -66,7 +66,7 @@ public final class CommandRegistry {
     }
 
     /** The names of all commands, each with its scope and without it. */
-    private static Stream<String> names(CommandSession session) {
+    static Stream<String> names(CommandSession session) {
         return session.get(COMMANDS) instanceof Collection<?> all
                 ? all.stream().map(String::valueOf).flatMap(name -> Stream.of(name, name.substring(name.indexOf(':') + 1))) : Stream.empty();
     }
