@@ -145,7 +145,7 @@ public final class Console {
         if (site.isEmpty()) {
             site = Optional.of(new ConsolePort.Site(new WebFiles(() -> pages), new ConsoleApi(node, metrics, () -> pages).routes()));
         }
-        var port = new ConsolePort(address, tls, site.get(), new ConsolePort.Rules(callers, mode, node.memory));
+        var port = new ConsolePort(address, tls, site.get(), new ConsolePort.Rules(callers, mode, node.memory, node.calls));
         ports.add(port);
         return port;
     }

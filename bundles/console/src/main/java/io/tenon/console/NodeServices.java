@@ -3,6 +3,7 @@ package io.tenon.console;
 import io.tenon.api.Slot;
 import io.tenon.api.auth.Auth;
 import io.tenon.api.auth.Gate;
+import io.tenon.api.call.ClientCalls;
 import io.tenon.api.cluster.Cluster;
 import io.tenon.api.cluster.Reconfiguration;
 import io.tenon.api.command.OperatorCommands;
@@ -44,6 +45,7 @@ public final class NodeServices {
     final Deployments deployments;
     final EngineSwaps swaps;
     final RequestMemory memory;
+    final ClientCalls calls;
 
     @Activate
     public NodeServices(BundleContext bundles, @Reference NodeConfig config, @Reference(target = Slot.TARGET) OperatorCommands commands,
@@ -55,7 +57,7 @@ public final class NodeServices {
                         @Reference(target = Slot.TARGET) Cluster cluster, @Reference(target = Slot.TARGET) Maintenance maintenance,
                         @Reference(target = Slot.TARGET) Reconfiguration consensus, @Reference(target = Slot.TARGET) MemberComparison comparison,
                         @Reference(target = Slot.TARGET) PeerCalls peers, @Reference(target = Slot.TARGET) LiveFlags live,
-                        @Reference(target = Slot.TARGET) LogLevels log) {
+                        @Reference(target = Slot.TARGET) LogLevels log, @Reference(target = Slot.TARGET) ClientCalls calls) {
         this.config = config;
         this.bundles = bundles;
         this.commands = commands;
@@ -70,5 +72,6 @@ public final class NodeServices {
         this.deployments = deployments;
         this.swaps = swaps;
         this.memory = memory;
+        this.calls = calls;
     }
 }

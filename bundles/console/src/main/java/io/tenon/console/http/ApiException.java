@@ -1,6 +1,7 @@
 package io.tenon.console.http;
 
 import io.tenon.api.Refusal;
+import io.tenon.api.StatusCode;
 import org.eclipse.jetty.http.HttpStatus;
 
 /** A request is refused. The page shows the message. */
@@ -36,6 +37,18 @@ public final class ApiException extends RuntimeException {
             case UNIMPLEMENTED -> HttpStatus.NOT_IMPLEMENTED_501;
             case OK, CANCELLED, UNKNOWN, DEADLINE_EXCEEDED, RESOURCE_EXHAUSTED, INTERNAL, UNAVAILABLE, DATA_LOSS -> HttpStatus.SERVICE_UNAVAILABLE_503;
         }, refusal.text());
+    }
+
+    /** This error for the filters of calls. */
+    Refusal asRefusal() {
+        return Refusal.of(switch (status) {
+            case HttpStatus.UNAUTHORIZED_401 -> StatusCode.UNAUTHENTICATED;
+            case HttpStatus.FORBIDDEN_403 -> StatusCode.PERMISSION_DENIED;
+            case HttpStatus.NOT_FOUND_404 -> StatusCode.NOT_FOUND;
+            case HttpStatus.CONFLICT_409, HttpStatus.UNPROCESSABLE_ENTITY_422 -> StatusCode.FAILED_PRECONDITION;
+            case HttpStatus.SERVICE_UNAVAILABLE_503 -> StatusCode.UNAVAILABLE;
+            default -> HttpStatus.isClientError(status) ? StatusCode.INVALID_ARGUMENT : StatusCode.INTERNAL;
+        }, String.valueOf(getMessage()));
     }
 
     public int status() {

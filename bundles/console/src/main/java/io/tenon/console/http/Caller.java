@@ -30,6 +30,9 @@ public sealed interface Caller {
     /** The context of a logged request, whose permissions are checked when it is applied. */
     CallContext writer() throws InterruptedException;
 
+    /** The name for the filters of calls; empty without a valid token, and while authentication is off. */
+    String name() throws InterruptedException;
+
     /** True for the role {@code root} and the owner, and for every caller while authentication is off. */
     default boolean isRoot() throws InterruptedException {
         try {
@@ -69,9 +72,18 @@ public sealed interface Caller {
 
         @Override
         public void require(Right right) {
-            if (right != Right.ANYONE && !MessageDigest.isEqual(secret.getBytes(StandardCharsets.UTF_8), token.getBytes(StandardCharsets.UTF_8))) {
+            if (right != Right.ANYONE && !hasSecret()) {
                 throw new ApiException(HttpStatus.UNAUTHORIZED_401, "the token is missing or wrong; open the address that bin/tenon console has printed");
             }
+        }
+
+        private boolean hasSecret() {
+            return MessageDigest.isEqual(secret.getBytes(StandardCharsets.UTF_8), token.getBytes(StandardCharsets.UTF_8));
+        }
+
+        @Override
+        public String name() {
+            return hasSecret() ? "console:owner" : "";
         }
 
         @Override
@@ -118,6 +130,15 @@ public sealed interface Caller {
                     admit(new Demand.User());
                     throw new ApiException(HttpStatus.FORBIDDEN_403, "only the owner of the node changes its bundles: run bin/tenon console there");
                 }
+            }
+        }
+
+        @Override
+        public String name() throws InterruptedException {
+            try {
+                return token.isEmpty() ? "" : admit(new Demand.User()).call().caller().getUsername();
+            } catch (ApiException | RefusedException noUser) {
+                return "";
             }
         }
 

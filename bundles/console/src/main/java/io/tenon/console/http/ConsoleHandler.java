@@ -2,7 +2,10 @@ package io.tenon.console.http;
 
 import io.tenon.api.LogPace;
 import io.tenon.api.NodeTimeoutException;
+import io.tenon.api.Refusal;
+import io.tenon.api.Refusals;
 import io.tenon.api.RefusedException;
+import io.tenon.api.call.ClientCall;
 import io.tenon.api.config.ConsoleChoice;
 import io.tenon.api.swap.SwapRefusedException;
 import io.tenon.http.HttpResponses;
@@ -97,15 +100,25 @@ final class ConsoleHandler extends Handler.Abstract {
         boolean showsCause = false;
         try {
             Route route = route(method, path);
+            exchange.describe(route);
             exchange.caller().require(route.right());
             showsCause = route.right() == Route.Right.ROOT || route.right() == Route.Right.OWNER;
             if (exchange.isReadOnly() && !HttpMethod.GET.is(method)) {
                 throw new ApiException(HttpStatus.FORBIDDEN_403, "this console is read-only");
             }
             exchange.begin(route.right());
+            if (RouteCalls.kind(route) != ClientCall.Kind.WRITE) {
+                exchange.call().awaitAdmission();
+            }
             route.action().run(exchange);
+            exchange.call().answer(0);
         } catch (Exception | LinkageError failure) {
             Optional<ApiException> refusal = refusal(failure);
+            exchange.call().refuse(switch (failure) {
+                case RefusedException refused -> refused.refusal();
+                case NodeTimeoutException _ -> Refusals.REQUEST_TIMED_OUT;
+                default -> refusal.map(ApiException::asRefusal).orElse(exchange.isDisconnected() ? Refusals.REQUEST_CANCELED : Refusal.unknown(INTERNAL_ERROR));
+            });
             // A failed write is the normal end of every watch.
             if (refusal.isEmpty() && !exchange.isDisconnected()) {
                 bugs.pass(System.nanoTime())

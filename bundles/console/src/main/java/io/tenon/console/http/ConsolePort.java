@@ -1,5 +1,6 @@
 package io.tenon.console.http;
 
+import io.tenon.api.call.ClientCalls;
 import io.tenon.api.request.RequestMemory;
 import io.tenon.http.JettySetup;
 import io.tenon.tls.Tls;
@@ -41,7 +42,7 @@ public final class ConsolePort implements AutoCloseable {
     }
 
     /** @param callers from the token of a request to its sender */
-    public record Rules(Function<String, Caller> callers, Mode mode, RequestMemory memory) {
+    public record Rules(Function<String, Caller> callers, Mode mode, RequestMemory memory, ClientCalls calls) {
     }
 
     /** @throws IOException the address cannot be used */

@@ -6,6 +6,7 @@ import com.google.gson.JsonNull;
 import com.google.gson.JsonPrimitive;
 import com.google.gson.JsonSerializer;
 import com.google.protobuf.ByteString;
+import io.tenon.api.Refusal;
 import io.tenon.api.request.RequestMemory;
 import io.tenon.api.text.Durations;
 import io.tenon.api.text.Times;
@@ -13,6 +14,7 @@ import io.tenon.http.HttpResponses;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -52,6 +54,7 @@ public final class Exchange implements AutoCloseable {
     /** Give back the memory and the shares that this request holds. */
     private final List<Runnable> releases = new ArrayList<>();
     private final Optional<ByteBuffer> smallBody;
+    private final ConsoleCall call;
     private boolean writeFailed;
 
     Exchange(Request request, Response response, ConsolePort.Rules rules, PortLimits limits) {
@@ -59,6 +62,7 @@ public final class Exchange implements AutoCloseable {
         this.response = response;
         this.rules = rules;
         this.limits = limits;
+        call = new ConsoleCall(rules.calls());
         smallBody = bodyBytes() > 0 && bodyBytes() <= MAX_SMALL_BODY_BYTES ? Optional.of(ByteBuffer.allocate((int) bodyBytes())) : Optional.empty();
     }
 
@@ -82,6 +86,18 @@ public final class Exchange implements AutoCloseable {
             chunk.release();
         }
         received.run();
+    }
+
+    /** Describes the request for the filters of calls. This precedes the check of rights, so that they also see a denial. */
+    void describe(Route route) throws InterruptedException {
+        call.describe(route, this, (InetSocketAddress) request.getConnectionMetaData().getRemoteSocketAddress());
+        if (route.right() != Route.Right.ANYONE) {
+            call.identify(caller().name());
+        }
+    }
+
+    public ConsoleCall call() {
+        return call;
     }
 
     /** Takes the caller's share of the port's threads, until this request ends. The caller has this right. */
@@ -221,7 +237,9 @@ public final class Exchange implements AutoCloseable {
 
     public void sendJson(Object answer) throws IOException {
         response.getHeaders().put(HttpHeader.CONTENT_TYPE, HttpResponses.JSON);
-        write(true, ByteBuffer.wrap(GSON.toJson(answer).getBytes(StandardCharsets.UTF_8)));
+        byte[] json = GSON.toJson(answer).getBytes(StandardCharsets.UTF_8);
+        call.answer(json.length);
+        write(true, ByteBuffer.wrap(json));
     }
 
     /** Sends one more line of an answer that has a JSON value in each line. */
@@ -229,11 +247,14 @@ public final class Exchange implements AutoCloseable {
         if (!response.isCommitted()) {
             response.getHeaders().put(HttpHeader.CONTENT_TYPE, "application/x-ndjson");
         }
-        write(false, ByteBuffer.wrap((GSON.toJson(line) + "\n").getBytes(StandardCharsets.UTF_8)));
+        byte[] json = (GSON.toJson(line) + "\n").getBytes(StandardCharsets.UTF_8);
+        call.countLine(json.length);
+        write(false, ByteBuffer.wrap(json));
     }
 
     public void sendBytes(ByteString bytes) throws IOException {
         response.getHeaders().put(HttpHeader.CONTENT_TYPE, "application/octet-stream").put(HttpHeader.CONTENT_LENGTH, bytes.size());
+        call.answer(bytes.size());
         // In pieces: the JDK copies all that is written at once to memory outside of the heap.
         for (int at = 0; at < bytes.size(); at += RequestMemory.FREE_BYTES) {
             write(false, bytes.substring(at, Math.min(bytes.size(), at + RequestMemory.FREE_BYTES)).asReadOnlyByteBuffer());
@@ -267,6 +288,8 @@ public final class Exchange implements AutoCloseable {
 
     @Override
     public void close() {
+        // A call that is still open was left by an Error.
+        call.refuse(Refusal.unknown("internal error"));
         releases.forEach(Runnable::run);
     }
 }

@@ -3,6 +3,8 @@ package io.tenon.console.keys;
 import com.google.protobuf.ByteString;
 import io.tenon.api.CallContext;
 import io.tenon.api.ReplyFuture;
+import io.tenon.api.call.CallOutcome;
+import io.tenon.api.call.KeyAccess.Branch;
 import io.tenon.api.kv.KeyPrefix;
 import io.tenon.api.kv.KeyValues;
 import io.tenon.console.http.ApiException;
@@ -15,6 +17,7 @@ import io.tenon.wire.etcdserverpb.TxnRequest;
 import io.tenon.wire.etcdserverpb.TxnResponse;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Optional;
 import org.eclipse.jetty.http.HttpStatus;
 
 /** Changes keys. Each change is a transaction that compares revisions, so it never replaces what the page has not shown. Thread-safe. */
@@ -69,7 +72,11 @@ public final class KeyWrites {
 
     private Written write(Exchange exchange, Compare.Builder condition, RequestOp.Builder change, String conflict) throws InterruptedException {
         CallContext writer = exchange.caller().writer();
+        exchange.call().awaitAdmission();
         TxnResponse response = ReplyFuture.of(reply -> keys.txn(TxnRequest.newBuilder().addCompare(condition).addSuccess(change).build(), writer, reply));
+        boolean changed = response.getSucceeded() && (change.hasRequestPut() || response.getResponses(0).getResponseDeleteRange().getDeleted() > 0);
+        exchange.call().end(new CallOutcome(Optional.empty(), response.getHeader().getRevision(), changed,
+                response.getSucceeded() ? Branch.SUCCESS : Branch.FAILURE, response.getSerializedSize()));
         if (!response.getSucceeded()) {
             throw new ApiException(HttpStatus.CONFLICT_409, "nothing was written: " + conflict);
         }

@@ -5,6 +5,7 @@ import io.tenon.api.Refusal;
 import io.tenon.api.Refusals;
 import io.tenon.api.auth.Admission;
 import io.tenon.api.auth.Demand;
+import io.tenon.api.call.CallOutcome;
 import io.tenon.api.history.KeyRecovery;
 import io.tenon.api.kv.KeyPrefix;
 import io.tenon.api.watch.WatchReply;
@@ -54,6 +55,7 @@ public final class LiveWatches {
         var buffer = new EventBuffer();
         try (WatchStream stream = watches.open(admission.call(), buffer)) {
             stream.create(request);
+            exchange.call().end(CallOutcome.answered(0, 0));
             long next = request.getStartRevision();
             for (long batch = 0;; batch++) {
                 TimeUnit.MILLISECONDS.sleep(BATCH_MILLIS);
@@ -63,6 +65,7 @@ public final class LiveWatches {
                     admission = exchange.caller().admit(Demand.of(request));
                 }
                 if (!events.isEmpty() || batch % BATCHES_A_LINE == 0) {
+                    exchange.call().reportEvents(events.size(), events.stream().mapToLong(ByteString::size).sum());
                     next = send(exchange, events, next);
                     stream.writable();
                 }

@@ -18,6 +18,7 @@ import io.tenon.api.auth.Demand;
 import io.tenon.api.auth.Gate;
 import io.tenon.api.request.RequestMemory;
 import io.tenon.console.http.Route.Right;
+import io.tenon.spi.call.FilterChain;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -100,7 +101,7 @@ class ConsoleHandlerTest {
         InetAddress loopback = InetAddress.getLoopbackAddress();
         var site = new ConsolePort.Site(new WebFiles(List::of), List.of(new Route("GET", "test", right, action)));
         var rules = new ConsolePort.Rules(token -> new Caller.User(new OpenGate(), Caller.User.Reach.THIS_MACHINE, token), ConsolePort.Mode.READ_WRITE,
-                new RequestMemory(1 << 20, Duration.ofMinutes(1), System::nanoTime));
+                new RequestMemory(1 << 20, Duration.ofMinutes(1), System::nanoTime), new FilterChain());
         try (var port = new ConsolePort(new InetSocketAddress(loopback, 0), Optional.empty(), site, rules); var socket = new Socket(loopback, port.number())) {
             socket.getOutputStream().write(("GET /api/test?" + query + " HTTP/1.0\r\nHost: localhost\r\nContent-Length: " + missingBytes + "\r\n\r\n")
                     .getBytes(StandardCharsets.UTF_8));

@@ -20,6 +20,7 @@ import io.tenon.api.kv.KeyValues;
 import io.tenon.api.kv.RangeResult;
 import io.tenon.api.request.RequestMemory;
 import io.tenon.console.keys.Undeletions;
+import io.tenon.spi.call.FilterChain;
 import io.tenon.wire.etcdserverpb.ResponseHeader;
 import io.tenon.wire.mvccpb.KeyValue;
 import java.io.IOException;
@@ -92,7 +93,7 @@ class RevertRightsTest {
         var undeletions = new Undeletions(service(KeyRecovery.class, this::undo), service(KeyValues.class, RevertRightsTest::range));
         var route = new Route("GET", "revert", Route.Right.USER, exchange -> undeletions.revert(exchange, Mode.WRITE));
         var rules = new ConsolePort.Rules(token -> new Caller.User(new UserGate(), Caller.User.Reach.THIS_MACHINE, token), ConsolePort.Mode.READ_WRITE,
-                new RequestMemory(1 << 20, Duration.ofMinutes(1), System::nanoTime));
+                new RequestMemory(1 << 20, Duration.ofMinutes(1), System::nanoTime), new FilterChain());
         InetAddress loopback = InetAddress.getLoopbackAddress();
         try (var port = new ConsolePort(new InetSocketAddress(loopback, 0), Optional.empty(), new ConsolePort.Site(new WebFiles(List::of), List.of(route)),
                 rules); var socket = new Socket(loopback, port.number())) {
