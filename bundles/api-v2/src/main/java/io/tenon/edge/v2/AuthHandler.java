@@ -1,6 +1,10 @@
 package io.tenon.edge.v2;
 
+import io.tenon.api.Refusal;
 import io.tenon.api.Slot;
+import io.tenon.api.StatusCode;
+import io.tenon.api.call.CallOutcome;
+import io.tenon.api.call.ClientCalls;
 import io.tenon.api.cluster.JsonReader;
 import io.tenon.api.v2.V2Tree;
 import io.tenon.edge.v2.auth.Accounts;
@@ -13,6 +17,7 @@ import io.tenon.edge.v2.auth.V2User;
 import io.tenon.http.HttpResponses;
 import io.tenon.http.RequestExecutor;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -41,10 +46,12 @@ public final class AuthHandler extends Handler.Abstract {
     private final RequestAuthorizer requestAuthorizer;
     private final NodeHeaders node;
     private final RequestBodies bodies;
+    private final ClientCalls calls;
 
     @Activate
     public AuthHandler(@Reference(target = Slot.TARGET) V2Tree tree, @Reference PasswordChecker passwordChecker, @Reference RequestAuthorizer requestAuthorizer,
-                       @Reference NodeHeaders node, @Reference RequestBodies bodies) {
+                       @Reference NodeHeaders node, @Reference RequestBodies bodies, @Reference(target = Slot.TARGET) ClientCalls calls) {
+        this.calls = calls;
         this.bodies = bodies;
         this.tree = tree;
         this.passwordChecker = passwordChecker;
@@ -78,17 +85,38 @@ public final class AuthHandler extends Handler.Abstract {
         } else if (!List.of(methods.split(",")).contains(request.getMethod())) {
             HttpResponses.methodNotAllowed(response, methods, callback);
         } else if (kind.equals("enable") && request.getMethod().equals("GET")) {
-            answer(request, response, callback, answerTo(request, kind, name));
+            answer(request, response, callback, answerTo(request, new WaitingClient(request), kind, name));
         } else {
+            var call = new V2Call(calls, request, () -> content(request.getMethod(), kind, name));
             requestAuthorizer.admitRoot(request, admitted -> {
                 if (admitted) {
-                    answer(request, response, callback, answerTo(request, kind, name));
+                    call.admit(() -> answer(request, response, callback,
+                                    answerTo(request, call.client(), kind, name).whenComplete((answer, failure) -> call.end(
+                                            failure == null ? CallOutcome.answered(0, answer.text.length()) : outcomeOf(failure)))),
+                            refusal -> V2Responses.error(response, HttpStatus.SERVICE_UNAVAILABLE_503, refusal.text(), callback));
                 } else {
+                    call.deny();
                     V2Responses.error(response, HttpStatus.UNAUTHORIZED_401, V2Responses.INSUFFICIENT_CREDENTIALS, callback);
                 }
             });
         }
         return true;
+    }
+
+    private static V2Call.Content content(String method, String kind, String name) {
+        if (kind.equals("enable")) {
+            return V2Call.Content.ofAdministration(method.equals("PUT") ? "v2 auth enable" : "v2 auth disable", "");
+        }
+        String noun = kind.equals("users") ? "user" : "role";
+        return name.isEmpty() ? V2Call.Content.ofAdministration("v2 " + noun + " list", "")
+                : V2Call.Content.ofAdministration("v2 " + noun + " " + method.toLowerCase(Locale.ROOT), noun + "=" + name);
+    }
+
+    /** The message is left out, because it may quote the body. */
+    private static CallOutcome outcomeOf(Throwable failure) {
+        Throwable cause = failure instanceof CompletionException wrapped ? wrapped.getCause() : failure;
+        int status = (cause instanceof AuthRefusedException known ? known : AuthRefusedException.internal()).httpStatus();
+        return CallOutcome.refused(Refusal.of(HttpStatus.isClientError(status) ? StatusCode.FAILED_PRECONDITION : StatusCode.INTERNAL, "v2 status " + status));
     }
 
     private void answer(Request request, Response response, Callback callback, CompletableFuture<Answer> coming) {
@@ -110,8 +138,8 @@ public final class AuthHandler extends Handler.Abstract {
         V2Responses.error(response, refused.httpStatus(), refused.getMessage(), callback);
     }
 
-    private CompletableFuture<Answer> answerTo(Request request, String kind, String name) {
-        Accounts accounts = new Accounts(new AuthRecords(tree, new WaitingClient(request)), passwordChecker);
+    private CompletableFuture<Answer> answerTo(Request request, WaitingClient client, String kind, String name) {
+        Accounts accounts = new Accounts(new AuthRecords(tree, client), passwordChecker);
         try {
             return switch (kind) {
                 case "enable" -> enable(accounts, request.getMethod());

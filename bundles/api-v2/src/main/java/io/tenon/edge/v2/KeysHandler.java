@@ -1,6 +1,8 @@
 package io.tenon.edge.v2;
 
 import io.tenon.api.Slot;
+import io.tenon.api.call.CallOutcome;
+import io.tenon.api.call.ClientCalls;
 import io.tenon.api.v2.V2Error;
 import io.tenon.api.v2.V2Tree;
 import io.tenon.edge.v2.auth.RequestAuthorizer;
@@ -34,11 +36,13 @@ public final class KeysHandler extends Handler.Abstract implements Graceful {
     private final LargeAnswerLimiter limiter;
     private final RequestAuthorizer requestAuthorizer;
     private final RequestBodies bodies;
+    private final ClientCalls calls;
     private final Set<KeysWatcher> waiting = ConcurrentHashMap.newKeySet();
 
     @Activate
     public KeysHandler(@Reference(target = Slot.TARGET) V2Tree tree, @Reference NodeHeaders node, @Reference LargeAnswerLimiter limiter,
-                       @Reference RequestAuthorizer requestAuthorizer, @Reference RequestBodies bodies) {
+                       @Reference RequestAuthorizer requestAuthorizer, @Reference RequestBodies bodies, @Reference(target = Slot.TARGET) ClientCalls calls) {
+        this.calls = calls;
         this.tree = tree;
         this.node = node;
         this.limiter = limiter;
@@ -75,24 +79,27 @@ public final class KeysHandler extends Handler.Abstract implements Graceful {
             return;
         }
         var answer = new KeysReply(node, limiter, RequestExecutor.of(request), response, callback, asked.answersNode());
+        var call = new V2Call(calls, request, asked::content);
         requestAuthorizer.admitToKey(request, asked.key(), !asked.logged().getMethod().equals("GET"), asked.logged().getRecursive(), admitted -> {
             if (admitted) {
-                answer(request, asked, answer);
+                call.admit(() -> carryOut(request, asked, answer, call), answer::refuse);
             } else {
+                call.deny();
                 answer.fail(new V2Error(KeysReply.UNAUTHORIZED, V2Responses.INSUFFICIENT_CREDENTIALS, 0));
             }
         });
     }
 
-    private void answer(Request request, KeysRequest asked, KeysReply answer) {
+    private void carryOut(Request request, KeysRequest asked, KeysReply answer, V2Call call) {
         if (asked.waits()) {
-            var client = new KeysWatcher(tree, asked.watch(), request, answer, waiting::remove);
+            var client = new KeysWatcher(tree, asked.watch(), request, answer, new KeysWatcher.Listeners(call.eventReporter(), waiting::remove));
             waiting.add(client);
             client.start();
+            call.end(CallOutcome.answered(0, 0));
         } else if (asked.isLocal()) {
-            tree.read(asked.logged().getPath(), asked.depth(), answer);
+            tree.read(asked.logged().getPath(), asked.depth(), call.ending(answer, asked::outcome));
         } else {
-            tree.propose(asked.forLog(), answer.wantedWhile(new WaitingClient(request)));
+            tree.propose(asked.forLog(), call.ending(answer, asked::outcome).wantedWhile(call.client()));
         }
     }
 

@@ -1,10 +1,22 @@
 package io.tenon.edge.v2;
 
+import com.google.protobuf.ByteString;
+import io.tenon.api.Refusal;
+import io.tenon.api.StatusCode;
+import io.tenon.api.call.CallOutcome;
+import io.tenon.api.call.ClientCall.Kind;
+import io.tenon.api.call.KeyAccess;
+import io.tenon.api.call.KeyAccess.Use;
+import io.tenon.api.kv.KeyPrefix;
+import io.tenon.api.v2.V2Error;
+import io.tenon.api.v2.V2Event;
+import io.tenon.api.v2.V2Result;
 import io.tenon.api.v2.V2Tree.Depth;
 import io.tenon.api.v2.V2Watch;
 import io.tenon.edge.v2.FormParameters.BadRequestException;
 import io.tenon.wire.etcdserverpb.Request;
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -81,6 +93,32 @@ record KeysRequest(Request logged, boolean waits, boolean answersNode) {
     /** In the log, a quorum read has a method of its own. */
     Request forLog() {
         return logged.getMethod().equals("GET") ? logged.toBuilder().setMethod("QGET").build() : logged;
+    }
+
+    /** The request for the filters of calls. A recursive one names all paths that begin with its key, as the permissions of v2 do. */
+    V2Call.Content content() {
+        return switch (logged.getMethod()) {
+            case "GET" -> waits ? content(Kind.WATCH, "v2 watch", Use.WATCH) : content(logged.getRecursive() ? Kind.LIST : Kind.GET, "v2 get", Use.READ);
+            case "DELETE" -> content(Kind.WRITE, "v2 delete", Use.DELETE);
+            case "POST" -> content(Kind.WRITE, "v2 create", Use.PUT);
+            default -> content(Kind.WRITE, "v2 set", Use.PUT);
+        };
+    }
+
+    private V2Call.Content content(Kind kind, String operation, Use use) {
+        ByteString key = ByteString.copyFromUtf8(key());
+        var access = use == Use.PUT ? new KeyAccess(use, key, ByteString.EMPTY, logged.getValBytes().size(), KeyAccess.Branch.ALWAYS)
+                : KeyAccess.of(use, key, logged.getRecursive() ? KeyPrefix.end(key) : ByteString.EMPTY);
+        return new V2Call.Content(kind, operation, List.of(access), "", logged.getSerializedSize());
+    }
+
+    /** The result for the filters of calls. The cause of an error is left out, because it may quote values. */
+    CallOutcome outcome(V2Result result) {
+        return switch (result) {
+            case V2Event event -> CallOutcome.answered(0, LargeAnswerLimiter.encodedBytes(event.node()));
+            case V2Error error when error.code() == V2Error.KEY_NOT_FOUND && logged.getMethod().equals("GET") -> CallOutcome.answered(0, 0);
+            case V2Error error -> CallOutcome.refused(Refusal.of(StatusCode.FAILED_PRECONDITION, "v2 error " + error.code()));
+        };
     }
 
     Depth depth() {

@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.util.BufferUtil;
 import org.eclipse.jetty.util.Callback;
@@ -34,7 +35,7 @@ final class KeysWatcher implements V2Watcher {
     private final KeysReply answer;
     private final RequestExecutor executor;
     private final Request request;
-    private final Consumer<KeysWatcher> onOver;
+    private final Listeners listeners;
     private volatile Runnable undo = () -> { };
     private final ArrayDeque<V2Event> events = new ArrayDeque<>();
     private long waitingChars;
@@ -45,13 +46,19 @@ final class KeysWatcher implements V2Watcher {
     private volatile boolean last;
     private volatile boolean over;
 
-    /** @param onOver called when the answer has ended */
-    KeysWatcher(V2Tree tree, V2Watch watch, Request request, KeysReply answer, Consumer<KeysWatcher> onOver) {
+    /**
+     * @param onEvent gets the size of each event that is sent
+     * @param onOver  called when the answer has ended
+     */
+    record Listeners(IntConsumer onEvent, Consumer<KeysWatcher> onOver) {
+    }
+
+    KeysWatcher(V2Tree tree, V2Watch watch, Request request, KeysReply answer, Listeners listeners) {
         this.tree = tree;
         this.watch = watch;
         this.answer = answer;
         this.request = request;
-        this.onOver = onOver;
+        this.listeners = listeners;
         executor = RequestExecutor.of(request);
     }
 
@@ -62,7 +69,7 @@ final class KeysWatcher implements V2Watcher {
 
     private void settle() {
         undo.run();
-        onOver.accept(this);
+        listeners.onOver.accept(this);
     }
 
     @Override
@@ -183,7 +190,13 @@ final class KeysWatcher implements V2Watcher {
             }
             ends = last && events.isEmpty();
         }
-        write(event == null ? BufferUtil.EMPTY_BUFFER : ByteBuffer.wrap(KeysJson.of(event, Instant.now()).getBytes(StandardCharsets.UTF_8)), ends);
+        if (event == null) {
+            write(BufferUtil.EMPTY_BUFFER, ends);
+            return;
+        }
+        byte[] line = KeysJson.of(event, Instant.now()).getBytes(StandardCharsets.UTF_8);
+        listeners.onEvent.accept(line.length);
+        write(ByteBuffer.wrap(line), ends);
     }
 
     private void write(ByteBuffer line, boolean ends) {

@@ -37,7 +37,8 @@ public final class LargeAnswerLimiter {
      * @param refused called if no memory is free in time
      */
     void whenMemoryIsFree(V2Event event, Response response, Callback callback, Consumer<Callback> then, Consumer<Refusal> refused) {
-        long bytes = bytes(event.node());
+        // The text, and its encoded bytes.
+        long bytes = 2 * encodedBytes(event.node());
         if (bytes <= AnswerMemory.FREE_BYTES) {
             then.accept(callback);
             return;
@@ -59,9 +60,9 @@ public final class LargeAnswerLimiter {
         eventChars.addAndGet(chars);
     }
 
-    /** Size of the node's text and of its encoded bytes. */
-    private static long bytes(V2Node node) {
+    /** Estimates the size of a node and its children in an answer. */
+    static long encodedBytes(V2Node node) {
         long own = (long) NODE_BYTES + node.key().length() + node.value().map(String::length).orElse(0);
-        return 2 * own + node.nodes().stream().mapToLong(LargeAnswerLimiter::bytes).sum();
+        return own + node.nodes().stream().mapToLong(LargeAnswerLimiter::encodedBytes).sum();
     }
 }

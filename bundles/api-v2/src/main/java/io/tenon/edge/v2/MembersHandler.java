@@ -4,6 +4,8 @@ import io.tenon.api.CallContext;
 import io.tenon.api.Refusals;
 import io.tenon.api.Reply;
 import io.tenon.api.Slot;
+import io.tenon.api.call.CallOutcome;
+import io.tenon.api.call.ClientCalls;
 import io.tenon.api.cluster.Cluster;
 import io.tenon.api.cluster.JsonReader;
 import io.tenon.api.cluster.MemberIds;
@@ -16,9 +18,12 @@ import io.tenon.http.RequestExecutor;
 import io.tenon.spi.transport.PeerBook;
 import io.tenon.wire.etcdserverpb.Member;
 import io.tenon.wire.etcdserverpb.MemberAddRequest;
+import io.tenon.wire.etcdserverpb.MemberAddResponse;
 import io.tenon.wire.etcdserverpb.MemberListRequest;
 import io.tenon.wire.etcdserverpb.MemberRemoveRequest;
+import io.tenon.wire.etcdserverpb.MemberRemoveResponse;
 import io.tenon.wire.etcdserverpb.MemberUpdateRequest;
+import io.tenon.wire.etcdserverpb.MemberUpdateResponse;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -45,10 +50,13 @@ public final class MembersHandler extends Handler.Abstract {
     private final NodeHeaders node;
     private final RequestAuthorizer requestAuthorizer;
     private final RequestBodies bodies;
+    private final ClientCalls calls;
 
     @Activate
     public MembersHandler(@Reference(target = Slot.TARGET) Cluster cluster, @Reference(target = Slot.TARGET) PeerBook book,
-                          @Reference NodeHeaders node, @Reference RequestAuthorizer requestAuthorizer, @Reference RequestBodies bodies) {
+                          @Reference NodeHeaders node, @Reference RequestAuthorizer requestAuthorizer, @Reference RequestBodies bodies,
+                          @Reference(target = Slot.TARGET) ClientCalls calls) {
+        this.calls = calls;
         this.cluster = cluster;
         this.book = book;
         this.node = node;
@@ -94,6 +102,7 @@ public final class MembersHandler extends Handler.Abstract {
                 node.tellCluster(response);
                 change(exchange);
             } else {
+                call(exchange, below.isEmpty() ? "" : "member=" + below).deny();
                 exchange.error(HttpStatus.UNAUTHORIZED_401, V2Responses.INSUFFICIENT_CREDENTIALS);
             }
         });
@@ -163,13 +172,15 @@ public final class MembersHandler extends Handler.Abstract {
     }
 
     private void add(Exchange exchange, List<String> urls) {
-        cluster.memberAdd(MemberAddRequest.newBuilder().addAllPeerURLs(urls).build(), exchange.context(),
-                changeReply(exchange, "", added -> exchange.json(HttpStatus.CREATED_201, json(added.getMember()) + "\n")));
+        var add = MemberAddRequest.newBuilder().addAllPeerURLs(urls).build();
+        Reply<MemberAddResponse> answer = replyOf(exchange, "", added -> exchange.json(HttpStatus.CREATED_201, json(added.getMember()) + "\n"));
+        submit(exchange, subject(urls), answer, reply -> cluster.memberAdd(add, exchange.context(), reply));
     }
 
     private void update(Exchange exchange, long id, List<String> urls) {
-        cluster.memberUpdate(MemberUpdateRequest.newBuilder().setID(id).addAllPeerURLs(urls).build(), exchange.context(),
-                changeReply(exchange, MemberIds.hex(id), done -> noContent(exchange)));
+        var update = MemberUpdateRequest.newBuilder().setID(id).addAllPeerURLs(urls).build();
+        Reply<MemberUpdateResponse> answer = replyOf(exchange, MemberIds.hex(id), done -> noContent(exchange));
+        submit(exchange, "member=" + MemberIds.hex(id) + " " + subject(urls), answer, reply -> cluster.memberUpdate(update, exchange.context(), reply));
     }
 
     private void remove(Exchange exchange, long id) {
@@ -177,8 +188,9 @@ public final class MembersHandler extends Handler.Abstract {
             exchange.error(HttpStatus.GONE_410, "Member permanently removed: " + MemberIds.hex(id));
             return;
         }
-        cluster.memberRemove(MemberRemoveRequest.newBuilder().setID(id).build(), exchange.context(),
-                changeReply(exchange, MemberIds.hex(id), done -> noContent(exchange)));
+        var remove = MemberRemoveRequest.newBuilder().setID(id).build();
+        Reply<MemberRemoveResponse> answer = replyOf(exchange, MemberIds.hex(id), done -> noContent(exchange));
+        submit(exchange, "member=" + MemberIds.hex(id), answer, reply -> cluster.memberRemove(remove, exchange.context(), reply));
     }
 
     private static void noContent(Exchange exchange) {
@@ -186,8 +198,24 @@ public final class MembersHandler extends Handler.Abstract {
         exchange.callback.succeeded();
     }
 
-    private static <T> Reply<T> changeReply(Exchange exchange, String id, Consumer<T> then) {
-        return replyOf(exchange, id, then).wantedWhile(new WaitingClient(exchange.request));
+    /** Makes a change when the filters of calls have admitted it. */
+    private <T> void submit(Exchange exchange, String subject, Reply<T> answer, Consumer<Reply<T>> change) {
+        V2Call call = call(exchange, subject);
+        call.admit(() -> change.accept(call.ending(answer, _ -> CallOutcome.answered(0, 0)).wantedWhile(call.client())),
+                refusal -> exchange.error(HttpStatus.SERVICE_UNAVAILABLE_503, refusal.text()));
+    }
+
+    private V2Call call(Exchange exchange, String subject) {
+        return new V2Call(calls, exchange.request, () -> V2Call.Content.ofAdministration(switch (exchange.request.getMethod()) {
+            case "POST" -> "v2 member add";
+            case "PUT" -> "v2 member update";
+            default -> "v2 member remove";
+        }, subject));
+    }
+
+    /** A URL may contain a password. */
+    private static String subject(List<String> urls) {
+        return "peer-urls=" + urls.stream().map(url -> url.replaceFirst("//.*@", "//")).collect(Collectors.joining(","));
     }
 
     /** @param id of the member in the request */

@@ -32,6 +32,8 @@ import org.slf4j.LoggerFactory;
 public final class RequestAuthorizer {
     private static final Logger LOG = LoggerFactory.getLogger(RequestAuthorizer.class);
     private static final String BASIC = "Basic ";
+    /** The attribute of a request with the name that its client has proved. */
+    private static final String USER = RequestAuthorizer.class.getName() + ".user";
 
     private final AuthRecords records;
     private final PasswordChecker passwordChecker;
@@ -60,6 +62,11 @@ public final class RequestAuthorizer {
     private record Credentials(String name, String password) {
     }
 
+    /** The user that a check of this request has found; empty if there is none. */
+    public static String authenticatedUser(Request request) {
+        return request.getAttribute(USER) instanceof String name ? name : "";
+    }
+
     /** For requests that only root, and users with its role, may make. */
     public void admitRoot(Request request, Consumer<Boolean> then) {
         admit(request, then, () -> userOf(request).thenApply(user -> user.filter(V2User::isRoot).isPresent()));
@@ -84,7 +91,10 @@ public final class RequestAuthorizer {
         RequestExecutor executor = RequestExecutor.of(request);
         CallContext anyone = new CallContext(executor, authorization(request));
         gate.admit(new Demand.Admin(), certificate(request).map(anyone::certified).orElse(anyone),
-                Reply.of(executor, admission -> then.accept(true), refusal -> then.accept(false)));
+                Reply.of(executor, admission -> {
+                    request.setAttribute(USER, admission.call().caller().getUsername());
+                    then.accept(true);
+                }, refusal -> then.accept(false)));
     }
 
     /**
@@ -127,8 +137,15 @@ public final class RequestAuthorizer {
                 ? CompletableFuture.completedFuture(true) : allows(roles.subList(1, roles.size()), rule));
     }
 
-    /** The user by name and password, or without these by certificate. Empty if there is no such user, or the password is wrong. */
     private CompletableFuture<Optional<V2User>> userOf(Request request) {
+        return authenticate(request).thenApply(user -> {
+            user.ifPresent(known -> request.setAttribute(USER, known.name()));
+            return user;
+        });
+    }
+
+    /** The user by name and password, or without these by certificate. Empty if there is no such user, or the password is wrong. */
+    private CompletableFuture<Optional<V2User>> authenticate(Request request) {
         String header = authorization(request);
         if (header.isEmpty()) {
             return certificate(request).filter(AuthRecords::isName).map(this::user).orElse(CompletableFuture.completedFuture(Optional.empty()));
