@@ -253,6 +253,12 @@ public final class RecoveryService implements KeyRecovery, HistoryKeeper, Metric
     }
 
     @Override
+    public Optional<TimedRevisions> revisionsBetween(Instant from, Instant to) {
+        Instant now = Instant.now();
+        return recorder.await().times().lookup().between(from, to.isAfter(now) ? now : to);
+    }
+
+    @Override
     public boolean hasBackup() {
         return archive().isPresent();
     }
@@ -309,7 +315,8 @@ public final class RecoveryService implements KeyRecovery, HistoryKeeper, Metric
     public UndoResult undo(UndoRequest request, RestoreOptions options, RestoreListener listener) throws InterruptedException {
         RecorderThread.Opened open = recorder.await();
         Optional<String> warning = prepare(request.mode());
-        Undoing undoing = new Undoing(new Restoration.Member(node, open, folder, objectsTurn, archive(), this::snapshotsForRestore), request, options, listener);
+        Undoing undoing = new Undoing(new Restoration.Member(node, open, folder, objectsTurn, archive(), this::snapshotsForRestore), request, options,
+                listener);
         try {
             UndoResult result = undoing.run();
             if (request.mode() == Mode.WRITE) {

@@ -1,6 +1,7 @@
 package io.tenon.history;
 
 import io.tenon.api.disk.DurableFiles;
+import io.tenon.api.history.KeyRecovery.TimedRevisions;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -189,6 +190,22 @@ final class RevisionTimes implements Closeable {
             int at = last(time);
             boolean known = at >= 0 && (marks.seconds[at] == time.getEpochSecond() || !isAfterPause(at + 1));
             return known ? OptionalLong.of(marks.revisions[at]) : OptionalLong.empty();
+        }
+
+        /** As {@link io.tenon.api.history.KeyRecovery#revisionsBetween}. */
+        Optional<TimedRevisions> between(Instant from, Instant to) {
+            // A mark includes its whole second, so the span follows the second before it.
+            Instant secondBefore = Instant.ofEpochSecond(from.getEpochSecond() - 1);
+            Instant lastSecond = Instant.ofEpochSecond(to.minusNanos(1).getEpochSecond());
+            Optional<Instant> begin = revision(secondBefore).isPresent() || isBeforeFirstWrite(secondBefore) ? Optional.of(secondBefore)
+                    : nearest(secondBefore).stream().filter(secondBefore::isBefore).findFirst();
+            Optional<Instant> end = revision(lastSecond).isPresent() ? Optional.of(lastSecond)
+                    : nearest(lastSecond).stream().filter(lastSecond::isAfter).findFirst();
+            if (begin.isEmpty() || end.isEmpty() || begin.get().isAfter(end.get())) {
+                return Optional.empty();
+            }
+            return Optional.of(new TimedRevisions(begin.get().plusSeconds(1), end.get().plusSeconds(1), revision(begin.get()).orElse(1) + 1,
+                    revision(end.get()).orElseThrow()));
         }
 
         /** Whether the records begin later, and with the empty keyspace. */

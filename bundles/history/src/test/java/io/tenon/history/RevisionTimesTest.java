@@ -3,6 +3,7 @@ package io.tenon.history;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.tenon.api.history.KeyRecovery.TimedRevisions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,6 +46,27 @@ class RevisionTimesTest {
             assertEquals(OptionalLong.empty(), lookup.revision(Instant.ofEpochSecond(99)));
             assertEquals(OptionalLong.of(20), lookup.revision(Instant.ofEpochSecond(199)));
             assertEquals(OptionalLong.of(30), lookup.revision(Instant.ofEpochSecond(999)));
+        }
+    }
+
+    private static Optional<TimedRevisions> span(long from, long to, long first, long last) {
+        return Optional.of(new TimedRevisions(Instant.ofEpochSecond(from), Instant.ofEpochSecond(to), first, last));
+    }
+
+    @Test
+    void spanIsNarrowedToTheRecordedTimes() throws IOException {
+        try (RevisionTimes times = open()) {
+            times.add(100, 10);
+            times.add(101, 20);
+            times.add(105, 30);
+            times.pause();
+            times.add(200, 90);
+            RevisionTimes.Lookup lookup = times.lookup();
+            assertEquals(span(101, 105, 11, 20), lookup.between(Instant.ofEpochMilli(101_500), Instant.ofEpochSecond(105)));
+            assertEquals(span(101, 106, 11, 30), lookup.between(Instant.EPOCH, Instant.ofEpochSecond(150)));
+            assertEquals(span(201, 300, 91, 90), lookup.between(Instant.ofEpochSecond(150), Instant.ofEpochSecond(300)));
+            assertEquals(Optional.empty(), lookup.between(Instant.ofEpochSecond(150), Instant.ofEpochSecond(160)));
+            assertEquals(Optional.empty(), lookup.between(Instant.EPOCH, Instant.ofEpochSecond(50)));
         }
     }
 

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.tenon.api.Refusal;
 import io.tenon.api.StatusCode;
 import io.tenon.api.contract.Contract;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -125,6 +126,21 @@ public interface KeyRecovery {
     @Contract.EmptyIfAbsent
     default Optional<String> summarize(ByteString value) {
         return Optional.empty();
+    }
+
+    /**
+     * The revisions that were made in a span of time. Times are recorded to the second, so the span is widened to whole seconds. An end at which this member
+     * did not record is moved inwards.
+     *
+     * @return empty if no part of the span was recorded
+     * @throws io.tenon.api.RefusedException the deployed bundle is older than this method
+     */
+    default Optional<TimedRevisions> revisionsBetween(Instant from, Instant to) {
+        throw Refusal.of(StatusCode.UNIMPLEMENTED, "the deployed bundle history cannot find the revisions of a span; update it").asException();
+    }
+
+    /** The revisions from {@code first} to {@code last}, both included, were made in {@code [from, to)}. Without any, {@code last} is below {@code first}. */
+    record TimedRevisions(Instant from, Instant to, long first, long last) {
     }
 
     /** What a list of versions includes. */
