@@ -17,6 +17,7 @@ public final class CommandArguments {
     private static final long MIB = 1L << 20;
     private static final long MOST_MIB = 1L << 30;
     private static final int MAX_PHRASE_WORDS = 12;
+    private static final String CLEAR_SCREEN = "\033[H\033[2J";
 
     private final String command;
     private final List<String> left;
@@ -155,6 +156,12 @@ public final class CommandArguments {
             console.println(line);
             console.flush();
         }
+    }
+
+    /** Shows one report of a live view: people see it in the place of the one before, and programs get a line of JSON for each. */
+    void redraw(Report report) {
+        console.println(json ? report.json() : CLEAR_SCREEN + report.text());
+        console.flush();
     }
 
     boolean wantsJson() {

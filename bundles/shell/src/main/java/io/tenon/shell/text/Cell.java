@@ -36,6 +36,16 @@ public record Cell(String text, JsonElement json, Side side) {
         return new Cell("-", JsonNull.INSTANCE, Side.LEFT);
     }
 
+    /** Programs get {@code true}. */
+    public static Cell yes() {
+        return new Cell("yes", new JsonPrimitive(true), Side.LEFT);
+    }
+
+    /** Programs get {@code false}. */
+    public static Cell no() {
+        return new Cell("no", new JsonPrimitive(false), Side.LEFT);
+    }
+
     /** A constant in words. */
     public static Cell of(Enum<?> constant) {
         return of(constant.name().toLowerCase(Locale.ROOT).replace('_', ' '));

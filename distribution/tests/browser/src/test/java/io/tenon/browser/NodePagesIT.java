@@ -56,6 +56,22 @@ class NodePagesIT {
     }
 
     @Test
+    void loadPageNamesTheResourceInEachView() throws Exception {
+        try (Browser browser = new Browser(folder, Browser.Scheme.LIGHT); ConsoleNode node = ConsoleNode.start(folder, "--tenon-top")) {
+            node.put("/registry/minions/n1", "node".repeat(10_000));
+            browser.open(ConsoleNode.address(node.console()), "All members answer");
+            browser.go("more/top?since=10m&by=bytes");
+            browser.awaitText("127.0.0.1 nodes /registry/minions/ write Put 1 0 39.1 KiB");
+            browser.click("Changes in the log");
+            browser.awaitText("The log has no reads");
+            browser.click("Clients");
+            browser.awaitText("it knows no clients");
+            browser.go("more/top?view=minutes&by=bytes");
+            browser.awaitText("nodes /registry/minions/ write Put");
+        }
+    }
+
+    @Test
     void undoFromAnOlderSnapshotSaysThatItIsNotExact() throws Exception {
         try (Browser browser = new Browser(folder, Browser.Scheme.LIGHT);
                 ConsoleNode node = ConsoleNode.start(folder, "--tenon-snapshot-every=1h", "--tenon-recycle-bin-age=0s")) {
@@ -183,7 +199,8 @@ class NodePagesIT {
                 assertEquals(List.of(0L, 0L), List.of(browser.count(".notice.error"), browser.count("button.danger, input[type=file]")), browser::text);
                 assertTrue((Boolean) browser.run("return document.documentElement.scrollWidth <= innerWidth"), page + " is wider than the window");
             }
-            assertEquals(List.of(), browser.run("return performance.getEntriesByType('resource').map(r => r.name).filter(n => !n.startsWith(location.origin))"));
+            assertEquals(List.of(),
+                    browser.run("return performance.getEntriesByType('resource').map(r => r.name).filter(n => !n.startsWith(location.origin))"));
 
             node.kill();
             browser.awaitText("The node does not answer.");

@@ -1,0 +1,84 @@
+package io.tenon.top;
+
+import io.tenon.api.call.EndedCall;
+import io.tenon.api.call.LoadReports.Load;
+import io.tenon.api.call.LoadReports.Measure;
+
+/** A {@link Load} that is still being added up. Guarded by its owner. */
+final class Usage {
+    private static final long NANOS_PER_MICRO = 1_000;
+
+    private long calls;
+    private long refused;
+    private long requestBytes;
+    private long responseBytes;
+    private long timeMicros;
+    private long queuedMicros;
+    private long events;
+    private long eventBytes;
+
+    static Usage of(Load load) {
+        Usage usage = new Usage();
+        usage.calls = load.calls();
+        usage.refused = load.refused();
+        usage.requestBytes = load.requestBytes();
+        usage.responseBytes = load.responseBytes();
+        usage.timeMicros = load.timeMicros();
+        usage.queuedMicros = load.queuedMicros();
+        usage.events = load.events();
+        usage.eventBytes = load.eventBytes();
+        return usage;
+    }
+
+    void addCall(EndedCall ended) {
+        calls++;
+        refused += ended.outcome().refusal().isPresent() ? 1 : 0;
+        requestBytes += ended.call().requestBytes();
+        responseBytes += ended.outcome().responseBytes();
+        timeMicros += Math.max(0, ended.totalNanos()) / NANOS_PER_MICRO;
+        queuedMicros += ended.queuedNanos() / NANOS_PER_MICRO;
+    }
+
+    void addEvents(int count, long sizeBytes) {
+        events += count;
+        eventBytes += sizeBytes;
+    }
+
+    /** Counts a change that was read from the log. */
+    void addChange(int sizeBytes) {
+        calls++;
+        requestBytes += sizeBytes;
+    }
+
+    void add(Usage other) {
+        add(other, 1);
+    }
+
+    void subtract(Usage other) {
+        add(other, -1);
+    }
+
+    private void add(Usage other, int sign) {
+        calls += sign * other.calls;
+        refused += sign * other.refused;
+        requestBytes += sign * other.requestBytes;
+        responseBytes += sign * other.responseBytes;
+        timeMicros += sign * other.timeMicros;
+        queuedMicros += sign * other.queuedMicros;
+        events += sign * other.events;
+        eventBytes += sign * other.eventBytes;
+    }
+
+    long amount(Measure measure) {
+        return switch (measure) {
+            case CALLS -> calls;
+            case BYTES -> requestBytes + responseBytes;
+            case TIME -> timeMicros;
+            case WATCH -> eventBytes;
+        };
+    }
+
+    Load toLoad() {
+        return new Load(calls, refused, requestBytes, responseBytes, timeMicros, queuedMicros, events, eventBytes);
+    }
+}

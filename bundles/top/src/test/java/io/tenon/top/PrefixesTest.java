@@ -1,0 +1,51 @@
+package io.tenon.top;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.google.protobuf.ByteString;
+import io.tenon.api.kv.KeyPrefix;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class PrefixesTest {
+
+    private static String of(String key, String rangeEnd) {
+        return Prefixes.of(ByteString.copyFromUtf8(key), ByteString.copyFromUtf8(rangeEnd));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/app/user/11/name, '', /app/user/", "/app/x, '', /app/", "app/user/11, '', app/user/", "job17, '', job", "/job17, '', /job", "17, '', ''",
+        "'', '', ''", "/app/user/, /app/user0, /app/user/", "/app/user/7, /app/user0, /app/user/", "/app/a/1, /app/z/1, /app/", "/a/b/c, /z, /",
+        "/app/, /app0, /app/", "/a.b/c.d/e/f, '', /a.b/c.d/"})
+    void prefixContainsTheWholeRange(String key, String rangeEnd, String prefix) {
+        assertEquals(prefix, of(key, rangeEnd));
+    }
+
+    @Test
+    void rangeWithoutAnEndHasTheEmptyPrefix() {
+        assertEquals("", Prefixes.of(ByteString.copyFromUtf8("/app/user/"), KeyPrefix.UNBOUNDED));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/registry/pods/shop/web, '', pods", "/registry/pods/, /registry/pods0, pods", "/registry/pods/shop/web, /registry/pods0, pods",
+        "/registry/minions/n1, '', nodes", "/registry/services/specs/shop/web, '', services", "/registry/services/endpoints/shop/web, '', endpoints",
+        "/registry/example.com/widgets/shop/w, '', widgets.example.com", "/registry/example.com/widgets/, /registry/example.com/widgets0, widgets.example.com",
+        "/registry/configmaps/a.b/c, '', configmaps", "/registry/example.com/, /registry/example.com0,", "/registry/health, '',", "/registry//x, '',",
+        "/app/pods/x, '',"})
+    void resourcesHaveTheNamesOfKubectl(String key, String rangeEnd, String resource) {
+        assertEquals(Optional.ofNullable(resource), Prefixes.resource(of(key, rangeEnd)));
+    }
+
+    @Test
+    void prefixOfAHugeKeyIsShort() {
+        assertEquals("/a/", of("/a/" + "b".repeat(1 << 20) + "/c", ""));
+        assertEquals("b".repeat(32), of("b".repeat(1 << 20), ""));
+    }
+
+    @Test
+    void invisibleBytesAreEscaped() {
+        assertEquals("/\\x1b\\x0a\\x20\\\\\\xc3\\xa4/", Prefixes.printable(of("/\033\n \\ä/x", "")));
+    }
+}

@@ -1,0 +1,83 @@
+package io.tenon.blackbox;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import io.tenon.servers.Await;
+import io.tenon.wire.etcdserverpb.MemberAddRequest;
+import io.tenon.wire.etcdserverpb.RangeRequest;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The command {@code top} with real clients, on a voter and on a learner. */
+class TopIT {
+    private static final RangeRequest ALL_PODS = RangeRequest.newBuilder().setKey(EtcdClient.bytes("/registry/pods/"))
+            .setRangeEnd(EtcdClient.bytes("/registry/pods0")).build();
+
+    @TempDir
+    private Path folder;
+
+    /** These fields of each row. */
+    private static List<String> rows(TenonServer server, String command, String... fields) {
+        JsonObject answer = JsonParser.parseString(server.shell().run(command + " --json").ok()).getAsJsonObject();
+        return answer.getAsJsonArray("rows").asList().stream().map(JsonElement::getAsJsonObject)
+                .map(row -> Stream.of(fields).map(field -> row.get(field).toString().replace("\"", "")).collect(Collectors.joining(" "))).toList();
+    }
+
+    @Test
+    void voterNamesTheClientAndLearnerNamesTheResource() throws Exception {
+        InitialCluster first = InitialCluster.of("voter");
+        InitialCluster both = first.with("learner");
+        try (TenonServer voter = TenonServer.start(folder.resolve("voter"), first.flags("voter", "--tenon-top")); EtcdClient client = new EtcdClient(voter)) {
+            client.ok("Cluster/MemberAdd", MemberAddRequest.newBuilder().addPeerURLs(both.urls().get("learner")).setIsLearner(true).build());
+            client.putOk("/registry/pods/shop/web", EtcdClient.bytes("p".repeat(100_000)));
+            for (int list = 0; list < 5; list++) {
+                client.ok("KV/Range", ALL_PODS);
+            }
+            Await.value("the lists", () -> rows(voter, "top --by bytes --since 10m", "client", "resource", "kind", "calls").getFirst(),
+                    "127.0.0.1 pods list Range 5"::equals);
+            try (TenonServer learner = TenonServer.start(folder.resolve("learner"), both.flags("learner", "--initial-cluster-state=existing", "--tenon-top"))) {
+                // A member knows the times of revisions only after it has caught up.
+                Await.until("a write in the learner's log", () -> {
+                    client.putOk("/registry/example.com/widgets/shop/w", EtcdClient.bytes("widget"));
+                    return learner.shell().run("top --since 10m").output().contains("widgets.example.com  put");
+                });
+                assertTrue(learner.shell().run("top").ok().contains("The log has no reads"));
+            }
+        }
+    }
+
+    @Test
+    void updateAndStopUnderLoadFailNoRequest() throws Exception {
+        AtomicBoolean done = new AtomicBoolean();
+        try (TenonServer server = TenonServer.start(folder.resolve("a"), "--tenon-top"); EtcdClient client = new EtcdClient(server);
+                ExecutorService threads = Executors.newSingleThreadExecutor()) {
+            Future<Void> load = threads.submit(() -> {
+                while (!done.get()) {
+                    client.putOk("/app/key", EtcdClient.bytes("value"));
+                }
+                return null;
+            });
+            try {
+                server.shell().run("update top").ok();
+                Await.value("calls after the update", () -> rows(server, "top prefixes", "prefix"), prefixes -> prefixes.contains("/app/"));
+                assertEquals("top stopped", server.shell().run("stop top").ok());
+                client.assertServed();
+            } finally {
+                done.set(true);
+            }
+            load.get();
+        }
+    }
+}
