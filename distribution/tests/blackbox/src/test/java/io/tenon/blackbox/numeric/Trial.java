@@ -44,7 +44,7 @@ record Trial(ServerKind kind, Path folder) {
         var flags = new LinkedHashMap<>(Map.of("auto-tls", "true", "enable-v2", "true", "experimental-compact-hash-check-enabled", "true",
                 "experimental-enable-distributed-tracing", "true", "experimental-distributed-tracing-address", "127.0.0.1:" + FreePorts.refusing()));
         if (kind == ServerKind.TENON) {
-            flags.putAll(Map.of("tenon-backup-url", folder.resolve("trial/backup").toString(), "tenon-snapshot-every", "1s"));
+            flags.putAll(Map.of("tenon-backup-url", folder.resolve("trial/backup").toString(), "tenon-snapshot-every", "1s", "tenon-audit", "true"));
         }
         return flags;
     }

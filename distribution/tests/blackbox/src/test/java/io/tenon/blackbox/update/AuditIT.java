@@ -64,13 +64,14 @@ class AuditIT {
             token = AuthenticateResponse.parseFrom(client.ok("Auth/Authenticate", AuthenticateRequest.newBuilder().setName("root").setPassword(SECRET).build()))
                     .getToken();
             client.put("/denied", EtcdClient.bytes(SECRET)).status();
+            server.shell().run("status");
             server.stop();
         }
         List<JsonObject> lines = lines(folder.resolve("data/member/tenon/audit"));
-        assertEquals(List.of("AuthEnable ok", "Authenticate denied", "Authenticate ok", "Put denied", "Put ok", "Range ok", "UserAdd ok", "UserGrantRole ok"),
-                lines.stream().filter(line -> line.has("operation"))
+        assertEquals(List.of("AuthEnable ok", "Authenticate denied", "Authenticate ok", "Put denied", "Put ok", "Range ok", "UserAdd ok", "UserGrantRole ok",
+                "status ok"), lines.stream().filter(line -> line.has("operation"))
                         .map(line -> line.get("operation").getAsString() + " " + line.get("outcome").getAsString()).sorted().toList());
-        assertEquals(List.of("127.0.0.1"), values(lines, "client").stream().distinct().toList());
+        assertEquals(List.of("127.0.0.1", "local"), values(lines, "address").stream().map(address -> address.split(":")[0]).distinct().sorted().toList());
         assertEquals("stop", values(lines, "type").getLast());
         Stream.of(SECRET, token).forEach(secret -> assertFalse(lines.toString().contains(secret), lines::toString));
     }
