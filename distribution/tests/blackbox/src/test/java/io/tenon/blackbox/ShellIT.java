@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code bin/tenon shell} beside a running server: commands given with {@code -c}, and those typed at a terminal. */
 class ShellIT {
     private static final List<String> COMMANDS = List.of("status", "members", "bundles", "storage", "raft", "leases", "watchers", "config", "log",
-            "diag", "top", "slow", "allow", "compare", "deleted", "undelete", "undo", "help");
+            "diag", "top", "slow", "allow", "limits", "compare", "deleted", "undelete", "undo", "help");
 
     @RegisterExtension
     private static final SharedServer SHARED = new SharedServer();

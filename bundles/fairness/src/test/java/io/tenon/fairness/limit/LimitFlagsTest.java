@@ -1,0 +1,45 @@
+package io.tenon.fairness.limit;
+
+import static io.tenon.fairness.limit.Limit.UNLIMITED;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.tenon.api.config.BadFlagException;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class LimitFlagsTest {
+
+    @Test
+    void ratesOfOneClientAreCombined() {
+        assertEquals(List.of(new Limit("system:a=b", 100, 10_000_000), new Limit("*", UNLIMITED, 1 << 20), Limit.none("::1")),
+                LimitFlags.rates("system:a=b=100/s, *=1MiB/s,system:a=b=10MB/s,::1=unlimited"));
+        assertEquals(List.of(), LimitFlags.rates(""));
+    }
+
+    @Test
+    void quotasHaveKeysOrBytes() {
+        assertEquals(List.of(new Limit("/a/", 10, 1L << 30), new Limit("/b/", 0, UNLIMITED)), LimitFlags.quotas("/a/=10keys,/b/=0keys,/a/=1Gi"));
+    }
+
+    @Test
+    void malformedRatesAreRefused() {
+        for (String value : List.of("a", "a=", "=1/s", "a=100", "a=1MB", "a=10k/s", "a=0/s", "a=0B/s", "a=-1/s", "a=1/s,a=2/s", "a=unlimited,a=1/s",
+                "a=1/s,a=1MB/s,a=2MB/s", "a=99999999999999999999/s", "a".repeat(LimitFlags.MAX_NAME_LENGTH + 1) + "=1/s")) {
+            String message = assertThrows(BadFlagException.class, () -> LimitFlags.rates(value), value).getMessage();
+            assertTrue(message.startsWith("--tenon-rate-limits: "), message);
+        }
+    }
+
+    @Test
+    void malformedQuotasAndModesAreRefused() {
+        String many = IntStream.rangeClosed(0, LimitFlags.MAX_NAMES).mapToObj(number -> number + "=1key").collect(Collectors.joining(","));
+        for (String value : List.of("/a/", "/a/=100", "/a/=10k", "/a/=1/s", "=1keys", "/a/=1keys,/a/=2keys", many)) {
+            assertThrows(BadFlagException.class, () -> LimitFlags.quotas(value), value);
+        }
+        assertThrows(BadFlagException.class, () -> LimitFlags.mode("on"));
+    }
+}
