@@ -1,0 +1,113 @@
+package io.tenon.fairness.schedule;
+
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * A node in the tree of flows: the member has clients, a client has connections, and a connection has prefixes. Each call belongs to a prefix. Owned by the
+ * {@link FairScheduler}.
+ */
+final class Flow {
+    /** Limit of the flows on each level. Further children of a flow share one more, which is its overflow. */
+    static final int MAX_PER_LEVEL = 4_096;
+    private static final long OVERFLOW_KEY = 0;
+
+    /** Null for the member. */
+    private final Flow parent;
+    private final Level level;
+    private final boolean overflow;
+    /** The number of flows on each level; one array for the whole tree. */
+    private final int[] counts;
+    private final Map<Long, Flow> children = new HashMap<>();
+    private final FlowShare[] shares = new FlowShare[Lane.COUNT];
+    /** Calls of a prefix that have not ended. */
+    private int calls;
+    private boolean usedSinceSweep;
+    private boolean known;
+
+    /** The levels of the tree, from its root on. */
+    enum Level { MEMBER, CLIENT, CONNECTION, PREFIX }
+
+    /** The root of an empty tree. */
+    Flow() {
+        parent = null;
+        level = Level.MEMBER;
+        overflow = false;
+        counts = new int[Level.values().length];
+    }
+
+    private Flow(Flow parent, Level level, long key) {
+        this.parent = parent;
+        this.level = level;
+        overflow = key == OVERFLOW_KEY;
+        counts = parent.counts;
+        counts[level.ordinal()]++;
+    }
+
+    /** Finds or creates the flow of a call below this root. It stays until the call {@linkplain #leave leaves} it. */
+    Flow enter(FlowKey key) {
+        Flow flow = child(Level.CLIENT, key.client()).child(Level.CONNECTION, key.connection()).child(Level.PREFIX, key.prefix());
+        flow.calls++;
+        flow.usedSinceSweep = true;
+        return flow;
+    }
+
+    void leave() {
+        calls--;
+        known = true;
+    }
+
+    /** True once a call has ended. Before that, the demand of a flow says little: each flow is light when its first call arrives. */
+    boolean isKnown() {
+        return known;
+    }
+
+    boolean hasCalls() {
+        return calls > 0;
+    }
+
+    private Flow child(Level below, long key) {
+        Flow known = children.get(key);
+        if (known != null) {
+            return known;
+        }
+        return children.computeIfAbsent(counts[below.ordinal()] < MAX_PER_LEVEL ? key : OVERFLOW_KEY, taken -> new Flow(this, below, taken));
+    }
+
+    /** Forgets the flows below this one that had no call since the last sweep. Returns true if this one is idle too. */
+    boolean sweep() {
+        int before = children.size();
+        if (children.values().removeIf(Flow::sweep)) {
+            counts[level.ordinal() + 1] -= before - children.size();
+        }
+        boolean idle = children.isEmpty() && calls == 0 && !usedSinceSweep;
+        usedSinceSweep = false;
+        return idle;
+    }
+
+    /** The number of flows in the whole tree. */
+    int count() {
+        return counts[Level.CLIENT.ordinal()] + counts[Level.CONNECTION.ordinal()] + counts[Level.PREFIX.ordinal()];
+    }
+
+    FlowShare share(Lane lane) {
+        if (shares[lane.ordinal()] == null) {
+            // The sum of many small prefixes is no heavy prefix: a lone client that writes to all of them would contend with itself.
+            FlowShare.Rank rank = overflow && level == Level.PREFIX ? FlowShare.Rank.UNRANKED : FlowShare.Rank.RANKED;
+            shares[lane.ordinal()] = parent == null ? new FlowShare() : new FlowShare(parent.share(lane), level, rank);
+        }
+        return shares[lane.ordinal()];
+    }
+
+    /** True if this flow, its connection or its client has a sibling that demands much more of the lane. This flow need not use the lane itself. */
+    boolean hasHeavierSibling(Lane lane, long nowNanos) {
+        for (Flow flow = this; flow.parent != null; flow = flow.parent) {
+            FlowShare above = flow.parent.shares[lane.ordinal()];
+            FlowShare own = flow.shares[lane.ordinal()];
+            if (above != null && above.hasChildMuchHeavierThan(own == null ? 0 : own.peakDemand(nowNanos), nowNanos)) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

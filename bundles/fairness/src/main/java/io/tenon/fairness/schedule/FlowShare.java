@@ -1,0 +1,217 @@
+package io.tenon.fairness.schedule;
+
+import io.tenon.fairness.schedule.Flow.Level;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.NavigableSet;
+import java.util.SequencedSet;
+import java.util.TreeSet;
+
+/**
+ * One flow's use of one lane, with the flows below it. Siblings take turns by start-time fair queueing: each has a tag that grows by the cost that it is
+ * served, and the lowest tag is next. The methods that take a call are called on its prefix, and update all levels above. Owned by the {@link FairScheduler}.
+ */
+final class FlowShare {
+    /** A flow that demands less is never heavy. One list or one put of 100 KB demands more. */
+    private static final long MIN_HEAVY_COST = 24;
+    /** The cost that a prefix may have open beside the window. */
+    private static final long MAX_LIGHT_PREFIX_COST = 32;
+    /** The same for all light prefixes of a connection and of a client, so that more of them gain nothing. */
+    private static final long MAX_LIGHT_CONNECTION_COST = 48;
+    private static final long MAX_LIGHT_CLIENT_COST = 64;
+    /** A flow that is further ahead of its waiting siblings is not light. */
+    private static final long MAX_LIGHT_LEAD = 256;
+    /** Limits how long a flow waits for an answer that was much larger than expected. */
+    private static final long MAX_LEAD = 4_096;
+    private static final int HEAVIER_CLIENT_FACTOR = 2;
+    /** Larger than that of clients, because one program spreads its calls unevenly over connections and prefixes. */
+    private static final int HEAVIER_FLOW_FACTOR = 4;
+    private static final Comparator<FlowShare> BY_TAG = Comparator.<FlowShare>comparingLong(share -> share.tag).thenComparingLong(share -> share.turn);
+
+    /** Null for the member. */
+    private final FlowShare parent;
+    private final Level level;
+    private final Rank rank;
+    private final RecentPeak peak = new RecentPeak();
+    private final RecentPeak heaviestChild = new RecentPeak();
+    /** The cost of the calls that wait or run. */
+    private long demand;
+    private long lightCost;
+    private int waitingCalls;
+    private long waitingBytes;
+    /** The place among the siblings. Neither changes while the parent's {@code waitingChildren} has this share. */
+    private long tag;
+    private long turn;
+    /** The tag of the child that was served last; no waiting child has a lower one. */
+    private long virtualTime;
+    private long nextTurn;
+    /** Null while no call waits, because most flows never have a queue. A prefix has calls, and the other levels have children. */
+    private NavigableSet<FlowShare> waitingChildren;
+    private SequencedSet<ScheduledCall> queue;
+
+    /** Whether the flow can be the heaviest child of its parent. */
+    enum Rank { RANKED, UNRANKED }
+
+    /** The share of the whole member. */
+    FlowShare() {
+        this(null, Level.MEMBER, Rank.UNRANKED);
+    }
+
+    FlowShare(FlowShare parent, Level level, Rank rank) {
+        this.parent = parent;
+        this.level = level;
+        this.rank = rank;
+    }
+
+    int waitingCalls() {
+        return waitingCalls;
+    }
+
+    long waitingBytes() {
+        return waitingBytes;
+    }
+
+    /** @param cost negative for a call that leaves the lane */
+    void addDemand(long cost, long nowNanos) {
+        for (FlowShare share = this; share.parent != null; share = share.parent) {
+            long higher = Math.max(share.demand, share.demand + cost);
+            share.demand += cost;
+            share.peak.record(higher, nowNanos);
+            if (share.rank == Rank.RANKED) {
+                share.parent.heaviestChild.record(higher, nowNanos);
+            }
+        }
+    }
+
+    long peakDemand(long nowNanos) {
+        return Math.max(demand, peak.value(nowNanos));
+    }
+
+    boolean hasChildMuchHeavierThan(long cost, long nowNanos) {
+        long heaviest = heaviestChild.value(nowNanos);
+        return heaviest >= MIN_HEAVY_COST && heaviest >= cost * (level == Level.MEMBER ? HEAVIER_CLIENT_FACTOR : HEAVIER_FLOW_FACTOR);
+    }
+
+    /** True if no sibling on any level demands twice as much. */
+    boolean isAmongHeaviest(long nowNanos) {
+        return parent == null || (2 * peakDemand(nowNanos) > parent.heaviestChild.value(nowNanos) && parent.isAmongHeaviest(nowNanos));
+    }
+
+    /** True if a call, whose cost is part of the demand already, may pass the window. */
+    boolean isLight(long cost) {
+        if (waitingCalls > 0 || demand > MAX_LIGHT_PREFIX_COST) {
+            return false;
+        }
+        for (FlowShare share = this; share.parent != null; share = share.parent) {
+            long maxCost = share.level == Level.CLIENT ? MAX_LIGHT_CLIENT_COST : MAX_LIGHT_CONNECTION_COST;
+            if (share.lightCost + cost > maxCost || (share.parent.waitingCalls > 0 && share.tag - share.parent.virtualTime > MAX_LIGHT_LEAD)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    void addLightCost(long cost) {
+        for (FlowShare share = this; share.parent != null; share = share.parent) {
+            share.lightCost += cost;
+        }
+    }
+
+    /** Counts served cost against the flow, on each level on which a call waits. Service that no other flow has wanted is free. */
+    void charge(long cost) {
+        for (FlowShare share = this; share.parent != null; share = share.parent) {
+            FlowShare above = share.parent;
+            if (above.waitingCalls > 0) {
+                boolean waits = share.waitingCalls > 0 && above.waitingChildren.remove(share);
+                share.tag = Math.min(Math.max(share.tag, above.virtualTime) + cost, above.virtualTime + MAX_LEAD);
+                if (waits) {
+                    above.addWaitingChild(share);
+                }
+            }
+        }
+    }
+
+    void enqueue(ScheduledCall call) {
+        if (queue == null) {
+            queue = new LinkedHashSet<>();
+        }
+        queue.add(call);
+        for (FlowShare share = this; share != null; share = share.parent) {
+            share.waitingBytes += call.heldBytes();
+            if (share.waitingCalls++ == 0 && share.parent != null) {
+                share.parent.addWaitingChild(share);
+            }
+        }
+    }
+
+    private void addWaitingChild(FlowShare child) {
+        if (waitingChildren == null) {
+            waitingChildren = new TreeSet<>(BY_TAG);
+        }
+        child.tag = Math.max(child.tag, virtualTime);
+        child.turn = nextTurn++;
+        waitingChildren.add(child);
+    }
+
+    void dequeue(ScheduledCall call) {
+        queue.remove(call);
+        for (FlowShare share = this; share != null; share = share.parent) {
+            share.waitingBytes -= call.heldBytes();
+            if (--share.waitingCalls == 0) {
+                share.queue = null;
+                share.waitingChildren = null;
+                if (share.parent != null) {
+                    share.parent.waitingChildren.remove(share);
+                }
+            }
+        }
+    }
+
+    /** Advances the virtual time to the call whose turn it is, and returns it. The call stays in its queue. At least one call must wait. */
+    ScheduledCall takeTurn() {
+        if (level == Level.PREFIX) {
+            return queue.getFirst();
+        }
+        FlowShare child = waitingChildren.first();
+        virtualTime = child.tag;
+        return child.takeTurn();
+    }
+
+    /** The latest call of the flow whose waiting calls hold the most memory. At least one call must wait. */
+    ScheduledCall lastOfLargestQueue() {
+        if (level == Level.PREFIX) {
+            return queue.getLast();
+        }
+        return Collections.max(waitingChildren, Comparator.comparingLong(FlowShare::waitingBytes)).lastOfLargestQueue();
+    }
+
+    /** The highest value of this period and the one before. */
+    private static final class RecentPeak {
+        private static final long PERIOD_NANOS = Duration.ofMillis(250).toNanos();
+
+        private long period;
+        private long current;
+        private long previous;
+
+        void record(long value, long nowNanos) {
+            advance(nowNanos);
+            current = Math.max(current, value);
+        }
+
+        long value(long nowNanos) {
+            advance(nowNanos);
+            return Math.max(current, previous);
+        }
+
+        private void advance(long nowNanos) {
+            long now = Math.floorDiv(nowNanos, PERIOD_NANOS);
+            if (now != period) {
+                previous = now == period + 1 ? current : 0;
+                current = 0;
+                period = now;
+            }
+        }
+    }
+}

@@ -1,0 +1,201 @@
+package io.tenon.fairness.schedule;
+
+import io.tenon.api.Refusal;
+import io.tenon.api.Refusals;
+import io.tenon.api.metrics.Histogram;
+import io.tenon.fairness.schedule.ScheduledCall.Phase;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.SequencedSet;
+import java.util.function.Consumer;
+
+/** The calls that wait or run in one lane. Owned by the {@link FairScheduler}. */
+final class LaneQueue {
+    /** A call that runs longer waits for a leader, a lock or memory. It leaves the window, because it may depend on a call that waits here. */
+    private static final long MIN_STALL_NANOS = Duration.ofMillis(250).toNanos();
+
+    private final Lane lane;
+    private final FlowShare member;
+    private final AdaptiveWindow window;
+    private final Consumer<Runnable> decisions;
+    /** Both in the order in which the calls were added. */
+    private final SequencedSet<ScheduledCall> waiting = new LinkedHashSet<>();
+    private final SequencedSet<ScheduledCall> inWindow = new LinkedHashSet<>();
+    private final Histogram waits = Histogram.doubling(Histogram.Unit.SECONDS, 0.001, 16);
+    private long inWindowCost;
+    private long contendedUntilNanos;
+    private long lastStallNanos;
+    private long refusedCalls;
+
+    /** The state of a lane for its metrics. */
+    record Status(Lane lane, boolean contended, int waitingCalls, long windowCost, long targetNanos, long refusedCalls, Histogram waits) {
+    }
+
+    /** How a call has left its lane. Only the time of an answer says something about the window. */
+    enum Exit { ANSWERED, FAILED }
+
+    /** @param decisions takes the calls of waiters, to be run later */
+    LaneQueue(Lane lane, Flow root, Consumer<Runnable> decisions, long nowNanos) {
+        this.lane = lane;
+        this.decisions = decisions;
+        member = root.share(lane);
+        window = new AdaptiveWindow(lane);
+        contendedUntilNanos = nowNanos;
+        lastStallNanos = nowNanos - 1;
+    }
+
+    Lane lane() {
+        return lane;
+    }
+
+    FlowShare member() {
+        return member;
+    }
+
+    /** The window holds at least until then. */
+    void contendUntil(long untilNanos) {
+        if (untilNanos - contendedUntilNanos > 0) {
+            contendedUntilNanos = untilNanos;
+        }
+    }
+
+    private boolean isContended(long nowNanos) {
+        return contendedUntilNanos - nowNanos > 0;
+    }
+
+    /** Returns true if the call runs now, and false if it waits. */
+    boolean enter(ScheduledCall call, long nowNanos) {
+        call.lane = lane;
+        call.sinceNanos = nowNanos;
+        FlowShare share = call.share();
+        share.addDemand(call.cost(), nowNanos);
+        if (waiting.isEmpty() && !isContended(nowNanos)) {
+            call.phase = Phase.UNLIMITED;
+        } else if (share.isLight(call.cost())) {
+            call.phase = Phase.LIGHT;
+            share.addLightCost(call.cost());
+            share.charge(call.cost());
+        } else if (waiting.isEmpty() && inWindowCost < window.limit()) {
+            addToWindow(call);
+        } else {
+            call.phase = Phase.WAITING;
+            waiting.add(call);
+            share.enqueue(call);
+            window.onFilled();
+        }
+        return call.phase != Phase.WAITING;
+    }
+
+    /** Takes a call out of the lane, in any phase. The caller then {@linkplain #dispatch dispatches}. */
+    void leave(ScheduledCall call, Exit exit, long nowNanos) {
+        switch (call.phase) {
+            case IDLE -> {
+                return;
+            }
+            case WAITING -> removeWaiting(call, nowNanos);
+            case LIGHT -> call.share().addLightCost(-call.cost());
+            case IN_WINDOW -> removeFromWindow(call);
+            case UNLIMITED, STALLED -> { }
+        }
+        if (exit == Exit.ANSWERED && (call.phase == Phase.IN_WINDOW || call.phase == Phase.STALLED) && call.round == window.round()) {
+            window.onAnswer(call.cost(), nowNanos - call.sinceNanos);
+        }
+        call.share().addDemand(-call.cost(), nowNanos);
+        call.phase = Phase.IDLE;
+    }
+
+    /** Starts waiting calls in their fair order: until the window is full, or all of them if the contention has ended. */
+    void dispatch(long nowNanos) {
+        while (!waiting.isEmpty()) {
+            if (isContended(nowNanos) && inWindowCost >= window.limit()) {
+                window.onFilled();
+                return;
+            }
+            ScheduledCall call = member.takeTurn();
+            if (isAbandoned(call)) {
+                refuse(call, Refusals.REQUEST_CANCELED, nowNanos);
+            } else {
+                start(call, nowNanos);
+                if (isContended(nowNanos)) {
+                    addToWindow(call);
+                }
+            }
+        }
+    }
+
+    /** Frees the places of stalled calls, and ends the wait of calls that are abandoned or due. */
+    void tick(long nowNanos) {
+        long stallNanos = Math.max(MIN_STALL_NANOS, 2 * window.targetNanos());
+        while (!inWindow.isEmpty() && nowNanos - inWindow.getFirst().sinceNanos >= stallNanos) {
+            ScheduledCall stalled = inWindow.getFirst();
+            removeFromWindow(stalled);
+            stalled.phase = Phase.STALLED;
+            lastStallNanos = nowNanos;
+        }
+        dispatch(nowNanos);
+        List<ScheduledCall> over = waiting.stream().filter(call -> isAbandoned(call) || (lane != Lane.PIECE && nowNanos - call.dueNanos >= 0)).toList();
+        for (ScheduledCall call : over) {
+            if (isAbandoned(call)) {
+                refuse(call, Refusals.REQUEST_CANCELED, nowNanos);
+            } else if (call.sinceNanos - lastStallNanos > 0 && call.share().isAmongHeaviest(nowNanos)) {
+                refuseAsTooMany(call, nowNanos);
+            } else {
+                // Another flow or an election has caused this wait, so the call gets the answer that the node gives without a queue.
+                start(call, nowNanos);
+            }
+        }
+    }
+
+    void refuseAsTooMany(ScheduledCall call, long nowNanos) {
+        refusedCalls++;
+        refuse(call, Refusals.TOO_MANY_REQUESTS, nowNanos);
+    }
+
+    /** Starts all waiting calls. */
+    void flush(long nowNanos) {
+        contendedUntilNanos = nowNanos;
+        dispatch(nowNanos);
+    }
+
+    Status status(long nowNanos) {
+        return new Status(lane, isContended(nowNanos), waiting.size(), window.cost(), window.targetNanos(), refusedCalls, waits);
+    }
+
+    /** The edge ends a call whose answer has begun. */
+    private boolean isAbandoned(ScheduledCall call) {
+        return lane != Lane.PIECE && !call.waiter.isWanted();
+    }
+
+    private void start(ScheduledCall call, long nowNanos) {
+        call.share().charge(call.cost());
+        removeWaiting(call, nowNanos);
+        call.phase = Phase.UNLIMITED;
+        call.sinceNanos = nowNanos;
+        decisions.accept(call.waiter::proceed);
+    }
+
+    private void refuse(ScheduledCall call, Refusal refusal, long nowNanos) {
+        leave(call, Exit.FAILED, nowNanos);
+        call.flow.leave();
+        decisions.accept(() -> call.waiter.refuse(refusal));
+    }
+
+    private void removeWaiting(ScheduledCall call, long nowNanos) {
+        waiting.remove(call);
+        call.share().dequeue(call);
+        waits.record(nowNanos - call.sinceNanos);
+    }
+
+    private void addToWindow(ScheduledCall call) {
+        call.phase = Phase.IN_WINDOW;
+        call.round = window.round();
+        inWindow.add(call);
+        inWindowCost += call.cost();
+    }
+
+    private void removeFromWindow(ScheduledCall call) {
+        inWindow.remove(call);
+        inWindowCost -= call.cost();
+    }
+}

@@ -1,0 +1,90 @@
+package io.tenon.fairness.schedule;
+
+import io.tenon.api.Refusal;
+import io.tenon.api.call.ClientCall;
+import java.time.Duration;
+
+/**
+ * A call from its arrival to its end. Its cost is counted in units of one small put or get. It is created on any thread, and then owned by the {@link
+ * FairScheduler}.
+ */
+final class ScheduledCall {
+    /** The cost of a list and of a piece. The size of a list is unknown at first, and is charged at its end. */
+    static final long LIST_COST = 32;
+    /** An estimate of the heap that the objects of a waiting call take, here and in its edge. */
+    static final long OVERHEAD_BYTES = 1 << 10;
+    static final Duration MAX_WAIT = Duration.ofSeconds(30);
+    private static final int REQUEST_BYTES_PER_UNIT = 4 << 10;
+    private static final int RESPONSE_BYTES_PER_UNIT = 16 << 10;
+    private static final int KEYS_PER_UNIT = 4;
+    /** A call waits no longer when only this part of its time is left, so that its client learns that a write was not made. */
+    private static final int LAST_PART = 8;
+
+    final FlowKey key;
+    final Lane firstLane;
+    final Waiter waiter;
+    final long dueNanos;
+    private final long firstCost;
+    private final int requestBytes;
+    Flow flow;
+    Lane lane;
+    Phase phase = Phase.IDLE;
+    /** When it began to wait, or to run. */
+    long sinceNanos;
+    /** The round of the window that has admitted it. */
+    long round;
+
+    /** The relation of a call to its lane. */
+    enum Phase {
+        /** It is in no lane: new, paused or ended. */
+        IDLE,
+        WAITING,
+        /** It runs without a limit, because the lane had no contention or the call could wait no longer. */
+        UNLIMITED,
+        /** It runs beside the window, because its flow is light. */
+        LIGHT,
+        IN_WINDOW,
+        /** It was in the window, and has run for so long that another call has its place. */
+        STALLED
+    }
+
+    /** Gets the decision about a call that has had to wait. */
+    interface Waiter {
+
+        /** As {@link io.tenon.api.Reply#isWanted}. The only method that the scheduler calls itself. */
+        boolean isWanted();
+
+        void proceed();
+
+        void refuse(Refusal refusal);
+    }
+
+    ScheduledCall(ClientCall call, Lane lane, Waiter waiter) {
+        key = FlowKey.of(call);
+        firstLane = lane;
+        this.lane = lane;
+        this.waiter = waiter;
+        requestBytes = call.requestBytes();
+        firstCost = (lane == Lane.LIST ? LIST_COST : 1) + call.keys().size() / KEYS_PER_UNIT + requestBytes / REQUEST_BYTES_PER_UNIT;
+        long timeoutNanos = call.deadlineNanos().isPresent() ? call.deadlineNanos().getAsLong() - call.arrivedNanos() : Long.MAX_VALUE;
+        dueNanos = call.arrivedNanos() + Math.min(timeoutNanos - timeoutNanos / LAST_PART, MAX_WAIT.toNanos());
+    }
+
+    static long responseCost(long responseBytes) {
+        return responseBytes / RESPONSE_BYTES_PER_UNIT;
+    }
+
+    /** The cost in its current lane. */
+    long cost() {
+        return lane == Lane.PIECE ? LIST_COST : firstCost;
+    }
+
+    /** The memory that a refusal would free. A piece cannot be refused, and {@link io.tenon.api.answer.AnswerMemory} counts its answer. */
+    long heldBytes() {
+        return lane == Lane.PIECE ? 0 : requestBytes + OVERHEAD_BYTES;
+    }
+
+    FlowShare share() {
+        return flow.share(lane);
+    }
+}

@@ -1,0 +1,196 @@
+package io.tenon.fairness.schedule;
+
+import static io.tenon.fairness.schedule.SimulatedLoad.client;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import io.tenon.api.Refusals;
+import io.tenon.api.Reply;
+import io.tenon.api.call.CallOutcome;
+import io.tenon.api.call.Client;
+import io.tenon.api.call.ClientCall;
+import io.tenon.api.call.ClientCall.Kind;
+import io.tenon.api.call.KeyAccess;
+import io.tenon.spi.call.CallFilter.Stage;
+import io.tenon.spi.call.CallPermit;
+import io.tenon.testkit.RecordedMetrics;
+import io.tenon.testkit.state.RecordedReply;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The clock moves only when a test moves it; the timer is real. */
+class FairnessFilterTest {
+    private static final CallOutcome ANSWERED = CallOutcome.answered(1, 0);
+    private static final Client HEAVY = client("heavy", 1);
+    private static final int MAX_WAITING = 20_000;
+    /** Shorter than the time after which a call counts as stalled. */
+    private static final Duration DEADLINE = Duration.ofMillis(200);
+
+    private final AtomicLong nowNanos = new AtomicLong();
+    private final FairnessFilter filter = new FairnessFilter(Stage.SCHEDULE, MAX_WAITING * ScheduledCall.OVERHEAD_BYTES, nowNanos::get);
+
+    @AfterEach
+    void stop() {
+        filter.stop();
+    }
+
+    private ClientCall call(Client client, Kind kind, String key) {
+        return new ClientCall(client, kind, "", List.of(KeyAccess.of(KeyAccess.Use.READ, ByteString.copyFromUtf8(key), ByteString.EMPTY)), "", 0,
+                nowNanos.get(), OptionalLong.of(nowNanos.get() + DEADLINE.toNanos()));
+    }
+
+    private RecordedReply<CallPermit> send(Client client, Kind kind) {
+        return RecordedReply.of(reply -> filter.admit(call(client, kind, "key"), reply));
+    }
+
+    private void serveQuietClient() {
+        send(client("quiet", 2), Kind.GET).answer().release(ANSWERED);
+    }
+
+    /** Causes contention, and fills the window. The last call waits. */
+    private List<RecordedReply<CallPermit>> fill(Kind kind) {
+        List<RecordedReply<CallPermit>> calls = new ArrayList<>();
+        for (int i = 0; i < 100; i++) {
+            calls.add(send(HEAVY, kind));
+        }
+        serveQuietClient();
+        while (calls.getLast().done() && calls.size() < 200) {
+            calls.add(send(HEAVY, kind));
+        }
+        assertFalse(calls.getLast().done());
+        return calls;
+    }
+
+    private double metric(String name) {
+        return RecordedMetrics.of(filter).get("tenon_fairness_" + name);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"WRITE", "LEASE", "GET", "LIST"})
+    void waitingCallStartsWhenAnotherEnds(Kind kind) {
+        List<RecordedReply<CallPermit>> calls = fill(kind);
+        calls.get(calls.size() - 2).answer().release(ANSWERED);
+        calls.getLast().answer();
+        assertEquals(0, metric("waiting_bytes"));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"WRITE", "LEASE", "GET", "LIST"}, mode = EnumSource.Mode.EXCLUDE)
+    void otherKindsOfHeavyClientNeverWait(Kind kind) {
+        List.of(Kind.WRITE, Kind.GET, Kind.LIST).forEach(this::fill);
+        assertTrue(send(HEAVY, kind).done());
+    }
+
+    @Test
+    void cancelledCallLeavesQueue() {
+        RecordedReply<CallPermit> waiting = fill(Kind.WRITE).getLast();
+        waiting.cancel();
+        assertEquals(Refusals.REQUEST_CANCELED, waiting.refusal());
+        assertEquals(0, metric("waiting_calls[lane, write]"));
+    }
+
+    @Test
+    void onlyHeaviestFlowIsRefusedNearDeadline() {
+        RecordedReply<CallPermit> heavy = fill(Kind.WRITE).getLast();
+        RecordedReply<CallPermit> lighter = send(client("lighter", 3), Kind.WRITE);
+        for (int i = 0; i < 40; i++) {
+            lighter = send(client("lighter", 3), Kind.WRITE);
+        }
+        assertFalse(lighter.done());
+        nowNanos.addAndGet(DEADLINE.toNanos() * 9 / 10);
+        assertEquals(Refusals.TOO_MANY_REQUESTS, heavy.refusal());
+        lighter.answer();
+        assertEquals(1, metric("refused_total[lane, write]"));
+    }
+
+    @Test
+    void stalledListGivesUpItsPlace() {
+        RecordedReply<CallPermit> cancelled = fill(Kind.LIST).getLast();
+        cancelled.cancel();
+        cancelled.refusal();
+        ClientCall withoutDeadline = new ClientCall(HEAVY, Kind.LIST, "", call(HEAVY, Kind.LIST, "key").keys(), "", 0, 0, OptionalLong.empty());
+        RecordedReply<CallPermit> waiting = RecordedReply.of(reply -> filter.admit(withoutDeadline, reply));
+        assertFalse(waiting.done());
+        nowNanos.addAndGet(Duration.ofMillis(300).toNanos());
+        waiting.answer();
+    }
+
+    @Test
+    void piecesTakeTurnsAndEndedCallIsNotResumed() {
+        List<CallPermit> lists = List.of(send(HEAVY, Kind.LIST).answer(), send(HEAVY, Kind.LIST).answer(), send(HEAVY, Kind.LIST).answer(),
+                send(HEAVY, Kind.LIST).answer());
+        List<CallPermit> resumed = new ArrayList<>();
+        lists.forEach(list -> list.pause(1));
+        lists.getFirst().resume(() -> { });
+        serveQuietClient();
+        lists.subList(1, 4).forEach(list -> list.resume(() -> resumed.add(list)));
+        assertEquals(List.of(lists.get(1)), resumed);
+        lists.get(2).release(CallOutcome.refused(Refusals.REQUEST_CANCELED));
+        lists.get(1).pause(1);
+        assertEquals(List.of(lists.get(1), lists.get(3)), resumed);
+    }
+
+    @Test
+    void queueEmptiesWhenContentionEnds() {
+        fill(Kind.WRITE);
+        nowNanos.addAndGet(FairScheduler.CONTENTION_TIME.toNanos());
+        send(HEAVY, Kind.WRITE).answer();
+        assertEquals(0, metric("contended[lane, write]"));
+        assertEquals(0, metric("waiting_calls[lane, write]"));
+    }
+
+    @Test
+    void stopStartsLongQueueOfCallsThatEndAtOnce() {
+        fill(Kind.WRITE);
+        AtomicInteger answered = new AtomicInteger();
+        AtomicInteger refused = new AtomicInteger();
+        for (int i = 0; i < MAX_WAITING; i++) {
+            filter.admit(call(HEAVY, Kind.WRITE, "key"), Reply.of(permit -> {
+                permit.release(ANSWERED);
+                answered.incrementAndGet();
+            }, refusal -> {
+                assertSame(Refusals.TOO_MANY_REQUESTS, refusal);
+                refused.incrementAndGet();
+            }));
+        }
+        filter.stop();
+        assertEquals(List.of(MAX_WAITING - 1, 1), List.of(answered.get(), refused.get()));
+    }
+
+    @Test
+    void flowsAreBoundedAndForgotten() {
+        for (int i = 0; i < 100_000; i++) {
+            filter.admit(call(client("user" + i, i), Kind.GET, "/" + i + "/key"), Reply.of(permit -> permit.release(ANSWERED), _ -> { }));
+        }
+        assertEquals(3 * (Flow.MAX_PER_LEVEL + 1), metric("flows"));
+        for (int i = 0; i < 3; i++) {
+            nowNanos.addAndGet(Duration.ofSeconds(1).toNanos());
+            serveQuietClient();
+        }
+        assertEquals(3, metric("flows"));
+    }
+
+    @Test
+    void prefixIsTwoSegmentsThatEndWithSlash() {
+        assertEquals(key("/registry/pods/"), key("/registry/pods/default/web"));
+        assertNotEquals(key("/registry/pods/a"), key("/registry/leases/a"));
+        assertEquals(key("/jobs/1"), key("/jobs/2"));
+        assertEquals(key("a"), key("b".repeat(1 << 20) + "/"));
+    }
+
+    private FlowKey key(String key) {
+        return FlowKey.of(call(HEAVY, Kind.GET, key));
+    }
+}

@@ -1,0 +1,262 @@
+package io.tenon.fairness.schedule;
+
+import com.google.protobuf.ByteString;
+import io.tenon.api.Refusal;
+import io.tenon.api.call.CallOutcome;
+import io.tenon.api.call.Client;
+import io.tenon.api.call.ClientCall;
+import io.tenon.api.call.KeyAccess;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.Random;
+import java.util.function.IntFunction;
+
+/**
+ * Clients and a member in virtual time. The member has two processors with one first-come queue, and a log that syncs all writes that have arrived during its
+ * last sync. Every step takes between a half and one and a half of its mean time.
+ */
+final class SimulatedLoad {
+    static final int PIECE_BYTES = 64 << 10;
+    private static final Duration DEADLINE = Duration.ofSeconds(5);
+    private static final long CALL_NANOS = 200_000;
+    /** A load begins four times as fast as the member can serve small calls. */
+    private static final long ARRIVAL_NANOS = CALL_NANOS / 8;
+    private static final long NANOS_PER_BYTE = 5;
+    private static final long NETWORK_NANOS = 100_000;
+    /** The clock overflows during each run. */
+    private static final long ORIGIN_NANOS = Long.MAX_VALUE - 1_000_000_000;
+
+    private final Random random = new Random(1);
+    private final Queue<Event> events = new PriorityQueue<>(Comparator.comparingLong(Event::atNanos).thenComparingLong(Event::order));
+    private final Queue<Runnable> decisions = new ArrayDeque<>();
+    private final FairScheduler scheduler = new FairScheduler(64 << 20, decisions::add, ORIGIN_NANOS);
+    private final long[] processorFreeNanos = new long[2];
+    private final List<Sender> senders = new ArrayList<>();
+    private final List<Call> unsynced = new ArrayList<>();
+    private final Queues queues;
+    private long syncNanos;
+    private boolean syncing;
+    private long leaderFromNanos;
+    private long nowNanos;
+    private long order;
+
+    enum Queues { FAIR, FIRST_COME }
+
+    private record Event(long atNanos, long order, Runnable action) {
+    }
+
+    /** @param sizeBytes of the value that is written or read, or of the whole list */
+    record Request(Client client, String key, Lane lane, int sizeBytes) {
+    }
+
+    SimulatedLoad(Queues queues, Duration sync) {
+        this.queues = queues;
+        syncTakes(sync);
+        tick();
+    }
+
+    static Client client(String user, long connection) {
+        return new Client(Client.Edge.GRPC, user, "", "10.0.0.1", connection);
+    }
+
+    void syncTakes(Duration sync) {
+        syncNanos = sync.toNanos();
+    }
+
+    /** No write and no get is answered for this time. */
+    void elect(Duration time) {
+        leaderFromNanos = nowNanos + time.toNanos();
+    }
+
+    /** Keeps this many calls open, which begin one by one. The function gets the number of the open call. */
+    Sender keepOpen(int calls, IntFunction<Request> requests) {
+        Sender sender = sender();
+        for (int i = 0; i < calls; i++) {
+            int number = i;
+            after(i * ARRIVAL_NANOS, () -> repeat(sender, requests, number));
+        }
+        return sender;
+    }
+
+    private void repeat(Sender sender, IntFunction<Request> requests, int number) {
+        new Call(sender, requests.apply(number), () -> after(NETWORK_NANOS, () -> repeat(sender, requests, number))).send();
+    }
+
+    /** Sends a call at each interval. The function gets its number. */
+    Sender every(Duration interval, IntFunction<Request> requests) {
+        Sender sender = sender();
+        sendNext(sender, interval, requests, 0);
+        return sender;
+    }
+
+    private void sendNext(Sender sender, Duration interval, IntFunction<Request> requests, int number) {
+        after(interval.toNanos(), () -> {
+            new Call(sender, requests.apply(number), () -> { }).send();
+            sendNext(sender, interval, requests, number + 1);
+        });
+    }
+
+    private Sender sender() {
+        senders.add(new Sender());
+        return senders.getLast();
+    }
+
+    /** Runs for this time. The senders then have the times and the bytes of this run, and the counts of all runs. */
+    void run(Duration time) {
+        for (Sender sender : senders) {
+            sender.tookNanos.clear();
+            sender.servedBytes = 0;
+        }
+        long endNanos = nowNanos + time.toNanos();
+        while (events.element().atNanos <= endNanos) {
+            Event event = events.remove();
+            nowNanos = event.atNanos;
+            event.action.run();
+            while (!decisions.isEmpty()) {
+                decisions.remove().run();
+            }
+        }
+        nowNanos = endNanos;
+    }
+
+    private long clock() {
+        return ORIGIN_NANOS + nowNanos;
+    }
+
+    private void tick() {
+        scheduler.tick(clock());
+        after(FairScheduler.TICK.toNanos(), this::tick);
+    }
+
+    private void after(long nanos, Runnable action) {
+        events.add(new Event(nowNanos + nanos, order++, action));
+    }
+
+    private long about(long nanos) {
+        return (long) (nanos * (0.5 + random.nextDouble()));
+    }
+
+    private void compute(long sizeBytes, Runnable then) {
+        int first = processorFreeNanos[0] <= processorFreeNanos[1] ? 0 : 1;
+        processorFreeNanos[first] = Math.max(nowNanos, processorFreeNanos[first]) + about(CALL_NANOS + sizeBytes * NANOS_PER_BYTE);
+        after(processorFreeNanos[first] - nowNanos, then);
+    }
+
+    private long untilLeaderNanos() {
+        return Math.max(0, leaderFromNanos - nowNanos);
+    }
+
+    private void sync() {
+        syncing = !unsynced.isEmpty();
+        if (syncing) {
+            List<Call> batch = List.copyOf(unsynced);
+            unsynced.clear();
+            after(untilLeaderNanos() + about(syncNanos) + batch.stream().mapToLong(call -> call.request.sizeBytes()).sum(), () -> {
+                batch.forEach(Call::answer);
+                sync();
+            });
+        }
+    }
+
+    /** What one client has experienced. */
+    static final class Sender {
+        private final List<Long> tookNanos = new ArrayList<>();
+        long servedBytes;
+        int delayed;
+        int refused;
+
+        double p99Millis() {
+            return tookNanos.stream().sorted().skip(tookNanos.size() * 99L / 100).findFirst().orElseThrow() / 1e6;
+        }
+    }
+
+    private final class Call implements ScheduledCall.Waiter {
+        private final Sender sender;
+        private final Request request;
+        private final Runnable onEnd;
+        private final long sentNanos = nowNanos;
+        private final ScheduledCall scheduled;
+        private long listedBytes;
+
+        Call(Sender sender, Request request, Runnable onEnd) {
+            this.sender = sender;
+            this.request = request;
+            this.onEnd = onEnd;
+            KeyAccess key = KeyAccess.of(KeyAccess.Use.READ, ByteString.copyFromUtf8(request.key()), ByteString.EMPTY);
+            int requestBytes = request.lane() == Lane.WRITE ? request.sizeBytes() : 0;
+            scheduled = new ScheduledCall(new ClientCall(request.client(), ClientCall.Kind.WRITE, "", List.of(key), "", requestBytes, clock(),
+                    OptionalLong.of(clock() + DEADLINE.toNanos())), request.lane(), this);
+        }
+
+        void send() {
+            if (queues == Queues.FIRST_COME || scheduler.admit(scheduled, clock())) {
+                proceed();
+            } else {
+                sender.delayed++;
+            }
+        }
+
+        @Override
+        public void proceed() {
+            switch (request.lane()) {
+                case WRITE -> compute(request.sizeBytes(), this::log);
+                case GET -> after(untilLeaderNanos(), () -> compute(request.sizeBytes(), this::answer));
+                case LIST, PIECE -> compute(PIECE_BYTES, this::onPiece);
+            }
+        }
+
+        private void log() {
+            unsynced.add(this);
+            if (!syncing) {
+                sync();
+            }
+        }
+
+        private void onPiece() {
+            listedBytes += PIECE_BYTES;
+            sender.servedBytes += PIECE_BYTES;
+            if (listedBytes >= request.sizeBytes()) {
+                end(listedBytes);
+            } else if (queues == Queues.FIRST_COME) {
+                after(NETWORK_NANOS, this::proceed);
+            } else {
+                scheduler.pause(scheduled, clock());
+                after(NETWORK_NANOS, () -> {
+                    if (scheduler.resume(scheduled, clock())) {
+                        proceed();
+                    }
+                });
+            }
+        }
+
+        private void answer() {
+            sender.servedBytes += request.sizeBytes();
+            end(request.lane() == Lane.GET ? request.sizeBytes() : 0);
+        }
+
+        private void end(long responseBytes) {
+            if (queues == Queues.FAIR) {
+                scheduler.end(scheduled, CallOutcome.answered(1, responseBytes), clock());
+            }
+            sender.tookNanos.add(nowNanos - sentNanos);
+            onEnd.run();
+        }
+
+        @Override
+        public boolean isWanted() {
+            return true;
+        }
+
+        @Override
+        public void refuse(Refusal refusal) {
+            sender.refused++;
+            onEnd.run();
+        }
+    }
+}
