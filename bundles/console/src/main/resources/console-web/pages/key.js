@@ -102,6 +102,8 @@ export default class KeyPage extends Page {
       {title: 'Revision', cell: version => html`${version.revision} ${version.revision === now?.modRevision ? badge('current') : nothing}`},
       {title: 'Time', cell: version => format.time(version.time)},
       ...versions.some(version => version.change) ? [{title: 'Change', cell: ({change}) => change ? badge(...CHANGES[change]) : nothing}] : [],
+      ...versions.some(version => version.author) ? [{title: 'By', cell: ({author}) =>
+        author ? html`${format.text(author.client)} <small>${author.address}</small>` : 'unknown'}] : [],
       {title: 'Size', kind: 'number', cell: version => version.sizeBytes === null ? badge('deleted', 'error') : format.bytes(version.sizeBytes)},
       {title: 'Actions', kind: 'buttons', cell: buttons},
     ], 'This member has no version of this key.')}`;

@@ -5,7 +5,7 @@ const BARS = 120;
 const HEIGHT = 60;
 const MINUTE = 60_000;
 const WINDOWS = new Map([['10 min', 10 * MINUTE], ['1 h', 60 * MINUTE], ['6 h', 360 * MINUTE], ['24 h', 1440 * MINUTE], ['7 days', 10_080 * MINUTE]]);
-const FILTERS = {namespace: 'Namespace', kind: 'Kind', release: 'Helm release', prefix: 'Prefix'};
+const FILTERS = {namespace: 'Namespace', kind: 'Kind', release: 'Helm release', prefix: 'Prefix', by: 'Client'};
 
 /** The value of a field of the type datetime-local. */
 export const fieldTime = millis => new Date(millis).toLocaleString('sv-SE').replace(' ', 'T');

@@ -8,6 +8,7 @@ import io.tenon.spi.history.RestorePlan.Version;
 import io.tenon.spi.history.UndoTask.ChangedKey;
 import io.tenon.wire.mvccpb.KeyValue;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -61,6 +62,11 @@ final class KeyTrace {
 
     ByteString key() {
         return key;
+    }
+
+    /** By the revision that has replaced each; that is exact within the span. */
+    NavigableMap<Long, Kept> versions() {
+        return Collections.unmodifiableNavigableMap(versions);
     }
 
     boolean has(long replacedRevision) {

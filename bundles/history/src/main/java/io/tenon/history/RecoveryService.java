@@ -6,8 +6,11 @@ import io.tenon.api.Slot;
 import io.tenon.api.StatusCode;
 import io.tenon.api.auth.Gate;
 import io.tenon.api.config.NodeConfig;
+import io.tenon.api.contract.Contracts;
+import io.tenon.api.history.ChangeAuthors;
 import io.tenon.api.history.DecodedValue;
 import io.tenon.api.history.DeletedGroup;
+import io.tenon.api.history.DeletionAuthors;
 import io.tenon.api.history.KeyRecovery;
 import io.tenon.api.history.KeyVersion;
 import io.tenon.api.history.PurgeRequest;
@@ -41,6 +44,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
@@ -70,6 +74,8 @@ public final class RecoveryService implements KeyRecovery, HistoryKeeper, Metric
     private static final String STILL_RECORDING = "this member has not recorded all deletions yet";
 
     private final KeyHistory history;
+    private final ChangeAuthors authors;
+    private final GroupAuthors groupAuthors;
     private final NodeRequests node;
     private final RecorderThread recorder;
     private final Path folder;
@@ -85,8 +91,11 @@ public final class RecoveryService implements KeyRecovery, HistoryKeeper, Metric
     @Activate
     public RecoveryService(@Reference(target = Slot.TARGET) KeyHistory history, @Reference(target = Slot.TARGET) KeyValues keys,
                            @Reference(target = Slot.TARGET) Leases leases, @Reference(target = Slot.TARGET) Proposals proposals,
-                           @Reference(target = Slot.TARGET) Gate gate, @Reference(target = Slot.TARGET) LoopHost host, @Reference NodeConfig config) {
+                           @Reference(target = Slot.TARGET) Gate gate, @Reference(target = Slot.TARGET) LoopHost host, @Reference NodeConfig config,
+                           @Reference Contracts contracts) {
         this.history = history;
+        authors = contracts.slot(ChangeAuthors.class);
+        groupAuthors = new GroupAuthors(authors, history);
         node = new NodeRequests(new NodeRequests.Services(keys, leases, proposals, gate), config);
         folder = RecorderThread.folder(config);
         Interpretation interpretation = new Interpretation(this::interpreter, history, node::read);
@@ -312,13 +321,35 @@ public final class RecoveryService implements KeyRecovery, HistoryKeeper, Metric
     }
 
     @Override
+    public Optional<ChangeAuthors.Found> authors(List<Long> revisions) throws InterruptedException {
+        return groupAuthors.find(revisions.stream().limit(ChangeAuthors.MAX_REVISIONS).collect(Collectors.toCollection(TreeSet::new)));
+    }
+
+    @Override
+    public DeletionAuthors deletedBy(List<Long> numbers) throws InterruptedException {
+        return groupAuthors.of(numbers, recorder.await());
+    }
+
+    @Override
     public UndoResult undo(UndoRequest request, RestoreOptions options, RestoreListener listener) throws InterruptedException {
+        return undo(Optional.empty(), request, options, listener);
+    }
+
+    @Override
+    public UndoResult undoBy(String client, UndoRequest request, RestoreOptions options, RestoreListener listener) throws InterruptedException {
+        if (!(request.target() instanceof UndoRequest.Span || request.target() instanceof UndoRequest.Revisions)) {
+            throw refusal(StatusCode.INVALID_ARGUMENT, "an undo by client needs a span of time or of revisions");
+        }
+        return undo(Optional.of(new Undoing.ByClient(client, authors)), request, options, listener);
+    }
+
+    private UndoResult undo(Optional<Undoing.ByClient> by, UndoRequest request, RestoreOptions options, RestoreListener listener) throws InterruptedException {
         RecorderThread.Opened open = recorder.await();
         Optional<String> warning = prepare(request.mode());
         Undoing undoing = new Undoing(new Restoration.Member(node, open, folder, objectsTurn, archive(), this::snapshotsForRestore), request, options,
                 listener);
         try {
-            UndoResult result = undoing.run();
+            UndoResult result = undoing.run(by);
             if (request.mode() == Mode.WRITE) {
                 recorder.mark(undoing.marks());
             }

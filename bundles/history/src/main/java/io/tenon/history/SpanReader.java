@@ -75,10 +75,10 @@ final class SpanReader {
         return span.last() > compacted;
     }
 
-    /** Whether a version may have other content than the key had at the start or the end of the span. */
-    boolean isUncertain(KeyTrace trace) {
+    /** Whether a version may have other content than the key had at the start or the end of these revisions, which end with the span. */
+    boolean isUncertain(KeyTrace trace, Revisions part) {
         boolean isObject = trace.newest(span).flatMap(newest -> filter.objectKind(newest.read())).isPresent();
-        return isUncertain(trace, span.first() - 1, isObject) || trace.finalDeletion(span) == 0 && isUncertain(trace, span.last(), isObject);
+        return isUncertain(trace, part.first() - 1, isObject) || trace.finalDeletion(span) == 0 && isUncertain(trace, span.last(), isObject);
     }
 
     /** The bin skips versions of objects that differ only in their status, and has no replaced values of other keys. */
@@ -101,7 +101,7 @@ final class SpanReader {
         }
         traces.addUnmarked(records.recorder().earlier(), filter);
         if (compactedPart().isPresent() && unknown.isEmpty()
-                && traces.all().stream().anyMatch(trace -> isUncertain(trace) && filter.matches(trace, span))) {
+                && traces.all().stream().anyMatch(trace -> isUncertain(trace, span) && filter.matches(trace, span))) {
             unknown.add("the member has no overwritten values of plain keys up to its compaction at revision " + compacted
                     + ", so it cannot tell what the span has done to the keys that the conflicts name");
         }

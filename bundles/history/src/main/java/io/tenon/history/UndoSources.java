@@ -1,5 +1,6 @@
 package io.tenon.history;
 
+import com.google.protobuf.ByteString;
 import io.tenon.api.Refusal;
 import io.tenon.api.Refusals;
 import io.tenon.api.RefusedException;
@@ -144,6 +145,32 @@ final class UndoSources {
         }
         announce(own.compactedPart().isPresent() ? RestoreOrigin.Kind.BIN : RestoreOrigin.Kind.HISTORY, own.usesHistory());
         return own;
+    }
+
+    /** @throws RefusedException no change of the span is known to be the client's, whose name may be mistyped */
+    ClientChanges read(Undoing.ByClient by, Revisions span, SpanReader reader) throws InterruptedException {
+        long last = Math.max(span.last(), reader.traces().all().stream().mapToLong(KeyTrace::lastDeletion).max().orElse(0));
+        SpanAuthors authors = new SpanAuthors(by.authors(), by.client(), new Revisions(span.first(), last), listener::onReading);
+        if (!authors.hasClient()) {
+            throw Refusal.of(StatusCode.NOT_FOUND, "nothing was changed, because no change in the revisions " + span.first() + "-" + span.last()
+                    + " is known to be of " + word(by.client()) + (authors.others().isEmpty() ? "" : "; the audit logs name "
+                    + authors.others().stream().map(UndoSources::word).collect(Collectors.joining(", ")))
+                    + authors.gaps().stream().map(gap -> "; " + gap).collect(Collectors.joining())).asException();
+        }
+        ClientChanges changes = new ClientChanges(history, span, authors);
+        Optional<HistoryArchive> archive = reader.compactedPart().flatMap(this::archiveWith);
+        if (archive.isPresent()) {
+            try {
+                changes.readHidden(reader.traces().all(), archive.get(), reader.compactedPart().orElseThrow(), listener::onReading);
+            } catch (IOException | UncheckedIOException failure) {
+                unknown.add(backupFailure(failure));
+            }
+        }
+        return changes;
+    }
+
+    private static String word(String client) {
+        return KeyPattern.word(ByteString.copyFromUtf8(client));
     }
 
     private SpanReader read(Revisions span, Reading reading) throws InterruptedException, IOException {

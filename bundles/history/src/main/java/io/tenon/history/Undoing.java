@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.tenon.api.Refusal;
 import io.tenon.api.RefusedException;
 import io.tenon.api.StatusCode;
+import io.tenon.api.history.ChangeAuthors;
 import io.tenon.api.history.KeyPattern;
 import io.tenon.api.history.RestoreItem;
 import io.tenon.api.history.RestoreItem.Outcome;
@@ -55,6 +56,11 @@ final class Undoing {
     /** Whether all deletions of a line were asked for. */
     private Predicate<Group> isAsked = _ -> false;
     private long keys;
+    private Optional<ByClient> by = Optional.empty();
+
+    /** Limits the undo of a span to the changes of one client. */
+    record ByClient(String client, ChangeAuthors authors) {
+    }
 
     private record PlainWrite(PlainUndo.Write write, String kind) {
     }
@@ -85,7 +91,8 @@ final class Undoing {
         return Refusal.of(code, text).asException();
     }
 
-    UndoResult run() throws InterruptedException, IOException {
+    UndoResult run(Optional<ByClient> client) throws InterruptedException, IOException {
+        by = client;
         var manner = new PlanWriter.Manner(request.mode(), request.leaseless(), KeyRestorer.Existing.REPLACE);
         try (ValueSpool spool = new ValueSpool(member.folder()); PlanWriter writer = new PlanWriter(member.node(), interpreter, manner, listener)) {
             member.objectsTurn().lockInterruptibly();
@@ -102,7 +109,7 @@ final class Undoing {
 
     /** After {@link #run}: how far the recorded deletions are undone. */
     List<UndoneLines.Mark> marks() {
-        return listener.undone(group -> filter.takesAll() && unknown.isEmpty() && isAsked.test(group));
+        return listener.undone(group -> by.isEmpty() && filter.takesAll() && unknown.isEmpty() && isAsked.test(group));
     }
 
     /** Empty if there are no objects. */
@@ -141,6 +148,7 @@ final class Undoing {
         revisions = Optional.of(span);
         isAsked = group -> group.firstRevision() >= span.first() && (group.lastRevision() <= span.last() || group.cause().isPresent());
         SpanReader reader = sources.read(span);
+        Optional<ClientChanges> changes = by.isPresent() ? Optional.of(sources.read(by.get(), span, reader)) : Optional.empty();
         GroupIndex index = member.records().recorder().index();
         Map<Long, Group> begunBefore = new TreeMap<>();
         List<ChangedKey> objects = new ArrayList<>();
@@ -148,18 +156,39 @@ final class Undoing {
             if (trace.newest(span).isEmpty() || !takes(UndoFilter.ends(trace, span))) {
                 continue;
             }
+            Optional<Revisions> part = changes.isPresent() ? partOfClient(changes.get(), trace, span, reader) : Optional.of(span);
+            if (part.isEmpty()) {
+                continue;
+            }
             Optional<Group> earlierAction = index.find(trace.finalDeletion(span), trace.key())
                     .filter(group -> group.cause().isPresent() && group.firstRevision() < span.first());
             if (earlierAction.isPresent()) {
                 begunBefore.put(earlierAction.get().number(), earlierAction.get());
             } else {
-                decide(trace, span, reader).ifPresent(objects::add);
+                decide(trace, part.get(), reader).ifPresent(objects::add);
             }
         }
+        changes.ifPresent(chosen -> {
+            unknown.addAll(chosen.unknown());
+            chosen.notes().forEach(listener::onNote);
+        });
         begunBefore.values().forEach(group -> unknown.add("line " + group.number() + " (" + group.cause().orElseThrow().title()
                 + ") began before the span, and is not undone; give an earlier start, or undo that line"));
         return objects.isEmpty() ? Optional.empty()
                 : Optional.of(() -> interpreter.orElseThrow().planUndo(new UndoTask(span.first(), objects), interpretation.now()));
+    }
+
+    /** The revisions in which the client's changes of this key are undone; empty if the key stays. */
+    private Optional<Revisions> partOfClient(ClientChanges changes, KeyTrace trace, Revisions span, SpanReader reader) {
+        KeyValue newest = trace.newest(span).orElseThrow().read();
+        switch (changes.choose(trace, filter.objectKind(newest), reader.traces())) {
+            case ClientChanges.Take(Revisions part) -> {
+                return Optional.of(part);
+            }
+            case ClientChanges.Leave(Outcome outcome, String reason) -> kept.add(new RestoreItem(trace.key(), filter.kind(newest), outcome, reason));
+            case ClientChanges.Ignore _ -> keys--;
+        }
+        return Optional.empty();
     }
 
     /** Returns the key if the interpreter has to decide. */
@@ -169,7 +198,7 @@ final class Undoing {
         if (trace.lastDeletion() > 0) {
             listener.expect(trace.lastDeletion(), trace.key());
         }
-        if (reader.isUncertain(trace)) {
+        if (reader.isUncertain(trace, span)) {
             kept.add(new RestoreItem(trace.key(), kind, Outcome.CONFLICT, "no source has its value at the start or the end of the span"));
         } else if (ends.stream().allMatch(version -> filter.objectKind(version).isPresent())) {
             return Optional.of(trace.toChangedKey(span, kind, interpreter.orElseThrow()));
@@ -229,7 +258,8 @@ final class Undoing {
 
     private Optional<Supplier<RestorePlan>> planner(Purpose purpose, long firstRevision, List<RestorePlan.Candidate> objects) {
         return objects.isEmpty() ? Optional.empty()
-                : Optional.of(() -> interpreter.orElseThrow().plan(new RestorePlan.Task(purpose, Optional.empty(), firstRevision, objects), interpretation.now()));
+                : Optional.of(() -> interpreter.orElseThrow().plan(new RestorePlan.Task(purpose, Optional.empty(), firstRevision, objects),
+                        interpretation.now()));
     }
 
     private Optional<Supplier<RestorePlan>> collect(KeyValue version) {
@@ -283,9 +313,9 @@ final class Undoing {
         kept.forEach(writer.keys()::keep);
     }
 
-    /** A namespace or a release has all objects that need each other; a choice of kinds or keys may not. */
+    /** A namespace or a release has all objects that need each other; a choice of kinds, keys or a client may not. */
     private boolean isWhole() {
         return unknown.isEmpty() && kept.stream().noneMatch(item -> item.outcome() == Outcome.CONFLICT) && options.selection().isEmpty()
-                && request.filter().kinds().isEmpty() && request.filter().prefixes().isEmpty();
+                && request.filter().kinds().isEmpty() && request.filter().prefixes().isEmpty() && by.isEmpty();
     }
 }

@@ -193,7 +193,7 @@ class UndoingTest {
             public void onNote(String sentence) {
                 told.add(sentence);
             }
-        }).run();
+        }).run(Optional.empty());
     }
 
     @Test

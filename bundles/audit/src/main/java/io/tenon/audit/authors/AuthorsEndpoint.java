@@ -43,8 +43,8 @@ final class AuthorsEndpoint implements PeerEndpoint {
     }
 
     static PeerRequest question(long clusterId, SortedSet<Long> revisions) {
-        return PeerRequest.post(PATH, JSON,
-                ByteString.copyFromUtf8("{\"cluster\":\"" + MemberIds.hex(clusterId) + "\",\"revisions\":" + MemberRecords.array(List.copyOf(revisions)) + "}"));
+        return PeerRequest.post(PATH, JSON, ByteString.copyFromUtf8(
+                "{\"cluster\":\"" + MemberIds.hex(clusterId) + "\",\"revisions\":" + MemberRecords.array(List.copyOf(revisions)) + "}"));
     }
 
     @Override

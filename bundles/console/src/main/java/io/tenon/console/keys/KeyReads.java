@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.tenon.api.Refusals;
 import io.tenon.api.RefusedException;
 import io.tenon.api.auth.Demand;
+import io.tenon.api.history.ChangeAuthors;
 import io.tenon.api.history.DecodedValue;
 import io.tenon.api.history.KeyRecovery;
 import io.tenon.api.history.KeyRecovery.VersionOption;
@@ -41,8 +42,10 @@ public final class KeyReads {
     /**
      * @param sizeBytes empty for a deletion
      * @param change    empty unless the value is an object of Kubernetes
+     * @param author    by the audit logs; only for root
      */
-    record Version(long revision, Optional<Instant> time, Optional<Integer> sizeBytes, Optional<String> lease, Optional<KeyVersion.ObjectChange> change) {
+    record Version(long revision, Optional<Instant> time, Optional<Integer> sizeBytes, Optional<String> lease, Optional<KeyVersion.ObjectChange> change,
+                   Optional<ChangeAuthors.Author> author) {
     }
 
     record Decoded(Optional<DecodedValue> object) {
@@ -100,9 +103,13 @@ public final class KeyReads {
     /** The newest versions that this member still has. */
     public Object versions(Exchange exchange) throws Exception {
         ByteString key = exchange.key("key");
-        return exchange.caller().read(StoredKeys.toReadKey(key), () -> stored(exchange.caller(), key)).stream()
-                .map(one -> new Version(one.revision(), one.time(), one.value().map(ByteString::size), StoredKeys.lease(one.lease()), one.objectChange()))
-                .toList();
+        // The values are not kept while the other members are asked.
+        List<Version> versions = exchange.caller().read(StoredKeys.toReadKey(key), () -> stored(exchange.caller(), key)).stream().map(one -> new Version(
+                one.revision(), one.time(), one.value().map(ByteString::size), StoredKeys.lease(one.lease()), one.objectChange(), Optional.empty())).toList();
+        Optional<ChangeAuthors.Found> found = exchange.caller().isRoot() ? recovery.authors(versions.stream().map(Version::revision).toList())
+                : Optional.empty();
+        return versions.stream().map(one -> new Version(one.revision, one.time, one.sizeBytes, one.lease, one.change,
+                found.map(known -> known.authors().get(one.revision)))).toList();
     }
 
     /** No client can read a compacted value, and the prefix may have belonged to another user then. So only root gets versions from the recycle bin. */

@@ -88,7 +88,11 @@ public final class Undeletions {
     public void undo(Exchange exchange, Mode mode) throws InterruptedException {
         var filter = new UndoRequest.Filter(lines(exchange, "namespace"), lines(exchange, "kind"), lines(exchange, "release"),
                 lines(exchange, "prefix").stream().map(KeyText::parse).toList());
-        undo(exchange, new UndoRequest(target(exchange), filter, mode, leaseless(exchange)), _ -> { });
+        var request = new UndoRequest(target(exchange), filter, mode, leaseless(exchange));
+        Listener listener = new Listener(exchange, progress -> send(exchange, new Reading(false, progress)), _ -> { });
+        RestoreOptions options = options(exchange, OptionalLong.empty());
+        String client = exchange.text("by");
+        listener.end(client.isEmpty() ? recovery.undo(request, options, listener) : recovery.undoBy(client, request, options, listener));
     }
 
     private UndoRequest.Target target(Exchange exchange) throws InterruptedException {
@@ -144,8 +148,9 @@ public final class Undeletions {
         try {
             exchange.caller().admit(new Demand.Transaction(access, Demand.Freshness.LINEARIZABLE));
         } catch (RefusedException refused) {
-            throw refused.refusal().equals(Refusals.PERMISSION_DENIED) ? new ApiException(HttpStatus.FORBIDDEN_403, "the checks of this restore use other keys: "
-                    + "it needs the permission to read and write all keys that begin with " + KeyText.of(folder)) : refused;
+            throw refused.refusal().equals(Refusals.PERMISSION_DENIED) ? new ApiException(HttpStatus.FORBIDDEN_403,
+                    "the checks of this restore use other keys: it needs the permission to read and write all keys that begin with " + KeyText.of(folder))
+                    : refused;
         }
         long lease = keys.get(version.key(), version.revision()).filter(stored -> stored.getModRevision() == version.revision())
                 .orElseThrow(() -> new ApiException(HttpStatus.NOT_FOUND_404, "the key has no version of revision " + version.revision())).getLease();

@@ -6,6 +6,8 @@ import io.tenon.api.Slot;
 import io.tenon.api.history.DeletedGroup;
 import io.tenon.api.history.DeletedGroup.Burst;
 import io.tenon.api.history.DeletedGroup.Undone;
+import io.tenon.api.history.DeletionAuthors;
+import io.tenon.api.history.DeletionAuthors.Clients;
 import io.tenon.api.history.KeyPattern;
 import io.tenon.api.history.KeyRecovery;
 import io.tenon.shell.text.Cell;
@@ -34,6 +36,7 @@ import org.osgi.service.component.annotations.Reference;
 @Command.Name(function = "deleted")
 public final class DeletedCommand extends Command {
     private static final String ALL = "--all";
+    private static final String SEVERAL = "several";
     private static final int USUAL_LIMIT = 20;
     /** So many of the newest actions are listed, however small they are. */
     private static final int NEWEST_ACTIONS = 10;
@@ -104,9 +107,12 @@ public final class DeletedCommand extends Command {
                 .map(line -> line.oldest().number()).distinct().limit(most).collect(Collectors.toSet());
         List<Line> lines = found.stream().filter(line -> shown.contains(line.oldest().number())).toList();
         int hidden = matching.size() - listed.size();
-        Report report = new Report().table("deleted", table(lines), hidden == 0 ? "no deletion is recorded on this member" : "only routine cleanup is recorded");
+        DeletionAuthors authors = recovery.deletedBy(lines.stream().flatMap(line -> line.groups.stream()).map(DeletedGroup::number).toList());
+        Report report = new Report().table("deleted", table(lines, authors),
+                hidden == 0 ? "no deletion is recorded on this member" : "only routine cleanup is recorded");
         report.forPrograms("warnings", Cell.list(warnings));
         warnings.forEach(warning -> report.remark("warning: " + warning));
+        addAuthorGaps(report, authors.gaps());
         if (found.size() > shown.size()) {
             report.remark("the latest actions and those with most keys, " + shown.size() + " of " + found.size() + "; deleted --all shows the others, too");
         }
@@ -118,7 +124,24 @@ public final class DeletedCommand extends Command {
         return lines.isEmpty() ? report : report.remark("restore with:  undo N");
     }
 
-    private static Table table(List<Line> lines) {
+    static void addAuthorGaps(Report report, List<String> gaps) {
+        report.forPrograms("authorGaps", Cell.list(gaps));
+        gaps.forEach(gap -> report.remark("some authors are not known: " + gap));
+    }
+
+    /** The Raft log has the user of each deletion. The audit logs also name clients without a user, and each of several. */
+    static Cell by(List<DeletedGroup> groups, DeletionAuthors authors) {
+        List<Clients> known = groups.stream().flatMap(group -> Stream.ofNullable(authors.byNumber().get(group.number()))).toList();
+        String user = new Line(groups).common(DeletedGroup::user).orElse(SEVERAL);
+        boolean isComplete = known.size() == groups.size() && known.stream().allMatch(Clients::isComplete);
+        if (known.isEmpty() || !isComplete && !user.isEmpty()) {
+            return name(user);
+        }
+        List<String> names = known.stream().flatMap(clients -> clients.names().stream()).distinct().sorted().toList();
+        return name(names.size() >= DeletionAuthors.MAX_NAMES ? SEVERAL : String.join(", ", names) + (isComplete ? "" : " and unknown"));
+    }
+
+    private static Table table(List<Line> lines, DeletionAuthors authors) {
         Instant now = Instant.now();
         boolean hasUndone = lines.stream().anyMatch(line -> undone(line) != Undone.NO);
         Table table = new Table(new Column("n", "number"), new Column("when", "time"), new Column("ago", "agoSeconds"), Column.of("what"), Column.of("keys"),
@@ -134,9 +157,10 @@ public final class DeletedCommand extends Command {
                     isBurst ? Cell.of(line.groups.size() + " deletions" + line.titles().stream().findFirst().map(title -> ": " + title + ", ...").orElse(""))
                             : what(group),
                     Cell.count(line.keys()), prefix(line), group.namespace().isEmpty() ? Cell.none() : namespace(group),
-                    name(line.common(DeletedGroup::user).orElse("several")), Cell.of(group.request()),
-                    line.common(DeletedGroup::values).map(Cell::of).orElseGet(() -> Cell.of("several")), Cell.key(group.first()), Cell.key(group.last()),
-                    TimeFormat.when(group.time(), now), new Cell("", new JsonPrimitive(group.isRoutine()), Cell.Side.LEFT), Cell.of(range), Cell.of(undone(line)));
+                    by(line.groups, authors), Cell.of(group.request()),
+                    line.common(DeletedGroup::values).map(Cell::of).orElseGet(() -> Cell.of(SEVERAL)), Cell.key(group.first()), Cell.key(group.last()),
+                    TimeFormat.when(group.time(), now), new Cell("", new JsonPrimitive(group.isRoutine()), Cell.Side.LEFT), Cell.of(range),
+                    Cell.of(undone(line)));
         }
         return table;
     }

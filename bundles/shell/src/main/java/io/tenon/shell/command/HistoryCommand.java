@@ -1,6 +1,8 @@
 package io.tenon.shell.command;
 
 import io.tenon.api.Slot;
+import io.tenon.api.history.ChangeAuthors;
+import io.tenon.api.history.ChangeAuthors.Author;
 import io.tenon.api.history.DecodedValue;
 import io.tenon.api.history.KeyPattern;
 import io.tenon.api.history.KeyRecovery;
@@ -14,6 +16,7 @@ import io.tenon.shell.text.TimeFormat;
 import java.time.Instant;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import org.osgi.service.component.annotations.Activate;
@@ -66,12 +69,16 @@ public final class HistoryCommand extends Command {
         if (revision.isPresent()) {
             throw arguments.complaint(REVISION + " needs " + YAML);
         }
+        Set<VersionOption> options = diff ? EnumSet.allOf(VersionOption.class) : EnumSet.of(VersionOption.RECYCLE_BIN);
+        List<KeyVersion> versions = search.versions(key, limit, options);
+        Optional<ChangeAuthors.Found> found = recovery.authors(versions.stream().map(KeyVersion::revision).toList());
         Instant now = Instant.now();
         Table table = new Table(new Column("when", "time"), Column.of("revision"), Column.of("size"), Column.of("lease"),
+                found.isPresent() ? Column.of("by") : Column.forPrograms("by"), Column.forPrograms("address"),
                 diff ? Column.of("changes") : Column.of("value"));
-        Set<VersionOption> options = diff ? EnumSet.allOf(VersionOption.class) : EnumSet.of(VersionOption.RECYCLE_BIN);
         long characters = 0;
-        for (KeyVersion version : search.versions(key, limit, options)) {
+        for (KeyVersion version : versions) {
+            Optional<Author> author = found.map(known -> known.authors().get(version.revision()));
             Cell content = diff ? changes(version) : value(version, arguments);
             characters += content.json().toString().length();
             if (arguments.wantsJson() && characters > MAX_JSON_CHARACTERS && !table.isEmpty()) {
@@ -79,9 +86,11 @@ public final class HistoryCommand extends Command {
             }
             table.row(version.time().map(time -> TimeFormat.when(time, now)).orElseGet(Cell::none), Cell.number(version.revision()),
                     version.value().map(value -> Cell.bytes(value.size())).orElseGet(Cell::none),
-                    version.lease() == 0 ? Cell.none() : Cell.lease(version.lease()), content);
+                    version.lease() == 0 ? Cell.none() : Cell.lease(version.lease()), Cell.of(author.map(Author::client)),
+                    Cell.of(author.map(Author::address)), content);
         }
         Report report = new Report().table("versions", table, "no version of " + key + " is " + search.place());
+        DeletedCommand.addAuthorGaps(report, found.map(ChangeAuthors.Found::gaps).orElse(List.of()));
         return arguments.answer(recovery.hasBackup() && !search.readsBackup ? report.remark(BACKUP + " adds older versions from the backup") : report);
     }
 

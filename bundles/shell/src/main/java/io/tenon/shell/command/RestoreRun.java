@@ -69,6 +69,7 @@ final class RestoreRun implements RestoreListener {
     /** Set when the watch begins. */
     private Optional<Duration> took = Optional.empty();
     private Optional<RestoreOrigin> origin = Optional.empty();
+    private Optional<String> client = Optional.empty();
 
     /** Takes its options from the arguments. */
     RestoreRun(CommandArguments arguments) {
@@ -136,6 +137,16 @@ final class RestoreRun implements RestoreListener {
         return values;
     }
 
+    /** Takes the option that limits an undo to one client. Its name is typed like a key, so that it may have any characters. */
+    Optional<String> takeClient(String option) {
+        List<String> names = repeatedOptions(option);
+        if (names.size() > 1) {
+            throw arguments.complaint(option + " takes one client");
+        }
+        client = names.stream().findFirst().map(name -> KeyPattern.key(name).toStringUtf8());
+        return client;
+    }
+
     private boolean repeatedFlag(String name) {
         return arguments.flag(name) && repeated.add(name);
     }
@@ -176,13 +187,17 @@ final class RestoreRun implements RestoreListener {
         RestoreOptions options = new RestoreOptions(Optional.empty(), selection.map(RestoreOptions.Selection.class::cast), handling, watch, into,
                 inexactRevision);
         if (selection.isPresent() && mode == Mode.WRITE) {
-            recovery.undo(new UndoRequest(target, filter, Mode.DRY_RUN, leaseless), options,
+            undo(recovery, new UndoRequest(target, filter, Mode.DRY_RUN, leaseless), options,
                     soFar -> arguments.progress(AmountFormat.count(soFar.total()) + " keys read"));
             refuseUnmatched();
         }
-        UndoResult result = recovery.undo(new UndoRequest(target, filter, mode, leaseless), options, this);
+        UndoResult result = undo(recovery, new UndoRequest(target, filter, mode, leaseless), options, this);
         return answer(result.keys(), Optional.of(result),
                 result.revisions().map(span -> "undo " + UndoCommand.REVISIONS + " " + span.first() + "-" + span.last()).orElse(command));
+    }
+
+    private UndoResult undo(KeyRecovery recovery, UndoRequest request, RestoreOptions options, RestoreListener listener) throws InterruptedException {
+        return client.isPresent() ? recovery.undoBy(client.get(), request, options, listener) : recovery.undo(request, options, listener);
     }
 
     private String answer(RestoreResult result, Optional<UndoResult> undo, String command) {

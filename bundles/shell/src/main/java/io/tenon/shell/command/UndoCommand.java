@@ -32,6 +32,7 @@ public final class UndoCommand extends Command {
     private static final String KIND = "--kind";
     private static final String RELEASE = "--release";
     private static final String PREFIX = "--prefix";
+    private static final String BY = "--by";
     private static final Pattern RANGE = Pattern.compile("(\\d{1,18})(?:-(\\d{1,18}))?");
     private static final Help HELP = new Help("undoes the deletions and changes of an accident", RestoreRun.undoUsage(
             "undo                              the same as 'deleted'",
@@ -40,6 +41,7 @@ public final class UndoCommand extends Command {
             "undo 4 5 7-20                     the same for lines of 'deleted'",
             "undo ... --yes                    does it, and fails if anything is not as it was",
             "    TIME             " + Times.EXAMPLES + "; in the node's time zone",
+            "  --by CLIENT        takes only the changes of this client in a span, by the audit log; 'deleted' and 'history' name clients",
             "  --namespace NAME, --kind KIND, --release [NAMESPACE/]NAME, --prefix PREFIX",
             "                     takes only these objects or keys; each may be repeated"), "undo");
 
@@ -47,7 +49,7 @@ public final class UndoCommand extends Command {
 
     @Activate
     public UndoCommand(@Reference(target = Slot.TARGET) KeyRecovery recovery) {
-        super(HELP, RestoreRun.undoOptions(SINCE, UNTIL, REVISIONS, NAMESPACE, KIND, RELEASE, PREFIX));
+        super(HELP, RestoreRun.undoOptions(SINCE, UNTIL, REVISIONS, NAMESPACE, KIND, RELEASE, PREFIX, BY));
         this.recovery = recovery;
     }
 
@@ -56,12 +58,16 @@ public final class UndoCommand extends Command {
         RestoreRun run = new RestoreRun(arguments);
         var filter = new UndoRequest.Filter(run.repeatedOptions(NAMESPACE), run.repeatedOptions(KIND), run.repeatedOptions(RELEASE),
                 run.repeatedOptions(PREFIX).stream().map(KeyPattern::key).toList());
+        Optional<String> client = run.takeClient(BY);
         ZonedDateTime now = ZonedDateTime.now(ZoneId.systemDefault()).truncatedTo(ChronoUnit.SECONDS);
         Optional<Instant> since = time(arguments, SINCE, now);
         Optional<Instant> until = time(arguments, UNTIL, now);
         Optional<String> revisions = arguments.option(REVISIONS);
         String lines = arguments.phrase();
         arguments.end();
+        if (client.isPresent() && since.isEmpty() && revisions.isEmpty()) {
+            throw arguments.complaint(BY + " needs " + SINCE + " TIME or " + REVISIONS + " FIRST-LAST");
+        }
         if (since.isEmpty() && until.isEmpty() && revisions.isEmpty() && lines.isEmpty() && filter.equals(UndoRequest.Filter.ALL) && !run.writes()) {
             return arguments.answer(DeletedCommand.report(recovery, "", UndeleteCommand.LISTED, DeletedCommand.View.DELETIONS));
         }

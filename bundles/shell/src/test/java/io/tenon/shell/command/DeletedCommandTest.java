@@ -6,14 +6,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.gson.JsonParser;
 import com.google.protobuf.ByteString;
 import io.tenon.api.history.DeletedGroup;
+import io.tenon.api.history.DeletionAuthors;
 import io.tenon.shell.command.DeletedCommand.View;
 import io.tenon.shell.text.Report;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class DeletedCommandTest {
@@ -41,6 +44,15 @@ class DeletedCommandTest {
         assertTrue(report.text().contains(" \u00e9ve\\x1b[2J\\x0a\\xc2\\x9b\\xe2\\x80\\xae "), report::text);
         assertTrue(report.json().chars().allMatch(one -> one >= ' ' && one < 127 || one == 0xe9), report::json);
         assertEquals(user, JsonParser.parseString(report.json()).getAsJsonObject().getAsJsonArray("deleted").get(0).getAsJsonObject().get("by").getAsString());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', a, true, a", "'', a b, false, 'a, b and unknown'", "several, a b, true, 'a, b'", "root, root, false, root", "'', a b c d, true, several"})
+    void auditLogsNameClientsButHideNoUnknownOne(String user, String names, boolean isComplete, String shown) {
+        ByteString key = ByteString.copyFromUtf8("/a");
+        var group = new DeletedGroup(1, Instant.EPOCH, 9, key, "", key, key, DeletedGroup.Request.KEYS, user, DeletedGroup.Values.BIN);
+        var authors = new DeletionAuthors(Map.of(1L, new DeletionAuthors.Clients(List.of(names.split(" ", -1)), isComplete)), List.of());
+        assertEquals(shown, DeletedCommand.by(List.of(group), authors).text());
     }
 
     private static DeletedGroup action(long number, long keys, String namespace, String title) {

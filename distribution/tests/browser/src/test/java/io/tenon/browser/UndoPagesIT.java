@@ -34,7 +34,7 @@ class UndoPagesIT {
     static void start() throws IOException {
         browser = new Browser(folder, Browser.Scheme.LIGHT);
         STARTED.add(browser);
-        node = ConsoleNode.start(folder);
+        node = ConsoleNode.start(folder, "--tenon-audit");
         STARTED.add(node);
         browser.open(ConsoleNode.address(node.console()), "All members answer");
         // The page lets the node watch restored objects for 30 s.
@@ -127,6 +127,26 @@ class UndoPagesIT {
         assertEquals(0, browser.count("td input:checked"));
         browser.dragToRightEdge(".timeline");
         screenshot("lines");
+    }
+
+    @Test
+    void authorsAreShownAndOneClientIsUndone() throws Exception {
+        node.put("/authors/key", "good");
+        Instant start = beginSpan();
+        node.put("/authors/key", "bad");
+        browser.go("key?key=/authors/key");
+        browser.awaitText("127.0.0.1 127.0.0.1:");
+        browser.go("deleted");
+        setSince(start);
+        browser.type("input[name=prefix]", "/authors/");
+        browser.type("input[name=by]", "127.0.0.1");
+        browser.click("Preview the span");
+        browser.awaitText("--by 127.0.0.1");
+        browser.awaitText("will be restored");
+        screenshot("client");
+        browser.click("Restore 1 key");
+        browser.awaitText("1 key restored.");
+        assertEquals("good", node.value("/authors/key"));
     }
 
     @Test

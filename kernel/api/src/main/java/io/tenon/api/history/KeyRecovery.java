@@ -116,6 +116,33 @@ public interface KeyRecovery {
         throw Refusal.of(StatusCode.UNIMPLEMENTED, "the deployed bundle history has no undo; update it").asException();
     }
 
+    /**
+     * As {@link #undo}, for the changes that the audit logs ascribe to one client. {@link UndoResult#unknown} names the revisions without a known author, which
+     * are not undone.
+     *
+     * @param client  as {@link ChangeAuthors.Author#client}
+     * @param request for a span of time or of revisions
+     * @throws io.tenon.api.RefusedException also if this member keeps no audit log, or no change of the span is known to be the client's
+     */
+    default UndoResult undoBy(String client, UndoRequest request, RestoreOptions options, RestoreListener listener) throws InterruptedException {
+        throw Refusal.of(StatusCode.UNIMPLEMENTED, "the deployed bundle history has no undo by client; update it").asException();
+    }
+
+    /**
+     * The clients that have made these revisions. Only the role {@code root} and the node's owner may see them.
+     *
+     * @param revisions the first {@link ChangeAuthors#MAX_REVISIONS} are searched
+     * @return empty if this member keeps no audit log
+     */
+    default Optional<ChangeAuthors.Found> authors(List<Long> revisions) throws InterruptedException {
+        return Optional.empty();
+    }
+
+    /** The clients that have made the deletions with these numbers. The search takes some seconds at most, and begins with the first number. */
+    default DeletionAuthors deletedBy(List<Long> numbers) throws InterruptedException {
+        return DeletionAuthors.NONE;
+    }
+
     /** Decodes a stored object. Empty if no running bundle knows the value, also without the bundle {@code history}. */
     @Contract.EmptyIfAbsent
     default Optional<DecodedValue> decode(ByteString value) {
