@@ -22,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -112,13 +113,14 @@ class CallFilterIT {
         start();
         try (EtcdClient client = new EtcdClient(server); RawCalls patient = new RawCalls(server.endpoint(), Duration.ofMinutes(2))) {
             putLargeKeys(client, "large");
-            // This is the server's first long answer, so the old version of the edge has not used its classes for it.
+            // The jar of a deployed version is deleted when it is replaced, and this version has not loaded its classes for long answers.
+            deploy("api-grpc", ImageCopy.jar("api-grpc"), "99.0.0");
             var list = held(patient, "KV/Range", RangeRequest.newBuilder().setKey(bytes("held-list")).setRangeEnd(bytes("m")).build());
             server.awaitPrinted("delayer holds held-list");
-            deploy("api-grpc", ImageCopy.jar("api-grpc"), "99.0.0");
+            deploy("api-grpc", ImageCopy.jar("api-grpc"), "99.0.1");
             assertFalse(list.isDone());
             client.get("go");
-            assertEquals("OK", list.get().code().name());
+            assertEquals("OK", list.get(1, TimeUnit.MINUTES).code().name());
             assertTrue(list.get().first().length > LARGE_KEYS * LARGE_VALUE.size());
             var put = held(patient, "KV/Put", EtcdClient.putOf("held-put", ByteString.EMPTY));
             server.awaitPrinted("delayer holds held-put");
