@@ -6,6 +6,7 @@ import io.tenon.spi.node.FlagCheck;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 
 /** Refuses flags with which no audit log could be written, before the node starts. */
 public final class AuditFlagCheck implements FlagCheck {
@@ -15,6 +16,10 @@ public final class AuditFlagCheck implements FlagCheck {
         long maxBytes = config.number("tenon-audit-max-bytes");
         if (maxBytes < AuditFiles.MIN_TOTAL_BYTES) {
             throw BadFlagException.refused("--tenon-audit-max-bytes must be at least " + AuditFiles.MIN_TOTAL_BYTES + " (set to " + maxBytes + ")");
+        }
+        // As a prefix, such a pattern would match no key, and nobody would notice that the reads are missing.
+        if (Stream.of(config.text("tenon-audit-reads").split(",")).map(String::strip).anyMatch(prefix -> prefix.length() > 1 && prefix.endsWith("*"))) {
+            throw BadFlagException.refused("--tenon-audit-reads takes prefixes, and no patterns: write /secrets/ instead of /secrets/*");
         }
         if (!config.text("tenon-audit-dir").isEmpty()) {
             checkDirectory(config);

@@ -17,11 +17,17 @@ import java.util.stream.Stream;
 /** Decides which calls are recorded, and which of them the strict mode refuses. Immutable. */
 final class AuditPolicy {
     private static final Comparator<ByteString> KEY_ORDER = ByteString.unsignedLexicographicalComparator();
-    /** These errors deny access, although their status is InvalidArgument. A request without a token gets the first one. */
+    /**
+     * These errors deny access, although their status does not say so. A request without a token gets the first one. With the behaviour of etcd 3.5, the calls
+     * of maintenance get those of the status Unknown.
+     */
     private static final Set<Refusal> OTHER_DENIALS = Set.of(Refusals.USER_NAME_IS_EMPTY, Refusals.AUTHENTICATION_FAILED_INVALID_USER_ID_OR_PASSWORD,
-            Refusals.REVISION_OF_AUTH_STORE_IS_OLD);
+            Refusals.REVISION_OF_AUTH_STORE_IS_OLD, Refusal.unknown("auth: user name is empty"), Refusal.unknown("auth: user not found"),
+            Refusal.unknown("auth: invalid auth token"), Refusal.unknown("auth: permission denied"));
     /** An operator needs these calls to free a full disk. */
     private static final Set<String> REPAIRS = Set.of("Compact", "Defragment", "Alarm");
+    /** The subject of the login that those calls need while authentication is on. */
+    private static final String ROOT_LOGIN = "user=root";
 
     private final List<ByteString> readPrefixes;
 
@@ -66,7 +72,9 @@ final class AuditPolicy {
 
     /** True if the strict mode refuses the call while its record could not be written. */
     boolean requiresOutput(ClientCall call) {
-        return covers(call) && !(call.kind() == ClientCall.Kind.ADMINISTRATION && REPAIRS.contains(call.operation()));
+        boolean repairs = call.kind() == ClientCall.Kind.ADMINISTRATION && REPAIRS.contains(call.operation());
+        boolean logsInRoot = call.kind() == ClientCall.Kind.LOGIN && call.subject().equals(ROOT_LOGIN);
+        return covers(call) && !repairs && !logsInRoot;
     }
 
     private boolean readsAuditedKeys(ClientCall call) {

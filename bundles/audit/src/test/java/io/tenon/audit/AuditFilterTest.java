@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.tenon.api.Refusal;
 import io.tenon.api.Refusals;
 import io.tenon.api.Reply;
 import io.tenon.api.call.CallOutcome;
@@ -130,6 +131,15 @@ class AuditFilterTest {
                 .forEach(refusal -> filter.onEnd(refused(GET, refusal)));
         stop(filter);
         assertEquals(List.of("denied", "denied", "denied"), values("outcome"));
+    }
+
+    @Test
+    void denialInTheWordsOfEtcd35IsRecorded() throws IOException {
+        AuditFilter filter = start(Map.of());
+        filter.onEnd(refused(call(ALICE, Kind.SNAPSHOT, "Snapshot"), Refusal.unknown("auth: permission denied")));
+        filter.onEnd(refused(call(ALICE, Kind.PROBE, "Status"), Refusal.unknown("auth: user name is empty")));
+        stop(filter);
+        assertEquals(List.of("denied", "denied"), values("outcome"));
     }
 
     @Test
@@ -307,8 +317,9 @@ class AuditFilterTest {
     @Test
     void unusableFlagsAreRefused() throws IOException {
         Path file = Files.createFile(temporary.resolve("file"));
-        new AuditFlagCheck().check(config(Map.of()));
-        Map.of("tenon-audit-dir", file.resolve("below").toString(), "tenon-audit-max-bytes", "1048575").forEach((flag, value) -> assertTrue(
-                assertThrows(BadFlagException.class, () -> new AuditFlagCheck().check(config(Map.of(flag, value)))).getMessage().contains(flag)));
+        new AuditFlagCheck().check(config(Map.of("tenon-audit-reads", "/a/, *")));
+        Map.of("tenon-audit-dir", file.resolve("below").toString(), "tenon-audit-max-bytes", "1048575", "tenon-audit-reads", "/a/,/secrets/*")
+                .forEach((flag, value) -> assertTrue(
+                        assertThrows(BadFlagException.class, () -> new AuditFlagCheck().check(config(Map.of(flag, value)))).getMessage().contains(flag)));
     }
 }

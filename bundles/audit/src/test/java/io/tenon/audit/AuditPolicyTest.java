@@ -10,7 +10,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.tenon.api.call.Client;
 import io.tenon.api.call.ClientCall;
 import io.tenon.api.call.ClientCall.Kind;
+import io.tenon.api.call.EtcdCalls;
 import io.tenon.api.call.KeyAccess.Use;
+import io.tenon.wire.etcdserverpb.AuthenticateRequest;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -51,6 +53,17 @@ class AuditPolicyTest {
     @Test
     void directoryOfV2AboveAPrefixIsCovered() {
         assertTrue(policy.covers(call(new Client(Client.Edge.V2, "", "", "h", 1), Kind.LIST, "v2 get", access(Use.READ, "/", ""))));
+    }
+
+    private static ClientCall login(String user) {
+        return EtcdCalls.describe(EtcdCalls.Arrival.now(ALICE), "Authenticate", AuthenticateRequest.newBuilder().setName(user).build());
+    }
+
+    @Test
+    void onlyRootCanLogInWithoutOutput() {
+        assertFalse(policy.requiresOutput(login("root")));
+        assertTrue(policy.covers(login("root")));
+        assertTrue(policy.requiresOutput(login("rooter")));
     }
 
     @Test
