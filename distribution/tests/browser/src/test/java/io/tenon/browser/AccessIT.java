@@ -217,7 +217,7 @@ class AccessIT {
         int port = FreePorts.next();
         LocalAuthority authority = LocalAuthority.in(folder);
         LocalAuthority.Issued issued = authority.issue("console", "ip:127.0.0.1");
-        try (ConsoleNode node = ConsoleNode.start(folder, "--bcrypt-cost=4", "--tenon-console-url=https://127.0.0.1:" + port,
+        try (ConsoleNode node = ConsoleNode.start(folder, "--bcrypt-cost=4", "--tenon-audit", "--tenon-console-url=https://127.0.0.1:" + port,
                 "--tenon-console-cert-file=" + issued.certificate(), "--tenon-console-key-file=" + issued.key())) {
             node.awaitPrinted("serving the console");
             Await.until("the bundle history", () -> node.shell().run("deleted").exitCode() == 0);
@@ -248,6 +248,7 @@ class AccessIT {
             Client owner = Client.of(ConsoleNode.address(node.console()));
             assertEquals(200, owner.status("PUT /api/key?key=/secret/owner&expected=0"));
             assertOnlyRootReadsTheBin(alice, root);
+            assertOnlyRootSeesAuthors(alice, root);
             assertRevertHasTheCallersRights(alice, root);
             assertSlowCallersLeaveThePortToOthers(alice, root, owner);
             logInByKeyboard(port);
@@ -277,6 +278,14 @@ class AccessIT {
         assertEquals("of the tenant before", root.body(value, ""));
         assertTrue(alice.body(value, "").contains("required revision has been compacted"));
         assertEquals("[]", alice.body("GET /api/history?key=/app/old", ""));
+    }
+
+    private static void assertOnlyRootSeesAuthors(Client alice, Client root) throws Exception {
+        assertEquals(200, root.status("PUT /api/key?key=/app/authored&expected=0"));
+        String history = "GET /api/history?key=/app/authored";
+        Await.until("the author", () -> root.send(history, "127.0.0.1", "").contains("\"client\":\"root\""));
+        String shown = alice.body(history, "");
+        assertTrue(shown.contains("\"author\":null"), shown);
     }
 
     private static void assertRevertHasTheCallersRights(Client alice, Client root) throws IOException {
