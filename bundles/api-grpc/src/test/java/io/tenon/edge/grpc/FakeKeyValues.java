@@ -25,6 +25,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /** A keyspace without history, on a thread of its own in the place of the apply loop. */
@@ -38,6 +39,9 @@ final class FakeKeyValues implements KeyValues {
 
     /** Called for each range. */
     volatile Runnable onRange = () -> { };
+    volatile Function<TxnRequest, TxnResponse> onTxn = _ -> {
+        throw new IllegalStateException("a bug in the state machine");
+    };
     volatile Optional<Refusal> complaint = Optional.empty();
 
     FakeKeyValues(Executor applyLoop) {
@@ -87,7 +91,7 @@ final class FakeKeyValues implements KeyValues {
 
     @Override
     public void txn(TxnRequest request, CallContext context, Reply<TxnResponse> reply) {
-        throw new IllegalStateException("a bug in the state machine");
+        reply.accept(onTxn.apply(request));
     }
 
     @Override

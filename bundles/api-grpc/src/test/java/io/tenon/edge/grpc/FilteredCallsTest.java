@@ -14,18 +14,26 @@ import io.tenon.api.call.CallOutcome;
 import io.tenon.api.call.Client;
 import io.tenon.api.call.ClientCall;
 import io.tenon.api.call.EndedCall;
+import io.tenon.api.call.KeyAccess;
 import io.tenon.api.watch.WatchReply;
+import io.tenon.edge.grpc.concurrency.LockService;
 import io.tenon.spi.call.CallFilter;
 import io.tenon.spi.call.CallPermit;
 import io.tenon.wire.etcdserverpb.LeaseKeepAliveRequest;
 import io.tenon.wire.etcdserverpb.LeaseKeepAliveResponse;
 import io.tenon.wire.etcdserverpb.PutRequest;
 import io.tenon.wire.etcdserverpb.PutResponse;
+import io.tenon.wire.etcdserverpb.RangeResponse;
+import io.tenon.wire.etcdserverpb.ResponseOp;
 import io.tenon.wire.etcdserverpb.SnapshotRequest;
 import io.tenon.wire.etcdserverpb.SnapshotResponse;
+import io.tenon.wire.etcdserverpb.TxnResponse;
 import io.tenon.wire.etcdserverpb.WatchCreateRequest;
 import io.tenon.wire.etcdserverpb.WatchRequest;
 import io.tenon.wire.etcdserverpb.WatchResponse;
+import io.tenon.wire.mvccpb.KeyValue;
+import io.tenon.wire.v3lockpb.LockRequest;
+import io.tenon.wire.v3lockpb.LockResponse;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
@@ -214,6 +222,29 @@ class FilteredCallsTest implements CallFilter, CallPermit {
         grpc.filters.add(this);
         next(grpc.watches.opened).send(WatchReply.Kind.EVENTS, List.of(ByteString.EMPTY, ByteString.EMPTY));
         assertEquals("key 2", next(traffic));
+    }
+
+    /** A refusal would leave the key in the queue. A delay could delete a lock that the same lease has got by then. */
+    @Test
+    void failedLockLeavesItsQueueWithoutAdmission() throws Exception {
+        var holder = RangeResponse.newBuilder().addKvs(KeyValue.newBuilder().setCreateRevision(7));
+        grpc.keyValues.onTxn = _ -> TxnResponse.newBuilder().setSucceeded(true).addResponses(ResponseOp.getDefaultInstance())
+                .addResponses(ResponseOp.newBuilder().setResponseRange(holder)).build();
+        grpc.ports.addService(new LockService(grpc.calls, grpc.ports.calls()));
+        grpc.gate.shut();
+        var lock = grpc.stream("v3lockpb.Lock/Lock", LockRequest.getDefaultInstance(), LockResponse.getDefaultInstance());
+        lock.start(new StreamRecorder<>(), new Metadata());
+        lock.sendMessage(LockRequest.newBuilder().setName(KEY).setLease(1).build());
+        lock.halfClose();
+        next(asked).accept(this);
+        assertEquals("Txn", next(ends).call().operation());
+        next(asked).refuse(Refusals.TOO_MANY_REQUESTS);
+        assertEquals("Range", next(ends).call().operation());
+        EndedCall leaving = next(ends);
+        assertEquals(KeyAccess.Use.DELETE, leaving.call().keys().getLast().use());
+        assertEquals("bob", leaving.call().client().user());
+        assertEquals(Optional.empty(), leaving.outcome().refusal());
+        assertTrue(asked.isEmpty());
     }
 
     @Test

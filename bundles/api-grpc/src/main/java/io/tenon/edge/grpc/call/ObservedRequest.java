@@ -21,6 +21,8 @@ import java.util.concurrent.TimeUnit;
 
 /** One request as the filters of calls see it (ADR 71): it is admitted, may pause and resume, and ends once. Owned by the event loop of its call. */
 public final class ObservedRequest {
+    /** Among the attributes of a unary call that the node makes to clean up after a client. The filters see its end, but neither delay nor refuse it. */
+    public static final Attributes.Key<Boolean> CLEANUP = Attributes.Key.create("io.tenon.edge.grpc.call.cleanup");
     /** Stands for every request that begins while there is no filter. Its methods change nothing. */
     static final ObservedRequest UNOBSERVED = new ObservedRequest();
 
@@ -41,6 +43,7 @@ public final class ObservedRequest {
     private AdmittedCall admitted;
     /** True while the filters are asked: an answer on the event loop is then one without a wait. */
     private boolean asking;
+    private boolean exempt;
     private long sentBytes;
     /** The part of the sent bytes that the filters know from pauses. */
     private long pausedBytes;
@@ -76,6 +79,12 @@ public final class ObservedRequest {
                 : OptionalLong.of(nowNanos + Math.min(MAX_TIMEOUT_NANOS, deadline.timeRemaining(TimeUnit.NANOSECONDS))));
     }
 
+    /** Lets the request pass without admission if its call has the attribute {@link #CLEANUP}. */
+    ObservedRequest exemptBy(Attributes attributes) {
+        exempt = attributes.get(CLEANUP) != null;
+        return this;
+    }
+
     /** The description, with the user once the gate has admitted the request. Not for {@link #UNOBSERVED}. */
     public ClientCall call() {
         return call;
@@ -94,6 +103,9 @@ public final class ObservedRequest {
             return true;
         }
         call = withUser(caller);
+        if (exempt) {
+            return true;
+        }
         phase = Phase.WAITING;
         asking = true;
         calls.filters().admit(call, new Reply<>() {

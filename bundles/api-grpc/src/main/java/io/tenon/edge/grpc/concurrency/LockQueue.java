@@ -110,10 +110,13 @@ record LockQueue(NodeClient node, ByteString prefix) {
                 });
     }
 
-    /** Deletes a key if it is still the one that was created at this revision. */
-    CompletableFuture<TxnResponse> leave(ByteString key, long revision) {
+    /**
+     * Deletes a key after its call has failed, if it is still the one that was created at this revision. No client repeats this request, so a refusal would
+     * block the queue. A delay could delete a lock that the same lease has got by a later call.
+     */
+    void leave(ByteString key, long revision) {
         var delete = RequestOp.newBuilder().setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(key));
-        return node.call("KV/Txn", TxnRequest.newBuilder().addCompare(isCreatedAt(key, revision)).addSuccess(delete).build(), TxnResponse.parser());
+        node.cleanUp("KV/Txn", TxnRequest.newBuilder().addCompare(isCreatedAt(key, revision)).addSuccess(delete).build(), TxnResponse.parser());
     }
 
     /** Waits until all older keys are gone. Watches only the newest of them, so that a released lock wakes a single client. */

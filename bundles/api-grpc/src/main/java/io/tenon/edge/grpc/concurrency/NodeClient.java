@@ -10,6 +10,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.tenon.edge.grpc.call.EventLoopQueue;
+import io.tenon.edge.grpc.call.ObservedRequest;
 import io.tenon.grpc.call.CallOrigin;
 import io.tenon.grpc.call.CertificateName;
 import io.tenon.grpc.call.EncodedMessages;
@@ -72,8 +73,18 @@ final class NodeClient {
      * @return fails with a {@code StatusRuntimeException}
      */
     <A extends MessageLite> CompletableFuture<A> call(String method, MessageLite request, Parser<A> parser) {
+        return call(method, request, parser, Attributes.EMPTY);
+    }
+
+    /** As {@link #call}, for a write that takes back an earlier one. No filter of calls delays or refuses it. */
+    <A extends MessageLite> CompletableFuture<A> cleanUp(String method, MessageLite request, Parser<A> parser) {
+        return call(method, request, parser, Attributes.newBuilder().set(ObservedRequest.CLEANUP, true).build());
+    }
+
+    private <A extends MessageLite> CompletableFuture<A> call(String method, MessageLite request, Parser<A> parser, Attributes further) {
         var answer = new CompletableFuture<A>();
         var call = new OwnCall<>("etcdserverpb." + method, parser, answer::complete);
+        call.attributes = call.attributes.toBuilder().setAll(further).build();
         call.ended = status -> answer.completeExceptionally(status.asRuntimeException());
         call.start(request);
         return answer;
@@ -146,7 +157,7 @@ final class NodeClient {
         private final MethodDescriptor<InputStream, InputStream> method;
         private final Parser<A> parser;
         private final Consumer<A> answers;
-        private final Attributes attributes = identity.toBuilder().set(MessagePieces.KEY, this).build();
+        private Attributes attributes = identity.toBuilder().set(MessagePieces.KEY, this).build();
         private Consumer<Status> ended = status -> { };
         private Optional<InputStream> request = Optional.empty();
         private Listener<InputStream> served;
