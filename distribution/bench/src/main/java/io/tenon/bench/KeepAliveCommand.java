@@ -20,8 +20,8 @@ import picocli.CommandLine.Option;
 @Command(name = "lease-keepalive", mixinStandardHelpOptions = true, sortOptions = false,
         description = "Keeps leases alive, one for each client, on a stream that stays open or on a new one each time.")
 final class KeepAliveCommand extends LoadCommand {
-    private static final MethodDescriptor<byte[], byte[]> GRANT = RawMethods.of(MethodType.UNARY, "Lease/LeaseGrant");
-    private static final MethodDescriptor<byte[], byte[]> KEEP_ALIVE = RawMethods.of(MethodType.BIDI_STREAMING, "Lease/LeaseKeepAlive");
+    static final MethodDescriptor<byte[], byte[]> GRANT = RawMethods.of(MethodType.UNARY, "Lease/LeaseGrant");
+    static final MethodDescriptor<byte[], byte[]> KEEP_ALIVE = RawMethods.of(MethodType.BIDI_STREAMING, "Lease/LeaseKeepAlive");
 
     @Option(names = "--ttl", converter = UnitConverter.Seconds.class, defaultValue = "600",
             description = "TTL of a lease in seconds (default: ${DEFAULT-VALUE})")

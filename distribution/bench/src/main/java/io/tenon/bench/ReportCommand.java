@@ -23,7 +23,7 @@ import picocli.CommandLine;
 
 /** {@code tenon-bench report}: runs the usual comparisons one after the other and writes their tables to one page. */
 @Command(name = "report", mixinStandardHelpOptions = true, sortOptions = false,
-        description = "Runs the usual comparisons of servers in turn, which takes about 40 minutes with one round, and writes their tables, with machine and date, as "
+        description = "Runs the usual comparisons of servers in turn, which takes about an hour with one round, and writes their tables, with machine and date, as "
                 + "one page in Markdown. Run nothing else on the machine meanwhile, and give this generator memory: TENON_BENCH_HEAP=4g.")
 final class ReportCommand implements Callable<Integer> {
     private static final List<Section> SECTIONS = List.of(
@@ -37,6 +37,11 @@ final class ReportCommand implements Callable<Integer> {
                     "control-plane --pods 30000 --load 0.2 --seconds 15 --compact-every 5 --rounds %1$d"),
             new Section("Control plane, 1 GB", "One member, with half of the requests of 5,000 nodes. Lower is better.",
                     "control-plane --members 1 --pods 100000 --load 0.5 --seconds 15 --compact-every 5 --rounds %1$d"),
+            new Section("A heavy client, one member", "The latencies of a quiet client beside another user, whose process has a low priority.",
+                    "noisy --rounds %1$d"),
+            new Section("A heavy client, same user", "One member. Both clients log in as the same user, and have different prefixes.",
+                    "noisy --identities 1 --rounds %1$d"),
+            new Section("A heavy client, three members", "Both clients call the leader, as different users.", "noisy --members 3 --rounds %1$d"),
             new Section("Failover", "From SIGKILL of the leader to the next acknowledged write.", "failover --kills %2$d"),
             new Section("Starts", "From the start of the processes of a new cluster until every member has answered a linearizable read.", "start --rounds %1$d"),
             new Section("First seconds after a start", "Puts of 64 clients.", "cold --seconds 10 --rounds %1$d"),

@@ -30,7 +30,7 @@ import picocli.CommandLine.Option;
 @Command(name = "watch", mixinStandardHelpOptions = true, sortOptions = false,
         description = "Puts one key at --rate and measures the time until each event reaches all --watchers.")
 final class WatchCommand extends LoadCommand {
-    private static final MethodDescriptor<byte[], byte[]> WATCH = RawMethods.of(MethodType.BIDI_STREAMING, "Watch/Watch");
+    static final MethodDescriptor<byte[], byte[]> WATCH = RawMethods.of(MethodType.BIDI_STREAMING, "Watch/Watch");
     private static final long START_SECONDS = 30;
 
     @Option(names = "--watchers", defaultValue = "100", description = "watchers of the key, each with its own stream (default: ${DEFAULT-VALUE})")

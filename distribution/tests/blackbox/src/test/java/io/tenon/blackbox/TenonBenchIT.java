@@ -83,6 +83,15 @@ class TenonBenchIT {
     }
 
     @Test
+    void quietClientIsMeasuredBesideAHeavyOne() {
+        Path image = ServerKind.image().resolve("bin");
+        String said = CommandResult.of(image.resolve("tenon-bench").toString(), "noisy", "--server", "tenon=" + image.resolve("tenon"), "--loads",
+                "large-puts", "--priority", "normal", "--seconds", "1", "--warmup", "0").ok();
+        // A busy machine may delay the key of a short lease until that has expired, so the failures are not asserted.
+        assertTrue(said.lines().anyMatch(line -> line.matches("\\| 500 open puts of 100 KB \\| tenon( \\| [1-9][0-9,]*){4}( \\| [0-9,]+){5} \\|")), said);
+    }
+
+    @Test
     void controlPlaneLoadHasNoFailures() {
         Path image = ServerKind.image().resolve("bin");
         String said = CommandResult.of(image.resolve("tenon-bench").toString(), "control-plane", "--server", "tenon=" + image.resolve("tenon"), "--members",

@@ -1,0 +1,209 @@
+package io.tenon.bench;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
+import io.grpc.MethodDescriptor.MethodType;
+import io.tenon.servers.ChildProcess;
+import io.tenon.servers.RawMethods;
+import io.tenon.wire.etcdserverpb.AuthEnableRequest;
+import io.tenon.wire.etcdserverpb.AuthRoleAddRequest;
+import io.tenon.wire.etcdserverpb.AuthUserAddRequest;
+import io.tenon.wire.etcdserverpb.AuthUserGrantRoleRequest;
+import io.tenon.wire.etcdserverpb.PutRequest;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
+
+/** {@code tenon-bench noisy}: how much a heavy client delays a quiet one. */
+@Command(name = "noisy", mixinStandardHelpOptions = true, sortOptions = false, description = {
+    "Measures a quiet client beside a heavy one, on new clusters of each server in turn; prints its latencies and failures in Markdown.",
+    "",
+    "In each second, the quiet client puts 100 keys, half of them with 10 KB, gets 100, watches them, renews 100 leases of 5 s, and lets ten others expire. "
+        + "The heavy client is a process of its own, which may need 2 GB for lists. Each has one connection, to the leader."})
+final class NoisyCommand implements Callable<Integer> {
+    private static final String PASSWORD = "bench";
+    private static final int LISTED_KEYS = 200;
+    private static final int LISTED_VALUE_BYTES = 100_000;
+
+    @Option(names = "--server", required = true, paramLabel = "NAME=COMMAND", description = "command that accepts etcd's flags; may be given several times")
+    private List<String> servers;
+
+    @Option(names = "--members", defaultValue = "1", description = "members of a cluster (default: ${DEFAULT-VALUE})")
+    private int members;
+
+    @Option(names = "--loads", split = ",", converter = Noise.ByName.class, defaultValue = "none,lists,small-puts,large-puts", paramLabel = "LOAD",
+            description = "loads of the heavy client, one after the other (default: ${DEFAULT-VALUE})")
+    private List<Noise> loads;
+
+    @Option(names = "--identities", defaultValue = "2",
+            description = "2: the clients log in as different users; 1: as the same user; 0: authentication is off (default: ${DEFAULT-VALUE})")
+    private int identities;
+
+    @Option(names = "--priority", defaultValue = "low", paramLabel = "low|normal",
+            description = "of the heavy client's process; with low it takes no processor time from the quiet one (default: ${DEFAULT-VALUE})")
+    private Priority priority;
+
+    @Option(names = "--seconds", converter = UnitConverter.Seconds.class, defaultValue = "15",
+            description = "measured time of each load (default: ${DEFAULT-VALUE})")
+    private int seconds;
+
+    @Option(names = "--warmup", converter = UnitConverter.Seconds.class, defaultValue = "15",
+            description = "seconds of small puts and of the quiet client before the first load (default: ${DEFAULT-VALUE})")
+    private int warmupSeconds;
+
+    @Option(names = "--rounds", defaultValue = "1", description = "starts of each server; the medians are printed (default: ${DEFAULT-VALUE})")
+    private int rounds;
+
+    private int measurements;
+
+    private enum Priority { LOW, NORMAL }
+
+    /** A load of the heavy client, with the options of {@link NoiseCommand}. */
+    private enum Noise {
+        NONE("none", ""),
+        LISTS("64 parallel lists of 20 MB", "--clients 64 --lists"),
+        SMALL_PUTS("10,000 open small puts", "--clients 10000 --value-size 16"),
+        LARGE_PUTS("500 open puts of 100 KB", "--clients 500 --value-size 100000 --key-space 1000");
+
+        private final String title;
+        private final String options;
+
+        Noise(String title, String options) {
+            this.title = title;
+            this.options = options;
+        }
+
+        static final class ByName implements ITypeConverter<Noise> {
+            @Override
+            public Noise convert(String name) {
+                for (Noise noise : values()) {
+                    if (noise.name().replace('_', '-').equalsIgnoreCase(name)) {
+                        return noise;
+                    }
+                }
+                throw new TypeConversionException(name + " is not one of none, lists, small-puts, large-puts");
+            }
+        }
+    }
+
+    /** One measurement; the rates are those of the heavy client. */
+    private record Sample(QuietClient.Result quiet, double answeredPerSecond, double failedPerSecond) {
+    }
+
+    @Override
+    public Integer call() throws Exception {
+        if (members < 1 || rounds < 1 || seconds < 1 || identities < 0 || identities > 2) {
+            throw new IllegalArgumentException("--members, --rounds and --seconds must be positive, and --identities 0, 1 or 2");
+        }
+        Map<Noise, Map<String, List<Sample>>> all = new EnumMap<>(Noise.class);
+        for (int round = 0; round < rounds; round++) {
+            for (String server : Rounds.order(servers, round)) {
+                try (ClusterUnderTest cluster = new ClusterUnderTest(server, members)) {
+                    String endpoint = prepare(cluster);
+                    if (warmupSeconds > 0) {
+                        measure(endpoint, Noise.SMALL_PUTS, warmupSeconds);
+                    }
+                    for (Noise noise : loads) {
+                        System.err.printf("%-12s round %d  %s%n", cluster.name(), round + 1, noise.title);
+                        all.computeIfAbsent(noise, _ -> new LinkedHashMap<>()).computeIfAbsent(cluster.name(), _ -> new ArrayList<>())
+                                .add(measure(endpoint, noise, seconds));
+                    }
+                }
+            }
+        }
+        print(all);
+        return 0;
+    }
+
+    /** Starts the cluster with its keys and users, and returns the leader's endpoint. */
+    private String prepare(ClusterUnderTest cluster) throws Exception {
+        cluster.launch(List.of("--bcrypt-cost", "4"));
+        cluster.awaitAll();
+        MemberUnderTest leader = cluster.leader();
+        ByteString value = KeySpace.value(LISTED_VALUE_BYTES, 1);
+        for (int number = 0; loads.contains(Noise.LISTS) && number < LISTED_KEYS; number++) {
+            ask(leader, "KV/Put", PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(NoiseCommand.LISTED + number)).setValue(value).build());
+        }
+        if (identities > 0) {
+            ask(leader, "Auth/RoleAdd", AuthRoleAddRequest.newBuilder().setName("root").build());
+            for (String user : List.of("root", "quiet", "heavy")) {
+                ask(leader, "Auth/UserAdd", AuthUserAddRequest.newBuilder().setName(user).setPassword(PASSWORD).build());
+                ask(leader, "Auth/UserGrantRole", AuthUserGrantRoleRequest.newBuilder().setUser(user).setRole("root").build());
+            }
+            ask(leader, "Auth/AuthEnable", AuthEnableRequest.getDefaultInstance());
+        }
+        return leader.addresses().endpoint();
+    }
+
+    private static void ask(MemberUnderTest member, String method, MessageLite request) throws Exception {
+        member.connection().await(RawMethods.of(MethodType.UNARY, method), request.toByteArray());
+    }
+
+    private List<String> login(String user) {
+        return identities == 0 ? List.of() : List.of("--user", user + ":" + PASSWORD);
+    }
+
+    private Sample measure(String endpoint, Noise noise, int lengthSeconds) throws Exception {
+        try (Connections connection = new Connections(LoadOptions.of(List.of(endpoint), login("quiet").toArray(String[]::new)))) {
+            QuietClient quiet = new QuietClient(connection, "/quiet/" + ++measurements + "/");
+            if (noise == Noise.NONE) {
+                return new Sample(quiet.run(lengthSeconds), 0, 0);
+            }
+            Process heavy = startHeavy(endpoint, noise);
+            try (BufferedReader printed = heavy.inputReader()) {
+                if (!nextLine(printed).equals(NoiseCommand.STARTED)) {
+                    throw new IOException("the heavy client has not started");
+                }
+                QuietClient.Result result = quiet.run(lengthSeconds);
+                heavy.getOutputStream().close();
+                String[] rates = nextLine(printed).split(" ");
+                return new Sample(result, Double.parseDouble(rates[0]), Double.parseDouble(rates[1]));
+            } finally {
+                heavy.destroyForcibly().waitFor(1, TimeUnit.MINUTES);
+            }
+        }
+    }
+
+    private static String nextLine(BufferedReader printed) throws IOException {
+        String line = printed.readLine();
+        if (line == null) {
+            throw new IOException("the heavy client has ended early");
+        }
+        return line;
+    }
+
+    private Process startHeavy(String endpoint, Noise noise) throws IOException {
+        List<String> words = new ArrayList<>(priority == Priority.LOW ? List.of("nice", "-n", "19") : List.of());
+        words.addAll(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx512m", "-XX:MaxDirectMemorySize=3g", "-XX:+UseSerialGC",
+                "--sun-misc-unsafe-memory-access=allow", "--enable-native-access=ALL-UNNAMED", "-Dslf4j.internal.verbosity=ERROR", "-cp",
+                System.getProperty("java.class.path"), Bench.class.getName(), "noise", "--endpoints", endpoint));
+        words.addAll(List.of(noise.options.split(" ")));
+        words.addAll(login(identities == 1 ? "quiet" : "heavy"));
+        return ChildProcess.builder(words).redirectError(ProcessBuilder.Redirect.INHERIT).start();
+    }
+
+    private static void print(Map<Noise, Map<String, List<Sample>>> all) {
+        List<ToDoubleFunction<Sample>> columns = List.of(one -> one.quiet.putP99Millis(), one -> one.quiet.getP99Millis(), one -> one.quiet.watchP99Millis(),
+                one -> one.quiet.longestMillis(), one -> one.quiet.lateMillis(), one -> one.quiet.failed(), one -> one.quiet.lostLeases(),
+                Sample::answeredPerSecond, Sample::failedPerSecond);
+        System.out.println("| the other client | server | put p99 ms | get | watch | longest | latest expiry ms | failed | lost leases | other's answers/s "
+                + "| its failures/s |");
+        System.out.println("|---|---|" + "---:|".repeat(columns.size()));
+        all.forEach((noise, byServer) -> byServer.forEach((server, samples) -> System.out.printf("| %s | %s | %s |%n", noise.title, server,
+                columns.stream().map(column -> Rounds.withSpread("%,.0f", samples.stream().mapToDouble(column).toArray()))
+                        .collect(Collectors.joining(" | ")))));
+    }
+}
