@@ -5,7 +5,6 @@ import io.tenon.api.CallContext;
 import io.tenon.api.request.RequestMemory;
 import java.util.ArrayDeque;
 import java.util.IdentityHashMap;
-import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -43,7 +42,7 @@ public final class EventLoopQueue implements Executor {
     private final Runnable nextTurns = this::takeTurns;
     /** The connections whose answers wait for a turn; if there are any, {@link #nextTurns} is queued. Owned by the event loop, as is the next field. */
     private final Queue<Backlog> turns = new ArrayDeque<>();
-    private final Map<Object, Backlog> backlogs = new IdentityHashMap<>();
+    private final IdentityHashMap<Object, Backlog> backlogs = new IdentityHashMap<>();
     /** Calls that wait for an answer. Written only by the event loop. */
     private final AtomicInteger callsInFlight = new AtomicInteger();
 
