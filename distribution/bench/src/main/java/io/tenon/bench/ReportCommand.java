@@ -23,8 +23,8 @@ import picocli.CommandLine;
 
 /** {@code tenon-bench report}: runs the usual comparisons one after the other and writes their tables to one page. */
 @Command(name = "report", mixinStandardHelpOptions = true, sortOptions = false,
-        description = "Runs the usual comparisons of servers in turn, which takes about an hour with one round, and writes their tables, with machine and date, as "
-                + "one page in Markdown. Run nothing else on the machine meanwhile, and give this generator memory: TENON_BENCH_HEAP=4g.")
+        description = "Runs the usual comparisons of servers in turn, which takes about an hour with one round, and writes their tables, with machine and "
+                + "date, as one page in Markdown. Run nothing else on the machine meanwhile, and give this generator memory: TENON_BENCH_HEAP=4g.")
 final class ReportCommand implements Callable<Integer> {
     private static final List<Section> SECTIONS = List.of(
             new Section("One member", "The loads come one after the other, so the first rows have code that is still being compiled.",
@@ -43,7 +43,8 @@ final class ReportCommand implements Callable<Integer> {
                     "noisy --identities 1 --rounds %1$d"),
             new Section("A heavy client, three members", "Both clients call the leader, as different users.", "noisy --members 3 --rounds %1$d"),
             new Section("Failover", "From SIGKILL of the leader to the next acknowledged write.", "failover --kills %2$d"),
-            new Section("Starts", "From the start of the processes of a new cluster until every member has answered a linearizable read.", "start --rounds %1$d"),
+            new Section("Starts", "From the start of the processes of a new cluster until every member has answered a linearizable read.",
+                    "start --rounds %1$d"),
             new Section("First seconds after a start", "Puts of 64 clients.", "cold --seconds 10 --rounds %1$d"),
             new Section("Ordinary load", "Clusters of three that have just started get 100 puts and 200 linearizable reads a second. CPU is that of all\n"
                     + "members. A restart begins with SIGKILL of a follower and ends with its first answer.",
@@ -90,8 +91,8 @@ final class ReportCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         FiguresPage page = only.isEmpty() || Files.notExists(output) ? new FiguresPage(head()) : FiguresPage.parse(Files.readString(output));
-        Stream<Section> kubernetes = apiServer.stream().map(program -> new Section("kube-apiserver", "Clusters of three that have just started, with TLS. CPU is "
-                + "that of all members.", "kubernetes --seconds 20 --rounds %1$d"));
+        Stream<Section> kubernetes = apiServer.stream().map(program -> new Section("kube-apiserver", "Clusters of three that have just started, with TLS. "
+                + "CPU is that of all members.", "kubernetes --seconds 20 --rounds %1$d"));
         List<Section> chosen = Stream.concat(Stream.concat(SECTIONS.stream(), kubernetes).filter(section -> section.title.contains(only)),
                 LARGE_SECTIONS.stream().filter(section -> section.title.equals(only))).toList();
         // The head of a page that is kept may name another day, machine or baseline.
