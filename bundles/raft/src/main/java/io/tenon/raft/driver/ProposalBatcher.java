@@ -48,13 +48,14 @@ final class ProposalBatcher {
     /** Makes one core step of all that wait: one append to the log and one message to each follower, however many there are. */
     int take() {
         proposalBytes = 0;
-        // The proposer limits the memory of urgent proposals. Each step also takes a chunk of the others, so they cannot starve.
-        int taken = urgent.drain(gatherProposal, MAX_PROPOSALS_PER_STEP / 2);
-        int chunk;
-        do {
+        // An urgent proposal that found fewer than a chunk waiting is in the first chunk, and later urgent ones must not overtake it.
+        int chunk = inbox.drain(gatherProposal, PROPOSAL_CHUNK);
+        // The proposer limits the memory of urgent proposals.
+        int taken = chunk + urgent.drain(gatherProposal, MAX_PROPOSALS_PER_STEP / 2);
+        while (chunk == PROPOSAL_CHUNK && taken < MAX_PROPOSALS_PER_STEP && proposalBytes < MAX_PROPOSAL_BYTES_PER_STEP) {
             chunk = inbox.drain(gatherProposal, PROPOSAL_CHUNK);
             taken += chunk;
-        } while (chunk == PROPOSAL_CHUNK && taken < MAX_PROPOSALS_PER_STEP && proposalBytes < MAX_PROPOSAL_BYTES_PER_STEP);
+        }
         proposeGathered();
         return taken;
     }

@@ -231,8 +231,23 @@ class SingleMemberDriverTest {
         driver.propose(expiry);
         driverHarness.settle();
         assertEquals(List.of(), expiry.dropped);
-        assertEquals("expiry", driverHarness.committedText().getFirst());
+        assertEquals(ProposalBatcher.PROPOSAL_CHUNK, driverHarness.committedText().indexOf("expiry"));
         assertEquals(RaftDriver.MOST_PROPOSALS + 1, driverHarness.committedText().size());
+    }
+
+    @Test
+    void urgentProposalsKeepTheirOrder() {
+        var driver = driverHarness.startLeading();
+        for (String text : List.of("checkpoint", "renewal")) {
+            var urgent = new RecordedProposal(text);
+            urgent.urgent = true;
+            driver.propose(urgent);
+            for (int i = 0; i < ProposalBatcher.PROPOSAL_CHUNK; i++) {
+                driver.propose(new RecordedProposal("x"));
+            }
+        }
+        driverHarness.settle();
+        assertEquals(List.of("checkpoint", "renewal"), driverHarness.committedText().stream().filter(text -> !text.equals("x")).toList());
     }
 
     @Test
