@@ -21,17 +21,17 @@ import java.util.zip.GZIPInputStream;
  * @param types  by metric
  * @param series all of them
  */
-record MetricsScrape(Map<String, String> types, List<Series> series) {
+public record MetricsScrape(Map<String, String> types, List<Series> series) {
     private static final Pattern TYPE = Pattern.compile("# TYPE (\\S+) (\\S+)");
     private static final Pattern LINE = Pattern.compile("([a-zA-Z_:][a-zA-Z0-9_:]*)(?:\\{(.*)\\})? (\\S+)");
     private static final Pattern LABEL = Pattern.compile("([a-zA-Z_]\\w*)=\"((?:[^\"\\\\]|\\\\.)*)\",?");
 
     /** One time series. */
-    record Series(String name, Map<String, String> labels, double value) {
+    public record Series(String name, Map<String, String> labels, double value) {
     }
 
     /** @param address of a port, such as {@code http://127.0.0.1:2379} */
-    static MetricsScrape of(String address) throws Exception {
+    public static MetricsScrape of(String address) throws Exception {
         try (HttpClient client = HttpClient.newHttpClient()) {
             // The same header as Prometheus sends.
             var request = HttpRequest.newBuilder(URI.create(address + "/metrics")).header("Accept-Encoding", "gzip").build();
@@ -85,7 +85,7 @@ record MetricsScrape(Map<String, String> types, List<Series> series) {
     }
 
     /** The sum of all matching series; there must be one. */
-    double value(String selector) {
+    public double value(String selector) {
         List<Series> found = find(selector);
         if (found.isEmpty()) {
             throw new AssertionError("no series " + selector);
