@@ -139,9 +139,9 @@ public final class RaftDriver implements Consensus {
         }
     }
 
-    /** An urgent proposal overtakes only a queue that the next step may not empty. */
+    /** An urgent proposal overtakes only a queue that the next step may not empty, and never another urgent one. */
     private boolean enqueue(Proposal proposal) {
-        boolean overtakes = proposal.isUrgent() && inboxes.proposals.size() >= ProposalBatcher.PROPOSAL_CHUNK;
+        boolean overtakes = proposal.isUrgent() && (inboxes.proposals.size() >= ProposalBatcher.PROPOSAL_CHUNK || inboxes.urgent.size() > 0);
         return (overtakes && inboxes.urgent.offer(proposal)) || inboxes.proposals.offer(proposal);
     }
 

@@ -164,6 +164,7 @@ final class DriverHarness implements CommitSink, MessageSink {
         OptionalLong onlyInTerm = OptionalLong.empty();
         boolean abandoned;
         boolean urgent;
+        Runnable onAccepted = () -> { };
 
         RecordedProposal(String text) {
             this(EntryType.NORMAL, ByteString.copyFromUtf8(text));
@@ -201,6 +202,7 @@ final class DriverHarness implements CommitSink, MessageSink {
 
         @Override
         public void accepted(LogMark mark) {
+            onAccepted.run();
             accepted.add(mark);
         }
 

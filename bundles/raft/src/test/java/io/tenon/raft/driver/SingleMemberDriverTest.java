@@ -251,6 +251,23 @@ class SingleMemberDriverTest {
     }
 
     @Test
+    void urgentProposalFollowsThoseThatAStepHasLeft() {
+        var driver = driverHarness.startLeading();
+        var last = new RecordedProposal("last");
+        last.urgent = true;
+        for (int i = 0; i < ProposalBatcher.PROPOSAL_CHUNK + ProposalBatcher.MAX_PROPOSALS_PER_STEP; i++) {
+            var proposal = new RecordedProposal("x");
+            proposal.urgent = true;
+            if (i == 0) {
+                proposal.onAccepted = () -> driver.propose(last);
+            }
+            driver.propose(proposal);
+        }
+        driverHarness.settle();
+        assertEquals("last", driverHarness.committedText().getLast());
+    }
+
+    @Test
     void keepsOrderWhenTheLogRefuses() {
         var driver = driverHarness.startLeading();
         driverHarness.log.capacity = 1;
