@@ -44,7 +44,7 @@ final class AuditFiles {
     private final ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
     private Optional<FileChannel> lock = Optional.empty();
     private Optional<FileChannel> newest = Optional.empty();
-    /** Of the newest file. The number never decreases, even if an operator deletes all files. */
+    /** The number of the newest file. It never decreases, even if an operator deletes all files. */
     private long number;
     private long sizeBytes;
     private boolean unsynced;

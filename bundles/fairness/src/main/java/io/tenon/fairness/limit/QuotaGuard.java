@@ -197,7 +197,7 @@ final class QuotaGuard {
         private final long untilNanos = timer.nowNanos() + DECISION_TIMEOUT.toNanos();
         private final Map<ByteString, Usage> stored = new HashMap<>();
         private List<Claim> claims = List.of();
-        /** Of the store at the last look-up. */
+        /** The revision of the store at the last look-up. */
         private long revision;
         private int lookUps;
         private boolean hasWaited;

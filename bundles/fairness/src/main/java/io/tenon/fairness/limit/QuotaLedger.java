@@ -18,7 +18,7 @@ final class QuotaLedger {
     /** Empty while it is being counted. */
     private Optional<Usage> used = Optional.empty();
     private long revision;
-    /** Of writes that are not answered, and of those in {@link #settling}. */
+    /** The amount that is held for writes that are not answered, and for those in {@link #settling}. */
     private Usage reserved = Usage.ZERO;
     /** Writes that were answered with a later revision than {@link #revision}. */
     private final ArrayDeque<Settling> settling = new ArrayDeque<>();

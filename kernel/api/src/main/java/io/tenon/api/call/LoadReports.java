@@ -41,7 +41,7 @@ public interface LoadReports {
     /** What makes a row heavy. */
     enum Measure {
         CALLS,
-        /** Of requests and answers together. */
+        /** The bytes of requests and answers together. */
         BYTES,
         TIME,
         /** The bytes of events. */
