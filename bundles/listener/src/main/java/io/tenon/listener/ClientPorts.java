@@ -5,22 +5,24 @@ import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.netty.InternalNettyServerCredentials;
 import io.grpc.netty.NettyServerBuilder;
-import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.tenon.api.Refusals;
 import io.tenon.api.loop.WakeUps;
+import io.tenon.api.metrics.MetricSink;
 import io.tenon.api.request.RequestMemory;
 import io.tenon.grpc.call.NodeCalls;
 import io.tenon.grpc.port.KeptPorts;
 import io.tenon.listener.grpc.MessageSizeGuard;
 import io.tenon.listener.grpc.MetadataGuard.MetadataBudget;
+import io.tenon.listener.grpc.RequestShares;
+import io.tenon.listener.grpc.RequestThrottle;
 import io.tenon.listener.grpc.ServiceRegistry;
 import io.tenon.listener.grpc.WaitingCalls;
 import io.tenon.listener.http.HttpHandlers;
+import io.tenon.listener.loop.ReadShare;
+import io.tenon.listener.loop.TimeSlicedLoops;
 import io.tenon.listener.port.ClientPortException;
 import io.tenon.listener.port.ClientTls;
 import io.tenon.listener.port.KeptPortChannel;
@@ -55,10 +57,6 @@ public final class ClientPorts implements AutoCloseable {
     /** When the ports close, a client of HTTP/1.1 has this long after an answer for its next request, whose answer then ends the connection. */
     private static final Duration DRAIN_IDLE_TIMEOUT = Duration.ofMillis(100);
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
-    /** Fixed: a window that adapts its size costs a ping per burst of data. */
-    private static final int FLOW_CONTROL_WINDOW_BYTES = 1 << 20;
-    /** Reads of up to 64 KB from one connection before others are served. Netty's default, 16, can hold tens of thousands of frames: seconds of work. */
-    private static final int READS_AT_ONCE = 1;
     static final Status STOPPED = Status.UNAVAILABLE.withDescription(Refusals.SERVER_STOPPED.text());
 
     private final ServiceRegistry services;
@@ -68,6 +66,7 @@ public final class ClientPorts implements AutoCloseable {
     private final KeptPorts sockets;
     private final Optional<KeptPorts> ownSockets;
     private final MetadataBudget metadata;
+    private final RequestShares shares;
     private final SharedPortNegotiator protocols;
     /** Present if an address needs it. */
     private final Optional<ClientTls> tls;
@@ -116,7 +115,8 @@ public final class ClientPorts implements AutoCloseable {
         this.http = parts.http();
         this.sockets = parts.sockets();
         this.metadata = new MetadataBudget(Runtime.getRuntime().maxMemory(), settings.eventLoopThreads());
-        this.protocols = new SharedPortNegotiator(http, new MessageSizeGuard.Budget(settings.maxMessageBytes(), messages), services.calls(), metadata);
+        this.shares = new RequestShares(messages.limitBytes(), RequestShares.STALL_TIMEOUT);
+        this.protocols = new SharedPortNegotiator(http, new MessageSizeGuard.Budget(settings.maxMessageBytes(), messages, shares), services.calls(), metadata);
         this.loops = EventLoops.start(settings.eventLoopThreads());
         Map<Boolean, List<SocketAddress>> byProbes = settings.listen().stream().collect(Collectors.partitioningBy(
                 one -> one.services() == ListenAddress.Services.PROBES, Collectors.mapping(ListenAddress::address, Collectors.toList())));
@@ -136,14 +136,13 @@ public final class ClientPorts implements AutoCloseable {
         return builder.bossEventLoopGroup(loops.group())
                 .workerEventLoopGroup(loops.group())
                 .channelFactory(this::servedPort)
-                .withChildOption(ChannelOption.RECVBUF_ALLOCATOR, new AdaptiveRecvByteBufAllocator().maxMessagesPerRead(READS_AT_ONCE))
                 .directExecutor()
                 .fallbackHandlerRegistry(services)
                 .handshakeTimeout(settings.negotiationTimeout().toMillis(), TimeUnit.MILLISECONDS)
                 .maxInboundMessageSize(settings.maxMessageBytes())
                 .maxInboundMetadataSize(metadata.mostOfOneBytes())
                 .maxConcurrentCallsPerConnection(settings.mostStreams(Runtime.getRuntime().maxMemory()))
-                .flowControlWindow(FLOW_CONTROL_WINDOW_BYTES)
+                .flowControlWindow(RequestThrottle.WINDOW_BYTES)
                 .permitKeepAliveTime(limits.keepaliveMinTime().toNanos(), TimeUnit.NANOSECONDS)
                 .permitKeepAliveWithoutCalls(false)
                 .keepAliveTime(settings.keepaliveIntervalNanos(), TimeUnit.NANOSECONDS)
@@ -160,6 +159,7 @@ public final class ClientPorts implements AutoCloseable {
     private void guard(Channel connection, SocketAddress address) {
         ListenAddress served = settings.listen().stream().filter(one -> one.address().equals(address)).findFirst().orElseThrow();
         connection.attr(ListenAddress.KEY).set(served);
+        connection.config().setRecvByteBufAllocator(new ReadShare());
         if (served.encryption() != ListenAddress.Encryption.CLEAR) {
             connection.pipeline().addLast(tls.orElseThrow().firstHandler(settings.negotiationTimeout()));
         }
@@ -219,6 +219,11 @@ public final class ClientPorts implements AutoCloseable {
     /** Starts calls from within the process, without a network. */
     public NodeCalls calls() {
         return services;
+    }
+
+    /** Reports how clients are throttled. Thread-safe. */
+    void report(MetricSink sink) {
+        shares.report(sink);
     }
 
     /** The handlers of HTTP/1.1. */
@@ -322,7 +327,7 @@ public final class ClientPorts implements AutoCloseable {
         private static final long STOP_TIMEOUT_MILLIS = 2000;
 
         static EventLoops start(int threads) {
-            EventLoopGroup group = new MultiThreadIoEventLoopGroup(threads, new DefaultThreadFactory("tenon-client", true), KeptPorts.io());
+            EventLoopGroup group = new TimeSlicedLoops(threads, new DefaultThreadFactory("tenon-client", true), KeptPorts.io());
             group.forEach(loop -> loop.execute(() -> WakeUps.putOff(loop)));
             return new EventLoops(group);
         }

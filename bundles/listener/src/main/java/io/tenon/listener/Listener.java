@@ -10,6 +10,7 @@ import io.tenon.api.cluster.NodeIdentity;
 import io.tenon.api.config.ClientPortChoice;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.config.UrlAddress;
+import io.tenon.api.metrics.MetricSink;
 import io.tenon.api.metrics.MetricSource;
 import io.tenon.api.request.RequestMemory;
 import io.tenon.grpc.call.NodeCalls;
@@ -97,7 +98,7 @@ public final class Listener {
         this.http = new HttpHandlers(HttpSettings.of(config), requests);
         this.services = new ServiceRegistry(WaitingCalls.LONGEST_WAIT,
                 "extensive".equals(config.flags().get("metrics")) ? CallCounts.Detail.EXTENSIVE : CallCounts.Detail.BASIC);
-        this.metrics = context.registerService(MetricSource.class, services, new Hashtable<>());
+        this.metrics = context.registerService(MetricSource.class, this::report, new Hashtable<>());
         this.calls = context.registerService(NodeCalls.class, services, new Hashtable<>());
         this.opener = Thread.ofPlatform().name("tenon-client-open").daemon().unstarted(this::open);
         this.drain = context.registerService(ClientDrain.class, keepWaiting -> endServing(open -> open.drain(keepWaiting)), new Hashtable<>());
@@ -131,6 +132,11 @@ public final class Listener {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    private void report(MetricSink sink) {
+        services.report(sink);
+        Optional.ofNullable(ports).ifPresent(open -> open.report(sink));
     }
 
     private Optional<ClientTls> tls(PortSettings settings) throws IOException {

@@ -23,8 +23,10 @@ import io.tenon.listener.grpc.MetadataGuard;
 import io.tenon.listener.grpc.MetadataGuard.MetadataBudget;
 import io.tenon.listener.grpc.RequestHeadGuard;
 import io.tenon.listener.grpc.RequestHeadGuard.StreamLimiter;
+import io.tenon.listener.grpc.RequestThrottle;
 import io.tenon.listener.http.Http2RequestRouter;
 import io.tenon.listener.http.HttpHandlers;
+import io.tenon.listener.loop.ReadShare;
 import io.tenon.listener.port.ClientAdmission;
 import io.tenon.listener.port.ListenAddress;
 import java.util.List;
@@ -138,9 +140,10 @@ final class SharedPortNegotiator implements InternalProtocolNegotiator.ProtocolN
         /** The handlers of HTTP/2, in the order in which they read. */
         private List<ChannelHandler> http2(ChannelHandlerContext ctx) {
             RequestHeadGuard.install(grpc, streams);
-            calls.install(grpc, MessageSizeGuard.install(grpc, messages));
+            calls.install(grpc, RequestThrottle.install(grpc, MessageSizeGuard.install(grpc, messages), messages.shares()));
             Http2RequestRouter.install(grpc, http, ctx.channel().attr(ListenAddress.KEY).get().services());
-            return List.of(new MetadataGuard(metadata), plaintext.newHandler(grpc));
+            ReadShare reads = ctx.channel().config().getRecvByteBufAllocator();
+            return List.of(new MetadataGuard(metadata, reads::countFrame), plaintext.newHandler(grpc));
         }
 
         private List<ChannelHandler> http1(ChannelHandlerContext ctx) {

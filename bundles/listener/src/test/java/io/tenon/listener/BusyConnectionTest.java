@@ -2,22 +2,33 @@ package io.tenon.listener;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.ListenableFuture;
 import io.grpc.CallOptions;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerInterceptors;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** One connection sends many requests; another one, on the same event loop, a single request. */
+/** One connection sends many requests; another one, on the same event loop, a few. */
 @Timeout(60)
 class BusyConnectionTest {
     private static final int WAITING = 2000;
@@ -46,7 +57,51 @@ class BusyConnectionTest {
     }
 
     private static ListenableFuture<byte[]> call(ManagedChannel channel) {
-        return ClientCalls.futureUnaryCall(channel.newCall(BytesServiceClient.ECHO, CallOptions.DEFAULT), new byte[200]);
+        return call(channel, 200);
+    }
+
+    private static ListenableFuture<byte[]> call(ManagedChannel channel, int sizeBytes) {
+        return ClientCalls.futureUnaryCall(channel.newCall(BytesServiceClient.ECHO, CallOptions.DEFAULT), new byte[sizeBytes]);
+    }
+
+    /** The values are 200 KB. Equal bytes for both connections would let all small requests go first. */
+    @Test
+    void largeValuesAreNotStarvedBySmallRequests() throws Exception {
+        List<Integer> sizes = new CopyOnWriteArrayList<>();
+        try (var ports = new ClientPorts(TestSettings.at(TestSettings.ANY_PORT, 1))) {
+            ports.addService(() -> ServerInterceptors.intercept(BytesServiceClient.service(this::onCall), new SizeRecorder(sizes)));
+            ports.open();
+            ManagedChannel busy = connect(ports);
+            ManagedChannel other = connect(ports);
+            call(other);
+            paused.join();
+            List<ListenableFuture<byte[]>> calls = new ArrayList<>();
+            IntStream.range(0, 20).forEach(_ -> calls.add(call(other, 10_000)));
+            IntStream.range(0, WAITING).forEach(_ -> calls.add(call(busy, 1)));
+            clients.submit(() -> { }).get();
+            clients.submit(() -> { }).get();
+            resumed.complete(null);
+            Futures.allAsList(calls).get();
+            busy.shutdownNow();
+            other.shutdownNow();
+            assertTrue(sizes.lastIndexOf(10_000) < WAITING / 2, sizes.lastIndexOf(10_000) + " calls were served first");
+        } finally {
+            clients.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+        }
+    }
+
+    /** Records the sizes of requests in the order in which they are read. */
+    private record SizeRecorder(List<Integer> sizes) implements ServerInterceptor {
+        @Override
+        public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+            return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
+                @Override
+                public void onMessage(Q message) {
+                    sizes.add(((byte[]) message).length);
+                    super.onMessage(message);
+                }
+            };
+        }
     }
 
     @Test

@@ -55,19 +55,19 @@ public final class CallStreamFinder {
         }
     }
 
-    /** Watches a connection, ahead of the guard of its messages. */
-    public void install(Http2ConnectionHandler connection, MessageSizeGuard requests) {
+    /** Watches a connection, ahead of the throttle of its messages. */
+    public void install(Http2ConnectionHandler connection, RequestThrottle requests) {
         connection.decoder().frameListener(new Watcher(connection, requests));
     }
 
     /** Watches one connection, on its event loop. */
     private final class Watcher extends Http2FrameListenerDecorator {
         private final Http2ConnectionHandler connection;
-        private final MessageSizeGuard requests;
+        private final RequestThrottle requests;
         /** Known from the first call; null before. */
         private CallCounts.Requests client;
 
-        Watcher(Http2ConnectionHandler connection, MessageSizeGuard requests) {
+        Watcher(Http2ConnectionHandler connection, RequestThrottle requests) {
             super(requests);
             this.connection = connection;
             this.requests = requests;
@@ -98,9 +98,9 @@ public final class CallStreamFinder {
      *
      * @param connection gRPC's handler of the connection
      * @param client     counts the calls of this client
-     * @param requests   guards the size of the messages from the client
+     * @param requests   limits the memory of the messages from the client
      */
-    record CallStream(Http2ConnectionHandler connection, ChannelHandlerContext ctx, int id, CallCounts.Requests client, MessageSizeGuard requests)
+    record CallStream(Http2ConnectionHandler connection, ChannelHandlerContext ctx, int id, CallCounts.Requests client, RequestThrottle requests)
             implements MessagePieces {
         private static final int PREFIX_BYTES = 5;
 

@@ -33,8 +33,9 @@ public final class MessageSizeGuard extends Http2FrameListenerDecorator {
      *
      * @param mostOfOneBytes the limit for one message
      * @param memory         for those of more than {@link RequestMemory#FREE_BYTES}, until their call is over
+     * @param shares         of the connections, which are throttled before that memory is full
      */
-    public record Budget(int mostOfOneBytes, RequestMemory memory) {
+    public record Budget(int mostOfOneBytes, RequestMemory memory, RequestShares shares) {
     }
 
     private MessageSizeGuard(Http2ConnectionHandler handler, Budget budget) {
@@ -93,6 +94,10 @@ public final class MessageSizeGuard extends Http2FrameListenerDecorator {
         return super.onDataRead(ctx, streamId, data, padding, endOfStream);
     }
 
+    int maxMessageBytes() {
+        return budget.mostOfOneBytes;
+    }
+
     private boolean isOneMessage(ByteBuf data) {
         int bytes = data.readableBytes() - PREFIX_BYTES;
         return bytes >= 0 && bytes <= budget.mostOfOneBytes && data.getUnsignedInt(data.readerIndex() + LENGTH_OFFSET) == bytes;
@@ -136,7 +141,7 @@ public final class MessageSizeGuard extends Http2FrameListenerDecorator {
     }
 
     /** For gRPC the call ends as if the client had reset it; the client gets a status, unless it was answered before it had sent everything. */
-    private void refuse(ChannelHandlerContext ctx, Http2Stream stream, Status.Code code, String text) throws Http2Exception {
+    void refuse(ChannelHandlerContext ctx, Http2Stream stream, Status.Code code, String text) throws Http2Exception {
         if (stream.state().localSideOpen()) {
             new RequestHeadGuard.CallRejection(OK, code, text).answer(ctx, handler, stream);
         }

@@ -31,6 +31,7 @@ public final class MetadataGuard extends ChannelInboundHandlerAdapter {
     private static final Duration LONGEST_SMALL = SlowHeads.LONGEST;
 
     private final MetadataBudget budget;
+    private final Runnable onFrame;
     /** Rest of the current frame, or of the preface. */
     private int remainingBytes = PREFACE_BYTES;
     private int headBytes;
@@ -45,7 +46,9 @@ public final class MetadataGuard extends ChannelInboundHandlerAdapter {
     private Optional<Future<?>> patience = Optional.empty();
     private Duration patienceLimit = LONGEST_SMALL;
 
-    public MetadataGuard(MetadataBudget budget) {
+    /** @param onFrame called at the beginning of each frame, of any type */
+    public MetadataGuard(MetadataBudget budget, Runnable onFrame) {
+        this.onFrame = onFrame;
         this.budget = budget;
     }
 
@@ -109,6 +112,7 @@ public final class MetadataGuard extends ChannelInboundHandlerAdapter {
 
     /** Starts a frame; false if there is no memory for it. */
     private boolean begin() {
+        onFrame.run();
         int flags = (int) head & 0xff;
         int type = (int) (head >> Byte.SIZE) & 0xff;
         remainingBytes = (int) (head >> 2 * Byte.SIZE);

@@ -28,7 +28,7 @@ class MetadataGuardTest {
     private final EmbeddedChannel third = connect();
 
     private EmbeddedChannel connect() {
-        var channel = new EmbeddedChannel(new MetadataGuard(room));
+        var channel = new EmbeddedChannel(new MetadataGuard(room, () -> { }));
         channel.writeInbound(Unpooled.buffer().writeZero(PREFACE_BYTES));
         return channel;
     }

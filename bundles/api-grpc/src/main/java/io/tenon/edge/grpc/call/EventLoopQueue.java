@@ -2,6 +2,10 @@ package io.tenon.edge.grpc.call;
 
 import io.netty.util.concurrent.EventExecutor;
 import io.tenon.api.CallContext;
+import io.tenon.api.request.RequestMemory;
+import java.util.ArrayDeque;
+import java.util.IdentityHashMap;
+import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -13,7 +17,8 @@ import org.slf4j.LoggerFactory;
  * The queue through which other threads return answers to one event loop. A thread that finds the queue empty wakes the loop; each further answer costs one
  * atomic exchange and shares the wake-up and the flush. The queue needs no limit of its own: each link belongs to a call that the client port has admitted.
  *
- * <p>Any thread may add tasks; they run on the event loop, in order.
+ * <p>Any thread may add tasks; they run on the event loop, in order. Only an {@link Answer} may run later: when there are many, the connections take turns, so
+ * that thousands of answers for one client delay neither those of the others nor the loop's reads.
  */
 public final class EventLoopQueue implements Executor {
     private static final Logger LOG = LoggerFactory.getLogger(EventLoopQueue.class);
@@ -22,6 +27,10 @@ public final class EventLoopQueue implements Executor {
     private static final int SMALL_BYTES = 4 << 10;
     /** Limit of the others, on one event loop. */
     private static final long MOST_REQUEST_BYTES = Runtime.getRuntime().maxMemory() / 16;
+    /** Large requests leave a quarter of that to the others. */
+    private static final long MAX_LARGE_REQUEST_BYTES = MOST_REQUEST_BYTES / 4 * 3;
+    /** The answers of one connection in one turn: enough to share a system call, and a millisecond of work at most. */
+    static final int MAX_ANSWERS_IN_TURN = 64;
 
     private final EventExecutor loop;
     /** Of the requests that wait for the node. Owned by the event loop. */
@@ -30,6 +39,10 @@ public final class EventLoopQueue implements Executor {
     /** The newest completion, linked to the earlier ones; null if the loop has taken all. */
     private final AtomicReference<Task> newest = new AtomicReference<>();
     private final Runnable drain = this::drain;
+    private final Runnable nextTurns = this::takeTurns;
+    /** The connections whose answers wait for a turn; if there are any, {@link #nextTurns} is queued. Owned by the event loop, as is the next field. */
+    private final Queue<Backlog> turns = new ArrayDeque<>();
+    private final IdentityHashMap<Object, Backlog> backlogs = new IdentityHashMap<>();
     /** Calls that wait for an answer. Written only by the event loop. */
     private final AtomicInteger callsInFlight = new AtomicInteger();
 
@@ -53,18 +66,21 @@ public final class EventLoopQueue implements Executor {
             before = found;
         }
         if (before == null) {
-            wake();
+            submit(drain);
         }
     }
 
-    private void wake() {
+    /** Returns false if the event loop has ended. */
+    private boolean submit(Runnable task) {
         try {
-            loop.execute(drain);
+            loop.execute(task);
+            return true;
         } catch (RejectedExecutionException e) {
             LOG.debug("answers dropped: the client ports have closed");
             for (Task next = oldestFirst(newest.getAndSet(null)); next != null; next = next.link()) {
                 next.drop();
             }
+            return false;
         }
     }
 
@@ -80,15 +96,58 @@ public final class EventLoopQueue implements Executor {
 
     private void drain() {
         Task next = oldestFirst(newest.getAndSet(null));
+        boolean turnsQueued = !turns.isEmpty();
+        int directAnswers = turnsQueued ? 0 : MAX_ANSWERS_IN_TURN;
         while (next != null) {
             Task current = next;
             next = current.link();
             current.link(null);
-            try {
-                current.run();
-            } catch (RuntimeException | Error e) {
-                LOG.error("cannot send an answer", e);
+            if (current instanceof Answer answer && --directAnswers < 0) {
+                backlog(answer.connection()).answers.add(answer);
+            } else {
+                run(current);
             }
+        }
+        if (!turnsQueued) {
+            takeTurns();
+        }
+    }
+
+    private Backlog backlog(Object connection) {
+        Backlog backlog = backlogs.get(connection);
+        if (backlog == null) {
+            backlog = new Backlog(connection, new ArrayDeque<>());
+            backlogs.put(connection, backlog);
+            turns.add(backlog);
+        }
+        return backlog;
+    }
+
+    /** Gives each connection one turn. The next turns come after the loop's other tasks, which write these answers. */
+    private void takeTurns() {
+        for (int left = turns.size(); left > 0; left--) {
+            Backlog backlog = turns.remove();
+            for (int count = 0; count < MAX_ANSWERS_IN_TURN && !backlog.answers.isEmpty(); count++) {
+                run(backlog.answers.remove());
+            }
+            if (backlog.answers.isEmpty()) {
+                backlogs.remove(backlog.connection);
+            } else {
+                turns.add(backlog);
+            }
+        }
+        if (!turns.isEmpty() && !submit(nextTurns)) {
+            turns.forEach(backlog -> backlog.answers.forEach(Task::drop));
+            turns.clear();
+            backlogs.clear();
+        }
+    }
+
+    private static void run(Task task) {
+        try {
+            task.run();
+        } catch (RuntimeException | Error e) {
+            LOG.error("cannot send an answer", e);
         }
     }
 
@@ -126,7 +185,8 @@ public final class EventLoopQueue implements Executor {
      * @return false if they are too many, and these are not few; then they are not counted
      */
     boolean takes(int bytes) {
-        boolean taken = bytes <= SMALL_BYTES || requestBytes + bytes <= MOST_REQUEST_BYTES || requestBytes == 0;
+        long limitBytes = bytes > RequestMemory.FREE_BYTES ? MAX_LARGE_REQUEST_BYTES : MOST_REQUEST_BYTES;
+        boolean taken = bytes <= SMALL_BYTES || requestBytes + bytes <= limitBytes || requestBytes == 0;
         requestBytes += taken ? bytes : 0;
         return taken;
     }
@@ -138,6 +198,17 @@ public final class EventLoopQueue implements Executor {
 
     boolean isIdle() {
         return callsInFlight.getAcquire() == 0;
+    }
+
+    /** The answers of one connection that wait for its turn. */
+    private record Backlog(Object connection, Queue<Answer> answers) {
+    }
+
+    /** The last task of a call. It keeps its order only among the answers of its connection. */
+    interface Answer extends Task {
+
+        /** The same object for all calls of a connection. Called on the event loop. */
+        Object connection();
     }
 
     /** A task from a plain runnable. */

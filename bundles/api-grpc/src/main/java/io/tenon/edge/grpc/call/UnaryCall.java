@@ -18,7 +18,9 @@ import io.tenon.api.call.ClientCall;
 import io.tenon.api.call.EtcdCalls;
 import io.tenon.api.kv.RangePages;
 import io.tenon.api.request.RequestMemory;
+import io.tenon.grpc.call.CallOrigin;
 import java.io.InputStream;
+import java.util.Objects;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * One call of a method with one request and one answer, which may be sent in pieces: listener, reply and queue link in one object. Everything except {@link
  * #accept} and {@link #refuse} runs on the call's event loop.
  */
-final class UnaryCall<Q extends MessageLite, A> extends ServerCall.Listener<InputStream> implements LongReply<A>, EventLoopQueue.Task, RequestParser.Memory {
+final class UnaryCall<Q extends MessageLite, A> extends ServerCall.Listener<InputStream> implements LongReply<A>, EventLoopQueue.Answer, RequestParser.Memory {
     private static final Logger LOG = LoggerFactory.getLogger(UnaryCall.class);
 
     /** How often a read is retried because permissions change. */
@@ -323,6 +325,12 @@ final class UnaryCall<Q extends MessageLite, A> extends ServerCall.Listener<Inpu
     private void end(Status status) {
         ended = true;
         call.close(status, new Metadata());
+    }
+
+    /** Calls without an origin take their turns together. */
+    @Override
+    public Object connection() {
+        return Objects.requireNonNullElse(attributes.get(CallOrigin.KEY), loopQueue);
     }
 
     @Override
