@@ -17,7 +17,6 @@ import io.tenon.spi.call.CallPermit;
 import io.tenon.spi.node.StartCheck;
 import io.tenon.spi.transport.LocalMember;
 import java.nio.channels.FileChannel;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -36,7 +35,6 @@ import org.slf4j.LoggerFactory;
 public final class AuditFilter implements CallFilter, StartCheck, MetricSource {
     static final Refusal NO_OUTPUT = Refusal.of(StatusCode.UNAVAILABLE, "etcdserver: the audit log cannot be written");
     private static final Logger LOG = LoggerFactory.getLogger(AuditFilter.class);
-    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(1);
 
     private final boolean strict;
     private final AuditPolicy policy;
@@ -67,10 +65,11 @@ public final class AuditFilter implements CallFilter, StartCheck, MetricSource {
         thread = Thread.ofPlatform().name("tenon-audit").daemon().unstarted(writer::run);
     }
 
+    /** The next version counts as failing while this writer has the lock of the directory, so the wait ends only when the disk counts as failing too. */
     @Deactivate
     void deactivate() throws InterruptedException {
         queue.beginClose();
-        if (!thread.join(STOP_TIMEOUT)) {
+        if (!thread.join(AuditWriter.STALL_TIMEOUT)) {
             LOG.warn("the writer of the audit log still waits for the disk queued-bytes={}", queue.sizeBytes());
         }
     }
@@ -127,6 +126,18 @@ public final class AuditFilter implements CallFilter, StartCheck, MetricSource {
     @Override
     public void onMissed(long calls) {
         queue.countDropped(calls);
+    }
+
+    @Override
+    public void onStop(long deadlineNanos) {
+        queue.markStop();
+        try {
+            if (!writer.awaitStop(deadlineNanos)) {
+                LOG.warn("the node stops before the audit log is written queued-bytes={}", queue.sizeBytes());
+            }
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     @Override

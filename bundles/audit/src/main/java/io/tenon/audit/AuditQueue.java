@@ -25,6 +25,8 @@ final class AuditQueue {
     private long untakenBytes;
     private long untakenDrops;
     private long untakenRefusals;
+    private boolean untakenStop;
+    private boolean stopping;
     private boolean closing;
     private boolean closed;
     /** Includes the records that the writer has taken and not yet written. Changed under the lock, like the totals. */
@@ -36,7 +38,7 @@ final class AuditQueue {
     enum Share { UNRESERVED, ALL }
 
     /** Everything that has happened since the previous batch. The taker owns the records, and calls {@link #release} once it has written them. */
-    record Batch(Deque<byte[]> records, long sizeBytes, long dropped, long refused) {
+    record Batch(Deque<byte[]> records, long sizeBytes, long dropped, long refused, boolean endsWithStop) {
     }
 
     /** Adds a record, or counts it as dropped. Returns false if the writer has taken its last batch, so that not even the count reaches the log. */
@@ -74,6 +76,14 @@ final class AuditQueue {
         });
     }
 
+    /** The process may end at any time from now on. So the next batch ends with a line of the type stop, and so does each later one that is not empty. */
+    void markStop() {
+        change(() -> {
+            untakenStop |= !stopping;
+            stopping = true;
+        });
+    }
+
     void release(Batch written) {
         change(() -> sizeBytes = sizeBytes - written.sizeBytes);
     }
@@ -91,7 +101,7 @@ final class AuditQueue {
     }
 
     private boolean isEmpty() {
-        return records.isEmpty() && untakenDrops == 0 && untakenRefusals == 0;
+        return records.isEmpty() && untakenDrops == 0 && untakenRefusals == 0 && !untakenStop;
     }
 
     /** Ends all waits of the writer, now and later. Records are still accepted until {@link #takeLast}. */
@@ -143,11 +153,12 @@ final class AuditQueue {
     Batch take() {
         lock.lock();
         try {
-            var batch = new Batch(records, untakenBytes, untakenDrops, untakenRefusals);
+            var batch = new Batch(records, untakenBytes, untakenDrops, untakenRefusals, stopping && !isEmpty());
             records = new ArrayDeque<>();
             untakenBytes = 0;
             untakenDrops = 0;
             untakenRefusals = 0;
+            untakenStop = false;
             return batch;
         } finally {
             lock.unlock();
@@ -159,6 +170,7 @@ final class AuditQueue {
         lock.lock();
         try {
             closed = true;
+            markStop();
             return take();
         } finally {
             lock.unlock();

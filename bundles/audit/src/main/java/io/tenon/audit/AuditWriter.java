@@ -7,6 +7,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,6 +34,8 @@ final class AuditWriter {
     /** The batch that is being written, and its lines that report counts. */
     private Optional<AuditQueue.Batch> batch = Optional.empty();
     private final Deque<byte[]> counts = new ArrayDeque<>();
+    /** Opens when the first attempt to write a line of the type stop has ended. */
+    private final CountDownLatch stopAttempted = new CountDownLatch(1);
     private long syncedNanos;
     private volatile State state = State.OPENING;
     private volatile OptionalLong busySinceNanos;
@@ -102,6 +106,9 @@ final class AuditWriter {
         if (next.refused() > 0) {
             counts.add(lines.refused(next.refused()));
         }
+        if (next.endsWithStop()) {
+            counts.add(lines.stop());
+        }
     }
 
     private void writeBatch() throws IOException {
@@ -112,11 +119,14 @@ final class AuditWriter {
         int before = records.size();
         try {
             files.append(records);
+            if (!counts.isEmpty()) {
+                files.append(counts);
+            }
         } finally {
             writtenTotal = writtenTotal + before - records.size();
-        }
-        if (!counts.isEmpty()) {
-            files.append(counts);
+            if (batch.get().endsWithStop()) {
+                stopAttempted.countDown();
+            }
         }
         queue.release(batch.get());
         batch = Optional.empty();
@@ -131,16 +141,19 @@ final class AuditWriter {
         }
     }
 
-    /** Writes the last records and the line of the type stop. Without that line, the next writer reports a crash. */
+    /** Waits until the batch of {@link AuditQueue#markStop} is written, or has failed. Returns false after the deadline. Called by another thread. */
+    boolean awaitStop(long deadlineNanos) throws InterruptedException {
+        return state == State.FAILING || stopAttempted.await(deadlineNanos - clockNanos.getAsLong(), TimeUnit.NANOSECONDS);
+    }
+
+    /** Writes the last records and the line of the type stop, before a sync can delay them. Without that line, the next writer reports a crash. */
     void finish() {
-        step();
         AuditQueue.Batch last = queue.takeLast();
         long lost = last.records().size() + last.dropped();
         try {
             writeBatch();
             lost = 0;
             begin(last);
-            counts.add(lines.stop());
             writeBatch();
             files.sync();
         } catch (IOException | RuntimeException failure) {

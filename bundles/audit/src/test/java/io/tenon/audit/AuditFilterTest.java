@@ -24,6 +24,7 @@ import io.tenon.api.config.BadFlagException;
 import io.tenon.api.config.Flags;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.disk.DurableFiles;
+import io.tenon.spi.call.FilterChain;
 import io.tenon.testkit.RecordedMetrics;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -312,6 +313,29 @@ class AuditFilterTest {
             filter.deactivate();
         } while (metric(filter, "records_total") < 400 && System.nanoTime() < deadlineNanos);
         assertEquals(LongStream.range(1, 401).boxed().toList(), values("revision").stream().map(Long::valueOf).sorted().toList());
+    }
+
+    @Test
+    void logIsCompleteBeforeTheNodeStopsItsBundles() throws Exception {
+        var filter = new AuditFilter(config(Map.of()), new NodeIdentity(1, 2));
+        var chain = new FilterChain();
+        chain.add(filter);
+        record(filter, 1, 2);
+        chain.stop(System.nanoTime() + 60_000_000_000L);
+        List<String> types = values("type");
+        filter.deactivate();
+        assertEquals(List.of("file", "start", "call", "stop"), types);
+        assertEquals(types, values("type"));
+    }
+
+    @Test
+    void callThatEndsLateInAStopIsFollowedByAnotherStop() throws IOException {
+        AuditFilter filter = start(Map.of());
+        filter.onStop(nowNanos);
+        filter.writer().step();
+        record(filter, 1, 2);
+        filter.writer().step();
+        assertEquals(List.of("file", "start", "stop", "call", "stop"), values("type"));
     }
 
     @Test

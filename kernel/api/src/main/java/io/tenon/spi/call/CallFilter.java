@@ -56,4 +56,13 @@ public interface CallFilter {
     /** This many calls have ended since the previous filter with this name went, and could not be kept for this one. */
     default void onMissed(long calls) {
     }
+
+    /**
+     * The node stops in an orderly way, and has answered its clients. The process may end before it has stopped all bundles, so a filter saves its data now. A
+     * few calls may still end afterwards. Only this method may block.
+     *
+     * @param deadlineNanos when it has to return, by {@link System#nanoTime}
+     */
+    default void onStop(long deadlineNanos) {
+    }
 }

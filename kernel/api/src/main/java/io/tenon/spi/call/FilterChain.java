@@ -81,6 +81,15 @@ public final class FilterChain implements ClientCalls {
         return gone;
     }
 
+    /** Calls {@link CallFilter#onStop} of each filter, and blocks meanwhile. */
+    public void stop(long deadlineNanos) {
+        present().forEach(filter -> filter.onStop(deadlineNanos));
+    }
+
+    private synchronized List<GuardedFilter> present() {
+        return List.copyOf(filters);
+    }
+
     private void orderFilters() {
         admitting = filters.stream().filter(filter -> filter.stage() != CallFilter.Stage.NONE)
                 .sorted(Comparator.comparing(GuardedFilter::stage).thenComparing(GuardedFilter::name)).toArray(GuardedFilter[]::new);

@@ -81,6 +81,10 @@ final class GuardedFilter {
         run(() -> filter.onMissed(calls));
     }
 
+    void onStop(long deadlineNanos) {
+        run(() -> filter.onStop(deadlineNanos));
+    }
+
     /** Records a question that the filter has left open, so that {@link #close} can answer it. */
     void remember(FilteredCall.Question question) {
         unanswered.add(question);

@@ -70,6 +70,7 @@ public final class Kernel {
     private final PauseMonitor pauses;
     private final ProxySlots proxies;
     private final SynchronousBundleListener stopListener;
+    private final FilterChain chain = new FilterChain();
     private final ProviderTracker filters;
 
     /** @param trialVersions bundles on trial, whose failures do not end the node */
@@ -99,7 +100,7 @@ public final class Kernel {
         Consumer<Duration> postponeExit = postponeExit(bundles);
         stopListener = event -> {
             if (event.getType() == BundleEvent.STOPPING && event.getBundle().getBundleId() == 0) {
-                lifecycle.stopMember(postponeExit);
+                lifecycle.stopMember(postponeExit, chain::stop);
             }
         };
         AnswerMemory answers = AnswerBudget.ofHeap();
@@ -108,7 +109,7 @@ public final class Kernel {
         register(bundles, RequestMemory.class, requests);
         bundles.registerService(MetricSource.class, sink -> requests.report(sink, "tenon_"), new Hashtable<>());
         registerServices(config, slots, proposals, maintenance, shutdown);
-        filters = registerClientCalls(bundles);
+        filters = registerClientCalls();
         register(bundles, Contracts.class, proxies);
         proxies.register();
         register(bundles, StatusBoard.class, status);
@@ -142,8 +143,7 @@ public final class Kernel {
         register(bundles, NodeControl.class, shutdown);
     }
 
-    private static ProviderTracker registerClientCalls(BundleContext bundles) {
-        FilterChain chain = new FilterChain();
+    private ProviderTracker registerClientCalls() {
         register(bundles, ClientCalls.class, chain);
         return new ProviderTracker(bundles, new ProviderTracker.Listener() {
             @Override

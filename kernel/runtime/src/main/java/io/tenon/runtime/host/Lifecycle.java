@@ -63,6 +63,7 @@ import java.util.Random;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -321,8 +322,9 @@ final class Lifecycle implements ProviderTracker.Listener {
      * error it only closes. Idempotent.
      *
      * @param postponeExit is told how long the next step may take, before the process's own time limit begins
+     * @param stopFilters  lets the filters of calls save their data until a deadline
      */
-    void stopMember(Consumer<Duration> postponeExit) {
+    void stopMember(Consumer<Duration> postponeExit, LongConsumer stopFilters) {
         boolean first = !stopping.getAndSet(true);
         startKind.giveUp();
         if (first && !shutdown.isFailure() && state instanceof NodeState.Running running) {
@@ -331,7 +333,9 @@ final class Lifecycle implements ProviderTracker.Listener {
             postponeExit.accept(timeout);
             thread.inTurn(() -> leadership.leave(LeadershipHandover.Reason.STOP));
             postponeExit.accept(timeout);
-            drainClients(leadership, System.nanoTime() + timeout.toNanos());
+            long deadlineNanos = System.nanoTime() + timeout.toNanos();
+            drainClients(leadership, deadlineNanos);
+            stopFilters.accept(deadlineNanos);
             postponeExit.accept(Duration.ZERO);
         }
         thread.inTurn(() -> {
@@ -401,7 +405,7 @@ final class Lifecycle implements ProviderTracker.Listener {
     }
 
     void stop() {
-        stopMember(delay -> { });
+        stopMember(delay -> { }, deadlineNanos -> { });
         providerTracker.close();
         thread.close();
         services.threads().close();
