@@ -72,6 +72,7 @@ class UndoByClientIT {
                     "--peer-urls=" + both.urls().get("m2")).ok()).getAsJsonObject().getAsJsonObject("member").get("ID").getAsBigInteger().toString(16);
             try (TenonServer second = TenonServer.start(folder.resolve("m2"), both.flags("m2", "--initial-cluster-state=existing", "--tenon-audit"))) {
                 Await.until("the promotion", () -> as("root", first).run("member", "promote", id).exitCode() == 0);
+                Await.until("the learner knows of its promotion", () -> as("root", second).run("get", "/a/").exitCode() == 0);
                 assertBothMembersAreAsked(first, second, id);
             }
         }
