@@ -89,12 +89,26 @@ public final class AuditFilter implements CallFilter, StartCheck, MetricSource {
     }
 
     @Override
+    public boolean isMandatory() {
+        return strict;
+    }
+
+    @Override
     public boolean passed() {
         return !writer.isOpening();
     }
 
     @Override
     public void admit(ClientCall call, Reply<CallPermit> reply) {
+        if (strict && writer.isOpening() && policy.requiresOutput(call)) {
+            // After an update, calls arrive before this version knows whether it can write.
+            writer.afterOpening(() -> decide(call, reply));
+        } else {
+            decide(call, reply);
+        }
+    }
+
+    private void decide(ClientCall call, Reply<CallPermit> reply) {
         if (strict && lacksOutput() && policy.requiresOutput(call)) {
             reply.refuse(NO_OUTPUT);
         } else {
@@ -103,7 +117,7 @@ public final class AuditFilter implements CallFilter, StartCheck, MetricSource {
     }
 
     private boolean lacksOutput() {
-        return writer.isFailing() || queue.sizeBytes() >= AuditQueue.MAX_UNRESERVED_BYTES;
+        return writer.isOpening() || writer.isFailing() || queue.sizeBytes() >= AuditQueue.MAX_UNRESERVED_BYTES;
     }
 
     @Override

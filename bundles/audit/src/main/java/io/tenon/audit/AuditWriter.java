@@ -7,6 +7,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -36,6 +37,7 @@ final class AuditWriter {
     private final Deque<byte[]> counts = new ArrayDeque<>();
     /** Opens when the first attempt to write a line of the type stop has ended. */
     private final CountDownLatch stopAttempted = new CountDownLatch(1);
+    private final CompletableFuture<Void> firstAttempt = new CompletableFuture<>();
     private long syncedNanos;
     private volatile State state = State.OPENING;
     private volatile OptionalLong busySinceNanos;
@@ -95,6 +97,7 @@ final class AuditWriter {
             onFailure(failure);
         } finally {
             busySinceNanos = OptionalLong.empty();
+            firstAttempt.complete(null);
         }
     }
 
@@ -177,6 +180,11 @@ final class AuditWriter {
     /** True until the first attempt to write has ended or stalled. */
     boolean isOpening() {
         return state == State.OPENING && !isFailing();
+    }
+
+    /** Runs an action when the first attempt to write has ended, or after {@link #STALL_TIMEOUT}, on any thread. */
+    void afterOpening(Runnable action) {
+        var _ = firstAttempt.completeOnTimeout(null, STALL_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS).thenRun(action);
     }
 
     boolean isFailing() {

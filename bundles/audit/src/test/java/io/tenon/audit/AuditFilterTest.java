@@ -292,6 +292,34 @@ class AuditFilterTest {
         assertFalse(admits(filter, put("k")));
     }
 
+    /** The answers to a put that arrives between two versions. */
+    private List<String> putDuringUpdate() {
+        var chain = new FilterChain();
+        AuditFilter old = start(STRICT);
+        chain.add(old);
+        chain.removeForUpdate(old);
+        stop(old);
+        var answers = new ArrayList<String>();
+        chain.admit(put("k"), Reply.of(_ -> answers.add("admitted"), refusal -> answers.add(refusal.text())));
+        var next = new AuditFilter(config(STRICT), Calls.lines(), this::write, () -> nowNanos);
+        filters.add(next);
+        chain.add(next);
+        assertEquals(List.of(), answers);
+        next.writer().step();
+        return answers;
+    }
+
+    @Test
+    void strictModeDelaysCallsDuringAnUpdate() {
+        assertEquals(List.of("admitted"), putDuringUpdate());
+    }
+
+    @Test
+    void updateDoesNotLetCallsPassAFailingOutput() {
+        freeBytes = 0;
+        assertEquals(List.of(AuditFilter.NO_OUTPUT.text()), putDuringUpdate());
+    }
+
     @Test
     void stalledDiskCountsAsFailing() {
         var filter = new AuditFilter(config(STRICT), Calls.lines(), this::write, () -> nowNanos);

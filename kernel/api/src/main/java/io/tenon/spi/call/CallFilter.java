@@ -37,6 +37,14 @@ public interface CallFilter {
     }
 
     /**
+     * True if calls must not bypass this filter while its bundle is updated. They wait for the next filter with this name then, except for renewals and probes.
+     * If none has come after {@link FilterChain#SUCCESSOR_TIMEOUT}, they are refused until one comes. An operator can still stop the bundle. Read once.
+     */
+    default boolean isMandatory() {
+        return false;
+    }
+
+    /**
      * Decides about a call.
      *
      * @param reply answered before this returns, or later on any thread. A filter that delays calls refuses those that are no longer wanted

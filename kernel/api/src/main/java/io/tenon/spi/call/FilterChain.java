@@ -26,6 +26,7 @@ public final class FilterChain implements ClientCalls {
 
     private final long maxBacklogBytes;
     private final LongSupplier clockNanos;
+    /** Includes the closed filters whose calls wait for a successor. */
     private final List<GuardedFilter> filters = new ArrayList<>();
     /** The ends that were lost, by the name of a filter whose successor has not come in time. */
     private final Map<String, Long> missed = new HashMap<>();
@@ -48,11 +49,19 @@ public final class FilterChain implements ClientCalls {
     public void add(CallFilter filter) {
         GuardedFilter added = new GuardedFilter(filter);
         receiverFor(added).handTo(added);
+        takePredecessors(added).forEach(old -> old.successorQueue().orElseThrow().handTo(added));
+    }
+
+    /** Puts the filter in the place of those that wait for it, in one step, so that each call is admitted exactly once. */
+    private synchronized List<GuardedFilter> takePredecessors(GuardedFilter added) {
+        List<GuardedFilter> replaced = filters.stream().filter(old -> old.successorQueue().isPresent() && old.name().equals(added.name())).toList();
+        filters.removeAll(replaced);
+        filters.add(added);
+        orderFilters();
+        return replaced;
     }
 
     private synchronized EndReceiver receiverFor(GuardedFilter added) {
-        filters.add(added);
-        orderFilters();
         for (EndReceiver receiver : receivers) {
             if (receiver.reserveFor(added)) {
                 return receiver;
@@ -71,9 +80,22 @@ public final class FilterChain implements ClientCalls {
         takeOut(filter).forEach(GuardedFilter::close);
     }
 
+    /** As {@link #remove}, for a filter whose bundle is being updated. If it is {@linkplain CallFilter#isMandatory mandatory}, calls wait for its successor. */
+    public void removeForUpdate(CallFilter filter) {
+        present().stream().filter(one -> one.guards(filter)).forEach(one -> one.expectSuccessor(nowNanos() + SUCCESSOR_TIMEOUT.toNanos()));
+        remove(filter);
+    }
+
+    /** Refuses the calls that have waited too long for a successor, or are no longer wanted. The kernel calls it at least twice a second. */
+    public void expire() {
+        for (GuardedFilter filter : admitting) {
+            filter.successorQueue().ifPresent(queue -> queue.expire(nowNanos()));
+        }
+    }
+
     private synchronized List<GuardedFilter> takeOut(CallFilter filter) {
         List<GuardedFilter> gone = filters.stream().filter(present -> present.guards(filter)).toList();
-        filters.removeAll(gone);
+        filters.removeIf(one -> one.guards(filter) && one.successorQueue().isEmpty());
         orderFilters();
         for (EndReceiver receiver : receivers) {
             gone.forEach(one -> receiver.vacate(one, nowNanos() + SUCCESSOR_TIMEOUT.toNanos()));
@@ -133,7 +155,9 @@ public final class FilterChain implements ClientCalls {
     /** The end of a call finds that no successor has come, so an idle node needs no timer. */
     private synchronized void giveUp(EndReceiver receiver, long nowNanos) {
         List<EndReceiver> all = new ArrayList<>(List.of(receivers));
-        if (receiver.isOverdue(nowNanos) && all.remove(receiver)) {
+        // Without any receiver, the edges would not ask for admission.
+        boolean isAwaited = filters.stream().anyMatch(filter -> filter.successorQueue().isPresent() && filter.name().equals(receiver.name()));
+        if (!isAwaited && receiver.isOverdue(nowNanos) && all.remove(receiver)) {
             receivers = all.toArray(EndReceiver[]::new);
             missed.merge(receiver.name(), receiver.undelivered(), Long::sum);
         }

@@ -6,6 +6,7 @@ import io.tenon.api.call.AdmittedCall;
 import io.tenon.api.call.CallOutcome;
 import io.tenon.api.call.ClientCall;
 import io.tenon.api.call.EndedCall;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -16,9 +17,12 @@ import java.util.concurrent.atomic.AtomicReference;
 final class FilteredCall implements AdmittedCall {
     /** The state of a question that its filter has left open. */
     private static final Object OPEN = new Object();
+    /** The answer to a question whose filter was removed. */
+    private static final Object CLOSED = new Object();
 
     private final FilterChain chain;
-    private final GuardedFilter[] filters;
+    /** Shared with other calls, so it is copied when a successor takes the place of a filter. That happens only before the call is admitted. */
+    private GuardedFilter[] filters;
     /** By the index of their filters; null if the filter has given none. */
     private final CallPermit[] permits;
     private final ClientCall call;
@@ -48,8 +52,9 @@ final class FilteredCall implements AdmittedCall {
             @Override
             void goOn(Object answer) {
                 if (answer instanceof Refusal refusal) {
-                    end(CallOutcome.refused(refusal));
-                    reply.refuse(refusal);
+                    endRefused(refusal);
+                } else if (answer == CLOSED) {
+                    askSuccessor(index);
                 } else {
                     permits[index] = answer == CallPermit.NONE ? null : (CallPermit) answer;
                     askFrom(index + 1);
@@ -57,6 +62,32 @@ final class FilteredCall implements AdmittedCall {
             }
         };
         question.asked(filters[index].admit(call, question));
+    }
+
+    /** The filter was removed before it has decided. The call goes on without it, unless it is mandatory and is being updated. */
+    private void askSuccessor(int index) {
+        Optional<SuccessorQueue> queue = filters[index].successorQueue();
+        if (queue.isEmpty() || call.kind() == ClientCall.Kind.RENEWAL || call.kind() == ClientCall.Kind.PROBE) {
+            askFrom(index + 1);
+            return;
+        }
+        long sinceNanos = chain.nowNanos();
+        queue.get().await(reply.step(successor -> {
+            countWait(sinceNanos);
+            filters = filters.clone();
+            filters[index] = successor;
+            askFrom(successor.stage() == CallFilter.Stage.NONE ? index + 1 : index);
+        }, this::endRefused), sinceNanos);
+    }
+
+    private void endRefused(Refusal refusal) {
+        end(CallOutcome.refused(refusal));
+        reply.refuse(refusal);
+    }
+
+    private void countWait(long sinceNanos) {
+        long beforeNanos = queuedNanos;
+        queuedNanos = beforeNanos + chain.nowNanos() - sinceNanos;
     }
 
     @Override
@@ -125,7 +156,7 @@ final class FilteredCall implements AdmittedCall {
      */
     abstract class Question implements Reply<CallPermit> {
         private final GuardedFilter filter;
-        /** Null while the filter is asked, then perhaps {@link #OPEN}, and in the end a permit or a refusal. */
+        /** Null while the filter is asked, then perhaps {@link #OPEN}, and in the end a permit, a refusal or {@link #CLOSED}. */
         private final AtomicReference<Object> state = new AtomicReference<>();
         private long sinceNanos;
 
@@ -137,7 +168,9 @@ final class FilteredCall implements AdmittedCall {
 
         /** The filter's method has returned. */
         final void asked(GuardedFilter.Result result) {
-            if (result != GuardedFilter.Result.RETURNED) {
+            if (result == GuardedFilter.Result.CLOSED) {
+                onClosed();
+            } else if (result == GuardedFilter.Result.THREW) {
                 pass();
             }
             if (state.get() == null) {
@@ -157,6 +190,10 @@ final class FilteredCall implements AdmittedCall {
         /** Lets the call go on without a new permit. */
         final void pass() {
             answer(CallPermit.NONE);
+        }
+
+        final void onClosed() {
+            answer(CLOSED);
         }
 
         final boolean isAnswered() {
@@ -182,8 +219,7 @@ final class FilteredCall implements AdmittedCall {
         private void answer(Object answer) {
             if (!state.compareAndSet(null, answer) && state.compareAndSet(OPEN, answer)) {
                 filter.forget(this);
-                long beforeNanos = queuedNanos;
-                queuedNanos = beforeNanos + chain.nowNanos() - sinceNanos;
+                countWait(sinceNanos);
                 goOn(answer);
             }
         }

@@ -3,6 +3,7 @@ package io.tenon.spi.call;
 import io.tenon.api.LogPace;
 import io.tenon.api.call.ClientCall;
 import io.tenon.api.call.EndedCall;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -20,11 +21,14 @@ final class GuardedFilter {
     private final CallFilter filter;
     private final String name;
     private final CallFilter.Stage stage;
+    private final boolean mandatory;
     private final LogPace pace = new LogPace();
     /** The methods of the filter and of its permits that are running. */
     private final AtomicInteger running = new AtomicInteger();
     private final Set<FilteredCall.Question> unanswered = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
+    /** Present if calls wait for the next version. Set before the filter is closed. */
+    private volatile Optional<SuccessorQueue> successorQueue = Optional.empty();
 
     /** The result of calling a method of the filter. */
     enum Result { RETURNED, THREW, CLOSED }
@@ -33,6 +37,7 @@ final class GuardedFilter {
         this.filter = filter;
         name = filter.name();
         stage = filter.stage();
+        mandatory = filter.isMandatory();
     }
 
     String name() {
@@ -41,6 +46,17 @@ final class GuardedFilter {
 
     CallFilter.Stage stage() {
         return stage;
+    }
+
+    /** The bundle is being updated. */
+    void expectSuccessor(long deadlineNanos) {
+        if (mandatory) {
+            successorQueue = Optional.of(new SuccessorQueue(name, deadlineNanos));
+        }
+    }
+
+    Optional<SuccessorQueue> successorQueue() {
+        return successorQueue;
     }
 
     boolean guards(CallFilter other) {
@@ -89,7 +105,7 @@ final class GuardedFilter {
     void remember(FilteredCall.Question question) {
         unanswered.add(question);
         if (closed) {
-            question.pass();
+            question.onClosed();
         }
         if (question.isAnswered()) {
             forget(question);
@@ -107,6 +123,6 @@ final class GuardedFilter {
         while (running.get() > 0 && System.nanoTime() - deadlineNanos < 0) {
             LockSupport.parkNanos(POLL_NANOS);
         }
-        unanswered.forEach(FilteredCall.Question::pass);
+        unanswered.forEach(FilteredCall.Question::onClosed);
     }
 }

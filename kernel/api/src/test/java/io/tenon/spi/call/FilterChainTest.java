@@ -212,6 +212,42 @@ class FilterChainTest {
         assertEquals(2, late.missed);
     }
 
+    private ManualFilter addMandatory() {
+        ManualFilter filter = new ManualFilter("audit", Stage.LIMIT) {
+            @Override
+            public boolean isMandatory() {
+                return true;
+            }
+        };
+        chain.add(filter);
+        return filter;
+    }
+
+    @Test
+    void callWaitsForAMandatoryFilterAcrossARollback() {
+        chain.removeForUpdate(addMandatory());
+        begin();
+        chain.removeForUpdate(addMandatory());
+        assertEquals(List.of(), admitted);
+        addMandatory().admitNext();
+        admitted.getFirst().end(ANSWERED);
+        assertEquals(List.of("audit release"), steps);
+    }
+
+    @Test
+    void callsAreRefusedWhileAMandatoryFilterIsOverdue() {
+        chain.removeForUpdate(addMandatory());
+        begin();
+        nowNanos.addAndGet(FilterChain.SUCCESSOR_TIMEOUT.toNanos() + 1);
+        chain.expire();
+        assertTrue(chain.hasFilters());
+        begin();
+        assertEquals(2, refusals.size());
+        chain.remove(addMandatory());
+        begin();
+        assertEquals(1, admitted.size(), "a stop is no update");
+    }
+
     /** Counts ends as a bundle does: it loses those that come after its stop. */
     private record CountingFilter(AtomicLong ends, AtomicBoolean stopped) implements CallFilter {
         @Override

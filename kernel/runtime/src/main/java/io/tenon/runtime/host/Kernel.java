@@ -87,6 +87,7 @@ public final class Kernel {
         pauses = new PauseMonitor(config.timing().election().toMillis() / 2, () -> {
             slots.expire(System.nanoTime());
             proxies.expire(System.nanoTime());
+            chain.expire();
             return threads.look();
         });
         NodeMaintenance maintenance = new NodeMaintenance(config, workers, slots.cluster());
@@ -109,7 +110,7 @@ public final class Kernel {
         register(bundles, RequestMemory.class, requests);
         bundles.registerService(MetricSource.class, sink -> requests.report(sink, "tenon_"), new Hashtable<>());
         registerServices(config, slots, proposals, maintenance, shutdown);
-        filters = registerClientCalls();
+        filters = registerClientCalls(trialVersions);
         register(bundles, Contracts.class, proxies);
         proxies.register();
         register(bundles, StatusBoard.class, status);
@@ -143,7 +144,7 @@ public final class Kernel {
         register(bundles, NodeControl.class, shutdown);
     }
 
-    private ProviderTracker registerClientCalls() {
+    private ProviderTracker registerClientCalls(TrialVersions trialVersions) {
         register(bundles, ClientCalls.class, chain);
         return new ProviderTracker(bundles, new ProviderTracker.Listener() {
             @Override
@@ -153,7 +154,11 @@ public final class Kernel {
 
             @Override
             public void removed(Object filter, Bundle bundle) {
-                chain.remove((CallFilter) filter);
+                if (trialVersions.isBeingReplaced(bundle.getBundleId())) {
+                    chain.removeForUpdate((CallFilter) filter);
+                } else {
+                    chain.remove((CallFilter) filter);
+                }
             }
         });
     }

@@ -104,7 +104,7 @@ final class BundleUpdater {
             return new DeployOutcome.Refused(next.jar().text() + " is not deployed: the running version could not be restored");
         }
         Update update = new Update(bundle, next, previous, check.before(Optional.of(bundle)), clock.nowNanos());
-        return afterHandover(bundle, next.jar().text(), () -> replace(update));
+        return afterHandover(bundle, next.jar().text(), () -> trialVersions.whileReplacing(bundle.getBundleId(), () -> replace(update)));
     }
 
     /** Makes a change that stops a bundle, unless a leader needs the bundle and this member cannot hand leadership over (ADR 46). */

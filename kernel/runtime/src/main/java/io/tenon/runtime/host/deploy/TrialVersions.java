@@ -4,7 +4,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * The bundles whose current version has not passed its self-check. If the node fails to use one of them, it records the failure here and goes
@@ -14,6 +16,22 @@ public final class TrialVersions {
     /** By the id of the bundle. Several are on trial while versions wait for the member. */
     private final Map<Long, List<String>> failures = new HashMap<>();
     private volatile Consumer<String> onStartFailure = reason -> { };
+    private volatile OptionalLong replaced = OptionalLong.empty();
+
+    /** Runs the update of a bundle, which includes a rollback. Called by the deploy thread. */
+    <T> T whileReplacing(long bundle, Supplier<T> update) {
+        replaced = OptionalLong.of(bundle);
+        try {
+            return update.get();
+        } finally {
+            replaced = OptionalLong.empty();
+        }
+    }
+
+    /** True if another version follows when this bundle stops now. */
+    public boolean isBeingReplaced(long bundle) {
+        return replaced.equals(OptionalLong.of(bundle));
+    }
 
     /** This bundle's new version is about to start. */
     synchronized void begin(long bundle) {
