@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.tenon.api.Refusal;
 import io.tenon.api.Reply;
 import io.tenon.api.StatusCode;
+import io.tenon.api.call.CallOutcome;
 import io.tenon.api.call.ClientCall;
 import io.tenon.api.call.EndedCall;
 import io.tenon.api.cluster.NodeIdentity;
@@ -18,6 +19,8 @@ import io.tenon.spi.node.StartCheck;
 import io.tenon.spi.transport.LocalMember;
 import java.nio.channels.FileChannel;
 import java.time.InstantSource;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.osgi.service.component.annotations.Activate;
@@ -34,6 +37,7 @@ import org.slf4j.LoggerFactory;
 @Component(service = {CallFilter.class, StartCheck.class, MetricSource.class}, immediate = true)
 public final class AuditFilter implements CallFilter, StartCheck, MetricSource {
     static final Refusal NO_OUTPUT = Refusal.of(StatusCode.UNAVAILABLE, "etcdserver: the audit log cannot be written");
+    private static final CallOutcome UNFINISHED = CallOutcome.refused(Refusal.of(StatusCode.UNAVAILABLE, "the audit log stops before the command"));
     private static final Logger LOG = LoggerFactory.getLogger(AuditFilter.class);
 
     private final boolean strict;
@@ -43,6 +47,8 @@ public final class AuditFilter implements CallFilter, StartCheck, MetricSource {
     private final AuditWriter writer;
     private final LongSupplier clockNanos;
     private final Thread thread;
+    /** At most one for each connection of the shell. */
+    private final Set<ClientCall> runningCommands = ConcurrentHashMap.newKeySet();
 
     /** The kernel registers the local member when it has opened its log, and the service {@link NodeIdentity} only after the start checks. */
     @Activate
@@ -68,10 +74,16 @@ public final class AuditFilter implements CallFilter, StartCheck, MetricSource {
     /** The next version counts as failing while this writer has the lock of the directory, so the wait ends only when the disk counts as failing too. */
     @Deactivate
     void deactivate() throws InterruptedException {
+        recordRunningCommands();
         queue.beginClose();
         if (!thread.join(AuditWriter.STALL_TIMEOUT)) {
             LOG.warn("the writer of the audit log still waits for the disk queued-bytes={}", queue.sizeBytes());
         }
+    }
+
+    /** One of them may be the command that stops the log. */
+    private void recordRunningCommands() {
+        runningCommands.forEach(command -> onEnd(new EndedCall(command, UNFINISHED, 0, clockNanos.getAsLong())));
     }
 
     AuditWriter writer() {
@@ -121,7 +133,15 @@ public final class AuditFilter implements CallFilter, StartCheck, MetricSource {
     }
 
     @Override
+    public void onCommand(ClientCall command) {
+        runningCommands.add(command);
+    }
+
+    @Override
     public void onEnd(EndedCall ended) {
+        if (ended.call().kind() == ClientCall.Kind.COMMAND) {
+            runningCommands.remove(ended.call());
+        }
         Result result = AuditPolicy.resultOf(ended);
         if (result != Result.DENIED && !policy.covers(ended.call())) {
             return;
@@ -144,6 +164,7 @@ public final class AuditFilter implements CallFilter, StartCheck, MetricSource {
 
     @Override
     public void onStop(long deadlineNanos) {
+        recordRunningCommands();
         queue.markStop();
         try {
             if (!writer.awaitStop(deadlineNanos)) {

@@ -36,6 +36,7 @@ record CommandReporter(ClientCalls calls, CommandRegistry commands, Client clien
         CommandSummary summary = CommandSummary.of(line, commands, session);
         var call = new ClientCall(client, ClientCall.Kind.COMMAND, summary.operation(), List.of(), summary.subject(),
                 line.getBytes(StandardCharsets.UTF_8).length, System.nanoTime(), OptionalLong.empty());
+        calls.announce(call);
         boolean succeeded = false;
         try {
             succeeded = execution.getAsBoolean();

@@ -21,6 +21,9 @@ public interface ClientCalls {
      */
     void admit(ClientCall call, Reply<AdmittedCall> reply);
 
+    /** Announces a command that begins without asking for admission, and may stop a filter. The edge must {@link #report} its end. Takes a lock. */
+    void announce(ClientCall command);
+
     /** Reports a call that has ended without asking for admission, such as one that the gate has refused. */
     void report(ClientCall call, CallOutcome outcome);
 

@@ -53,6 +53,10 @@ public interface CallFilter {
         reply.accept(CallPermit.NONE);
     }
 
+    /** A command of the shell begins. If it stops this filter, only a successor sees its end. */
+    default void onCommand(ClientCall command) {
+    }
+
     /** A call has ended: it was answered, or refused by the gate, a filter or the node. It may have begun before this filter was registered. */
     default void onEnd(EndedCall ended) {
     }

@@ -129,6 +129,11 @@ public final class FilterChain implements ClientCalls {
     }
 
     @Override
+    public void announce(ClientCall command) {
+        present().forEach(filter -> filter.onCommand(command));
+    }
+
+    @Override
     public void report(ClientCall call, CallOutcome outcome) {
         ended(new EndedCall(call, outcome, 0, nowNanos()));
     }

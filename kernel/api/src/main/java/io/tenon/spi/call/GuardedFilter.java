@@ -93,6 +93,10 @@ final class GuardedFilter {
         run(() -> filter.onEvents(watcher, events, sizeBytes));
     }
 
+    void onCommand(ClientCall command) {
+        run(() -> filter.onCommand(command));
+    }
+
     void onMissed(long calls) {
         run(() -> filter.onMissed(calls));
     }

@@ -94,12 +94,15 @@ class AuditIT {
             Files.move(Files.createSymbolicLink(folder.resolve("repaired"), disk), log.getParent(), StandardCopyOption.ATOMIC_MOVE);
             Await.until("a write is served", () -> client.put("/again", EtcdClient.ZERO).status().isOk());
             long last = client.putOk("/last", EtcdClient.ZERO);
+            server.shell().run("stop audit").ok();
+            client.putOk("/unrecorded", EtcdClient.ZERO);
             server.stop();
             List<JsonObject> lines = lines(log);
             List<String> recorded = values(lines.stream().filter(line -> line.has("changed")).toList(), "revision");
             assertTrue(recorded.containsAll(revisions));
             assertEquals(last - 1, recorded.size());
             assertEquals(List.of("nothing", "stop"), values(lines, "after"));
+            assertEquals(List.of("stop audit"), values(lines, "subject"));
         }
     }
 
