@@ -216,7 +216,7 @@ final class ClientChanges {
     List<String> notes() {
         List<String> notes = new ArrayList<>();
         if (!likeExpiry.isEmpty()) {
-            notes.add("Keys with leases were deleted without a known author, as at the end of a lease, in " + describe(likeExpiry) + ". They stay deleted.");
+            notes.add("Keys with leases were deleted without a known author, as when a lease expires, in " + describe(likeExpiry) + ". They stay deleted.");
         }
         if (overwrittenKeys > 0) {
             notes.add("Another client has written " + overwrittenKeys + " of the keys in between. Only the changes after its last write are undone.");

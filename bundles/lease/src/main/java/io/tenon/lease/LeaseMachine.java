@@ -177,12 +177,16 @@ public final class LeaseMachine extends LeaseCalls implements StateMachine, Expi
         if (place == LeaseTable.NONE) {
             throw Refusals.LEASE_NOT_FOUND.asException();
         }
-        long revision = lessor.attachments().count(place) == 0 ? context.ports().keyspace().revision()
-                : context.ports().keyspace().delete(context, lessor.keysOf(place));
+        boolean hasKeys = lessor.attachments().count(place) > 0;
+        long revision = hasKeys ? context.ports().keyspace().delete(context, lessor.keysOf(place)) : context.ports().keyspace().revision();
         lessor.remove(place);
         lessor.counts().revoked();
         context.delete(Bucket.LEASE, LeaseRow.key(request.getID()));
-        return LeaseRevokeResponse.newBuilder().setHeader(context.header(revision)).build();
+        LeaseRevokeResponse response = LeaseRevokeResponse.newBuilder().setHeader(context.header(revision)).build();
+        if (hasKeys) {
+            noteDeletion(response);
+        }
+        return response;
     }
 
     private LeaseCheckpointResponse checkpoint(ApplyContext context, LeaseCheckpointRequest request) {

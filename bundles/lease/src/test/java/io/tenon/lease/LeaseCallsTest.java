@@ -234,6 +234,14 @@ class LeaseCallsTest {
     }
 
     @Test
+    void onlyTheRevocationThatMadeARevisionClaimsIt() {
+        node.grant(7, 60);
+        node.grant(8, 60);
+        node.put("a", 7);
+        assertEquals(List.of(true, false), List.of(node.revokeWithEffect(7).answer().deletedKeys(), node.revokeWithEffect(8).answer().deletedKeys()));
+    }
+
+    @Test
     void revokingLeaseWithoutKeysMakesNoRevision() {
         node.grant(7, 60);
         assertEquals(1, node.revoke(7).answer().getHeader().getRevision());

@@ -121,6 +121,10 @@ final class LeaseNode {
         return RecordedReply.of(reply -> machine.grant(LeaseGrantRequest.newBuilder().setID(id).setTTL(ttlSeconds).build(), CALL, reply));
     }
 
+    RecordedReply<Leases.Revocation> revokeWithEffect(long id) {
+        return RecordedReply.of(reply -> machine.revokeWithEffect(LeaseRevokeRequest.newBuilder().setID(id).build(), CALL, reply));
+    }
+
     RecordedReply<LeaseRevokeResponse> revoke(long id) {
         return RecordedReply.of(reply -> machine.revoke(LeaseRevokeRequest.newBuilder().setID(id).build(), CALL, reply));
     }

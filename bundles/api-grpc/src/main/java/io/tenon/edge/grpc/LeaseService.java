@@ -7,6 +7,7 @@ import io.tenon.api.auth.Demand;
 import io.tenon.api.lease.Leases;
 import io.tenon.edge.grpc.call.CallServices;
 import io.tenon.edge.grpc.call.Demands;
+import io.tenon.edge.grpc.call.ResponseWriter;
 import io.tenon.edge.grpc.call.ServiceBuilder;
 import io.tenon.edge.grpc.call.UnaryMethod;
 import io.tenon.wire.etcdserverpb.LeaseGrantRequest;
@@ -33,7 +34,8 @@ public final class LeaseService implements BindableService {
     public ServerServiceDefinition bindService() {
         return new ServiceBuilder(calls, "etcdserverpb.Lease")
                 .unary(UnaryMethod.of("LeaseGrant", LeaseGrantRequest.parser(), Demands.USER, leases::grant))
-                .unary(UnaryMethod.of("LeaseRevoke", LeaseRevokeRequest.parser(), Demands.USER, leases::revoke))
+                .unary(UnaryMethod.of("LeaseRevoke", LeaseRevokeRequest.parser(), _ -> Demands.USER,
+                        (Leases.Revocation revocation) -> ResponseWriter.of(revocation.response()), leases::revokeWithEffect))
                 .unary(UnaryMethod.of("LeaseTimeToLive", LeaseTimeToLiveRequest.parser(), Demand::of, leases::timeToLive))
                 .unary(UnaryMethod.asking("LeaseLeases", LeaseLeasesRequest.parser(), new Demand.KeysOfLeases(), leases::leases))
                 .stream("LeaseKeepAlive", (call, headers) -> new KeepAliveCall(calls, leases, call, headers))

@@ -6,6 +6,7 @@ import io.tenon.api.call.ClientCall.Kind;
 import io.tenon.api.call.KeyAccess.Branch;
 import io.tenon.api.call.KeyAccess.Use;
 import io.tenon.api.kv.RangeResult;
+import io.tenon.api.lease.Leases;
 import io.tenon.wire.etcdserverpb.AlarmRequest;
 import io.tenon.wire.etcdserverpb.AuthRoleAddRequest;
 import io.tenon.wire.etcdserverpb.AuthRoleDeleteRequest;
@@ -218,10 +219,9 @@ public final class EtcdCalls {
     }
 
     /**
-     * Describes the answer to a call that was carried out. The answer to the revocation of a lease does not say whether keys were deleted, so it counts as
-     * having changed none.
+     * Describes the answer to a call that was carried out.
      *
-     * @param answer a response message, or a {@link RangeResult}
+     * @param answer a response message, a {@link RangeResult}, or a {@link Leases.Revocation}, without which a revocation counts as having changed no key
      */
     public static CallOutcome outcome(Object answer, long responseBytes) {
         return switch (answer) {
@@ -231,6 +231,8 @@ public final class EtcdCalls {
                     new CallOutcome(Optional.empty(), delete.getHeader().getRevision(), delete.getDeleted() > 0, Branch.ALWAYS, responseBytes);
             case TxnResponse txn -> new CallOutcome(Optional.empty(), txn.getHeader().getRevision(), changesKeys(txn),
                     txn.getSucceeded() ? Branch.SUCCESS : Branch.FAILURE, responseBytes);
+            case Leases.Revocation revocation ->
+                    new CallOutcome(Optional.empty(), revision(revocation.response()), revocation.deletedKeys(), Branch.ALWAYS, responseBytes);
             case LeaseKeepAliveResponse renewal -> CallOutcome.answered(renewal.getHeader().getRevision(), responseBytes);
             default -> CallOutcome.answered(revision(answer), responseBytes);
         };

@@ -29,7 +29,7 @@ public interface ChangeAuthors {
     /**
      * The answer of all members.
      *
-     * @param authors by revision. A revision is absent if no member has a record of it, or if records contradict each other. The end of a lease has no record
+     * @param authors by revision. A revision is absent if no member has a record of it, or if records contradict each other. An expiry has no record
      * @param gaps    sentences on the records that may be missing, such as those of a member that is down; empty if all revisions have an author
      */
     record Found(Map<Long, Author> authors, List<String> gaps) {

@@ -17,9 +17,22 @@ import org.osgi.annotation.versioning.ProviderType;
 @ProviderType
 public interface Leases {
 
+    /**
+     * The result of a revocation. etcd's response does not tell whether its revision is a new one.
+     *
+     * @param deletedKeys true if the revocation is known to have deleted keys, and so to have made the revision of the response
+     */
+    record Revocation(LeaseRevokeResponse response, boolean deletedKeys) {
+    }
+
     void grant(LeaseGrantRequest request, CallContext context, Reply<LeaseGrantResponse> reply);
 
     void revoke(LeaseRevokeRequest request, CallContext context, Reply<LeaseRevokeResponse> reply);
+
+    /** As {@link #revoke}, and tells whether keys were deleted. An older lease bundle does not know that, nor does one that is updated during the call. */
+    default void revokeWithEffect(LeaseRevokeRequest request, CallContext context, Reply<Revocation> reply) {
+        revoke(request, context, reply.step(response -> reply.accept(new Revocation(response, false))));
+    }
 
     /** One keep-alive of a stream; an unknown lease is answered with TTL 0. */
     void keepAlive(LeaseKeepAliveRequest request, CallContext context, Reply<LeaseKeepAliveResponse> reply);

@@ -68,6 +68,7 @@ class UndoByClientIT {
             }
             Etcdctl.ok(first.endpoint(), "auth", "enable");
             assertCompactedChangesComeFromTheBackup(first);
+            assertRevocationHasAnAuthor(first);
             String id = JsonParser.parseString(as("root", first).run("member", "add", "m2", "--learner", "-w=json",
                     "--peer-urls=" + both.urls().get("m2")).ok()).getAsJsonObject().getAsJsonObject("member").get("ID").getAsBigInteger().toString(16);
             try (TenonServer second = TenonServer.start(folder.resolve("m2"), both.flags("m2", "--initial-cluster-state=existing", "--tenon-audit"))) {
@@ -87,6 +88,14 @@ class UndoByClientIT {
         awaitAuthors(server, "/c/other", "root");
         assertEquals("backup", json(server, "undo --revisions " + (good + 1) + "-" + last + " --by rogue --yes", 0).get("source").getAsString());
         assertEquals("loop good other final", stored(server, "/c/"));
+    }
+
+    private static void assertRevocationHasAnAuthor(TenonServer server) {
+        String lease = as("root", server).run("lease", "grant", "3600").ok().split(" ", -1)[1];
+        long revoked = run(server, "root put /l/key good --lease=" + lease, "rogue lease revoke " + lease);
+        awaitAuthors(server, "/l/key", "rogue", "root");
+        json(server, "undo --revisions " + revoked + " --by rogue --without-lease --yes", 0);
+        assertEquals("key good", stored(server, "/l/"));
     }
 
     /** Records are written after the answer, which may take long on a busy machine. */

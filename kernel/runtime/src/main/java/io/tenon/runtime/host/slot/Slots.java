@@ -279,6 +279,11 @@ public final class Slots {
         }
 
         @Override
+        public void revokeWithEffect(LeaseRevokeRequest request, CallContext context, Reply<Revocation> reply) {
+            slotQueue.call(leases -> leases.revokeWithEffect(request, context, reply), reply);
+        }
+
+        @Override
         public void keepAlive(LeaseKeepAliveRequest request, CallContext context, Reply<LeaseKeepAliveResponse> reply) {
             slotQueue.call(leases -> leases.keepAlive(request, context, reply), reply);
         }
