@@ -88,17 +88,12 @@ public final class AuthHandler extends Handler.Abstract {
             answer(request, response, callback, answerTo(request, new WaitingClient(request), kind, name));
         } else {
             var call = new V2Call(calls, request, () -> content(request.getMethod(), kind, name));
-            requestAuthorizer.admitRoot(request, admitted -> {
-                if (admitted) {
-                    call.admit(() -> answer(request, response, callback,
-                                    answerTo(request, call.client(), kind, name).whenComplete((answer, failure) -> call.end(
-                                            failure == null ? CallOutcome.answered(0, answer.text.length()) : outcomeOf(failure)))),
-                            refusal -> V2Responses.error(response, HttpStatus.SERVICE_UNAVAILABLE_503, refusal.text(), callback));
-                } else {
-                    call.deny();
-                    V2Responses.error(response, HttpStatus.UNAUTHORIZED_401, V2Responses.INSUFFICIENT_CREDENTIALS, callback);
-                }
-            });
+            var permission = new V2Call.Permission(then -> requestAuthorizer.admitRoot(request, then),
+                    () -> V2Responses.error(response, HttpStatus.UNAUTHORIZED_401, V2Responses.INSUFFICIENT_CREDENTIALS, callback));
+            call.authorizeAndAdmit(permission, () -> answer(request, response, callback,
+                            answerTo(request, call.client(), kind, name).whenComplete((answer, failure) -> call.end(
+                                    failure == null ? CallOutcome.answered(0, answer.text.length()) : outcomeOf(failure)))),
+                    refusal -> V2Responses.error(response, HttpStatus.SERVICE_UNAVAILABLE_503, refusal.text(), callback));
         }
         return true;
     }

@@ -80,14 +80,10 @@ public final class KeysHandler extends Handler.Abstract implements Graceful {
         }
         var answer = new KeysReply(node, limiter, RequestExecutor.of(request), response, callback, asked.answersNode());
         var call = new V2Call(calls, request, asked::content);
-        requestAuthorizer.admitToKey(request, asked.key(), !asked.logged().getMethod().equals("GET"), asked.logged().getRecursive(), admitted -> {
-            if (admitted) {
-                call.admit(() -> carryOut(request, asked, answer, call), answer::refuse);
-            } else {
-                call.deny();
-                answer.fail(new V2Error(KeysReply.UNAUTHORIZED, V2Responses.INSUFFICIENT_CREDENTIALS, 0));
-            }
-        });
+        var permission = new V2Call.Permission(
+                then -> requestAuthorizer.admitToKey(request, asked.key(), !asked.logged().getMethod().equals("GET"), asked.logged().getRecursive(), then),
+                () -> answer.fail(new V2Error(KeysReply.UNAUTHORIZED, V2Responses.INSUFFICIENT_CREDENTIALS, 0)));
+        call.authorizeAndAdmit(permission, () -> carryOut(request, asked, answer, call), answer::refuse);
     }
 
     private void carryOut(Request request, KeysRequest asked, KeysReply answer, V2Call call) {

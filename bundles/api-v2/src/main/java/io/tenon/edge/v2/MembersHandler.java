@@ -201,7 +201,9 @@ public final class MembersHandler extends Handler.Abstract {
     /** Makes a change when the filters of calls have admitted it. */
     private <T> void submit(Exchange exchange, String subject, Reply<T> answer, Consumer<Reply<T>> change) {
         V2Call call = call(exchange, subject);
-        call.admit(() -> change.accept(call.ending(answer, _ -> CallOutcome.answered(0, 0)).wantedWhile(call.client())),
+        var permission = new V2Call.Permission(then -> requestAuthorizer.admitAdministrator(exchange.request, then),
+                () -> exchange.error(HttpStatus.UNAUTHORIZED_401, V2Responses.INSUFFICIENT_CREDENTIALS));
+        call.admit(permission, () -> change.accept(call.ending(answer, _ -> CallOutcome.answered(0, 0)).wantedWhile(call.client())),
                 refusal -> exchange.error(HttpStatus.SERVICE_UNAVAILABLE_503, refusal.text()));
     }
 

@@ -15,8 +15,10 @@ import io.tenon.grpc.call.CallOrigin;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
@@ -25,6 +27,8 @@ import org.eclipse.jetty.server.Request;
 
 /** A request of the v2 API as the filters of calls see it. Thread-safe. */
 final class V2Call {
+    private static final long CHECK_TIMEOUT_SECONDS = 10;
+
     private final ClientCalls calls;
     private final Request request;
     private final Supplier<Content> content;
@@ -39,6 +43,15 @@ final class V2Call {
         static Content ofAdministration(String operation, String subject) {
             return new Content(ClientCall.Kind.ADMINISTRATION, operation, List.of(), subject, 0);
         }
+    }
+
+    /**
+     * The permission that a request needs.
+     *
+     * @param check  tells on a thread of the port whether the client has it now
+     * @param denial answers a client that lacks it
+     */
+    record Permission(Consumer<Consumer<Boolean>> check, Runnable denial) {
     }
 
     V2Call(ClientCalls calls, Request request, Supplier<Content> content) {
@@ -64,18 +77,31 @@ final class V2Call {
         }
     }
 
+    /** Checks the permission, and then goes on as {@link #admit}. */
+    void authorizeAndAdmit(Permission permission, Runnable then, Consumer<Refusal> refused) {
+        permission.check.accept(allowed -> {
+            if (allowed) {
+                admit(permission, then, refused);
+            } else {
+                deny();
+                permission.denial.run();
+            }
+        });
+    }
+
     /**
-     * Asks the filters. The caller must end a call that they admit.
+     * Asks the filters about an authorized request. After a delay the permission is checked again, because it may have ended. The caller must end the call if
+     * {@code then} runs.
      *
      * @param then    runs on this thread or, after a delay, on another one of the port
      * @param refused runs in the same way
      */
-    void admit(Runnable then, Consumer<Refusal> refused) {
+    void admit(Permission permission, Runnable then, Consumer<Refusal> refused) {
         if (!calls.hasFilters()) {
             then.run();
             return;
         }
-        var decision = new Decision(request.getComponents().getExecutor(), then, refused);
+        var decision = new Decision(request.getComponents().getExecutor(), permission, then, refused);
         calls.admit(describe(), decision);
         decision.runOrWait();
     }
@@ -112,14 +138,16 @@ final class V2Call {
     /** The answer of the filters, which may come before or after {@link #runOrWait}. */
     private final class Decision implements Reply<AdmittedCall> {
         private final Executor threads;
+        private final Permission permission;
         private final Runnable then;
         private final Consumer<Refusal> refused;
         /** Both are guarded by this. */
         private Optional<Runnable> next = Optional.empty();
         private boolean delayed;
 
-        Decision(Executor threads, Runnable then, Consumer<Refusal> refused) {
+        Decision(Executor threads, Permission permission, Runnable then, Consumer<Refusal> refused) {
             this.threads = threads;
+            this.permission = permission;
             this.then = then;
             this.refused = refused;
         }
@@ -140,14 +168,39 @@ final class V2Call {
         @Override
         public void accept(AdmittedCall call) {
             admitted = Optional.of(call);
-            decide(() -> {
-                try {
-                    then.run();
-                } catch (RuntimeException bug) {
-                    call.end(CallOutcome.refused(Refusal.unknown("internal error")));
-                    throw bug;
+            decide(() -> endOnFailure(wasDelayed() ? this::authorizeAgain : then));
+        }
+
+        private synchronized boolean wasDelayed() {
+            return delayed;
+        }
+
+        private void authorizeAgain() {
+            // A closing port drops its tasks, so the result of the check may never come. The call must not keep its share of the node then.
+            var checked = new CompletableFuture<Void>();
+            var _ = checked.orTimeout(CHECK_TIMEOUT_SECONDS, TimeUnit.SECONDS).exceptionally(_ -> {
+                end(CallOutcome.refused(Refusals.SERVER_STOPPED));
+                return null;
+            });
+            permission.check.accept(allowed -> {
+                if (!checked.complete(null)) {
+                    refused.accept(Refusals.TOO_MANY_REQUESTS);
+                } else if (allowed) {
+                    endOnFailure(then);
+                } else {
+                    end(CallOutcome.refused(Refusals.PERMISSION_DENIED));
+                    permission.denial.run();
                 }
             });
+        }
+
+        private void endOnFailure(Runnable step) {
+            try {
+                step.run();
+            } catch (RuntimeException bug) {
+                end(CallOutcome.refused(Refusal.unknown("internal error")));
+                throw bug;
+            }
         }
 
         @Override

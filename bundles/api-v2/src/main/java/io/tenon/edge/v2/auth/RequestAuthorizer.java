@@ -34,6 +34,8 @@ public final class RequestAuthorizer {
     private static final String BASIC = "Basic ";
     /** The attribute of a request with the name that its client has proved. */
     private static final String USER = RequestAuthorizer.class.getName() + ".user";
+    /** The attribute with the hash that the password has matched. The second check of a delayed request needs no bcrypt while that hash stays. */
+    private static final String MATCHED_HASH = RequestAuthorizer.class.getName() + ".hash";
 
     private final AuthRecords records;
     private final PasswordChecker passwordChecker;
@@ -154,8 +156,16 @@ public final class RequestAuthorizer {
         if (given.isEmpty()) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        return user(given.get().name).thenCompose(user ->
-                passwordChecker.isRight(given.get().password, user.map(V2User::hash)).thenApply(right -> user.filter(known -> right)));
+        return user(given.get().name).thenCompose(user -> {
+            if (user.isPresent() && user.get().hash().equals(request.getAttribute(MATCHED_HASH))) {
+                return CompletableFuture.completedFuture(user);
+            }
+            return passwordChecker.isRight(given.get().password, user.map(V2User::hash)).thenApply(right -> {
+                Optional<V2User> proved = user.filter(known -> right);
+                proved.ifPresent(known -> request.setAttribute(MATCHED_HASH, known.hash()));
+                return proved;
+            });
+        });
     }
 
     private CompletableFuture<Optional<V2User>> user(String name) {

@@ -156,6 +156,19 @@ class EdgeCallsIT {
     }
 
     @Test
+    void delayedV2WriteIsDeniedAfterAChangeOfPassword() throws Exception {
+        assertEquals(200, v2("PUT", "auth/users/eve", "{\"user\":\"eve\",\"password\":\"old\",\"roles\":[\"root\"]}"));
+        String eve = "Basic " + Base64.getEncoder().encodeToString("eve:old".getBytes(StandardCharsets.UTF_8));
+        var write = HTTP.sendAsync(request("PUT", clientUrl("/v2/keys/lot/parked"), "value=1", eve), HttpResponse.BodyHandlers.discarding());
+        awaitLine("V2 eve WRITE v2 set [PUT /lot/parked] waits");
+        assertEquals(200, v2("PUT", "auth/users/eve", "{\"user\":\"eve\",\"password\":\"new\"}"));
+        assertEquals(404, v2("GET", "keys/release", ""));
+        assertEquals(401, write.get().statusCode());
+        assertEquals(404, v2("GET", "keys/lot", ""));
+        assertEnded("V2 eve WRITE v2 set [PUT /lot/parked] -> PERMISSION_DENIED");
+    }
+
+    @Test
     void waitingV2CallEndsWhenItsClientLeaves() throws Exception {
         try (var socket = new Socket(InetAddress.ofLiteral("127.0.0.1"), server.port())) {
             socket.getOutputStream().write(("GET /v2/keys/held HTTP/1.1\r\nHost: localhost\r\nAuthorization: " + V2_ROOT + "\r\n\r\n")

@@ -15,10 +15,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 
-/** Lists the calls that have ended. A call that names the word "refused" is refused, "delayed" waits briefly, and "held" waits until its client leaves. */
+/**
+ * Lists the calls that have ended. A call that names the word "refused" is refused, "delayed" waits briefly, and "held" waits until its client leaves. One with
+ * "parked" waits for one with "release".
+ */
 public final class Journal implements CallFilter {
     private final List<String> lines = new CopyOnWriteArrayList<>();
     private final AtomicInteger permits = new AtomicInteger();
+    private final CompletableFuture<Void> released = new CompletableFuture<>();
 
     @Override
     public String name() {
@@ -37,6 +41,12 @@ public final class Journal implements CallFilter {
             reply.refuse(reply.isWanted() ? Refusals.TOO_MANY_REQUESTS : Refusals.REQUEST_CANCELED);
         } else if (text.contains("held")) {
             later(() -> admit(call, reply));
+        } else if (text.contains("parked")) {
+            lines.add(text + " waits");
+            released.thenRun(() -> permit(reply));
+        } else if (text.contains("release")) {
+            released.complete(null);
+            permit(reply);
         } else if (text.contains("delayed")) {
             later(() -> permit(reply));
         } else {
