@@ -10,8 +10,8 @@ final class WatchLimits {
     static final int MOST_WATCHERS = 1 << 20;
     /** Heap that the watchers of one shard take, with their keys, of which each may have a megabyte; a create beyond it is refused, too. */
     static final long MOST_WATCHER_BYTES = Runtime.getRuntime().maxMemory() / 8;
-    /** A watcher without its keys. */
-    static final int WATCHER_BYTES = 400;
+    /** A watcher without its keys: 400 bytes here, and 220 for the description that its edge keeps for the filters of calls (ADR 71). */
+    static final int WATCHER_BYTES = 620;
     static final String TOO_MANY_WATCHERS = "etcdserver: too many watchers";
     /** Requests of edges that may wait for the loop; a stream whose request finds the queue full is ended. A power of two. */
     static final int MOST_WAITING_REQUESTS = 1 << 16;

@@ -247,6 +247,13 @@ class WatchEngineTest {
     }
 
     @Test
+    void memoryOfAWatcherIncludesItsDescription() {
+        world.create(stream, "k", more -> more);
+        world.settle();
+        assertTrue(RecordedMetrics.of(world.engine()).get("tenon_watcher_memory_bytes").longValue() > 620);
+    }
+
+    @Test
     void keysOfWatchersAreLimitedByBytes() {
         int keyBytes = 1 << 20;
         String key = "k".repeat(keyBytes);
