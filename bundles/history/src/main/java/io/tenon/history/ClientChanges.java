@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -34,6 +35,7 @@ final class ClientChanges {
     private final KeyHistory history;
     private final Revisions span;
     private final SpanAuthors authors;
+    private final Set<Long> liveLeases;
     /** Both by the distance from the first revision of the span. */
     private final BitSet unattributed = new BitSet();
     private final BitSet likeExpiry = new BitSet();
@@ -60,11 +62,15 @@ final class ClientChanges {
     /** {@code HIDDEN} stands for changes that a compaction has removed, in revisions that do not all have one maker. */
     private enum Step { CLIENT, OTHER, UNKNOWN, LIKE_EXPIRY, HIDDEN }
 
-    /** @param authors of the span, and of the later deletions that belong to it */
-    ClientChanges(KeyHistory history, Revisions span, SpanAuthors authors) {
+    /**
+     * @param authors    of the span, and of the later deletions that belong to it
+     * @param liveLeases the leases that exist now, whose keys no expiry has deleted
+     */
+    ClientChanges(KeyHistory history, Revisions span, SpanAuthors authors, Set<Long> liveLeases) {
         this.history = history;
         this.span = span;
         this.authors = authors;
+        this.liveLeases = liveLeases;
     }
 
     /** Reads from the backup in which revisions the keys were written whose changes are hidden. Beyond a limit, they stay hidden. */
@@ -118,8 +124,7 @@ final class ClientChanges {
             return conflict("its change in revision " + revision + " has no known author");
         }
         if (revision == steps.lastKey()) {
-            return step == Step.LIKE_EXPIRY ? new Leave(Outcome.SKIP, "it had a lease, and is gone")
-                    : conflict("another client has changed it afterwards, in revision " + revision);
+            return step == Step.LIKE_EXPIRY ? expired(trace) : conflict("another client has changed it afterwards, in revision " + revision);
         }
         NavigableMap<Long, Step> earlier = steps.headMap(revision, false);
         if (revision >= span.last() || steps.higherKey(revision) > span.last()
@@ -129,6 +134,13 @@ final class ClientChanges {
         }
         overwrittenKeys += earlier.containsValue(Step.CLIENT) ? 1 : 0;
         return takeAfter(trace, revision, steps.higherKey(revision), traces);
+    }
+
+    /** If the client has attached the lease, the expiry has deleted a key that would still exist without that change. */
+    private Choice expired(KeyTrace trace) {
+        return trace.at(span.first() - 1).map(before -> before.header().getLease()).filter(lease -> lease == 0 || liveLeases.contains(lease)).isPresent()
+                ? conflict("it got a lease in the span, and has expired with it; an undo without --by brings it back")
+                : new Leave(Outcome.SKIP, "it had a lease, and is gone");
     }
 
     /** Takes the changes from {@code first} on, if a source has the version that the other client has left. */
@@ -192,8 +204,8 @@ final class ClientChanges {
         return switch (authors.of(revision)) {
             case CLIENT -> Step.CLIENT;
             case OTHER -> Step.OTHER;
-            case UNKNOWN -> authors.gaps().isEmpty() && trace.at(revision).isEmpty()
-                    && trace.at(revision - 1).filter(deleted -> deleted.header().getLease() != 0).isPresent() ? Step.LIKE_EXPIRY : Step.UNKNOWN;
+            case UNKNOWN -> authors.gaps().isEmpty() && trace.at(revision).isEmpty() && trace.at(revision - 1).map(deleted -> deleted.header().getLease())
+                    .filter(lease -> lease != 0 && !liveLeases.contains(lease)).isPresent() ? Step.LIKE_EXPIRY : Step.UNKNOWN;
         };
     }
 

@@ -157,7 +157,7 @@ final class UndoSources {
                     + authors.others().stream().map(UndoSources::word).collect(Collectors.joining(", ")))
                     + authors.gaps().stream().map(gap -> "; " + gap).collect(Collectors.joining())).asException();
         }
-        ClientChanges changes = new ClientChanges(history, span, authors);
+        ClientChanges changes = new ClientChanges(history, span, authors, member.node().leases());
         Optional<HistoryArchive> archive = reader.compactedPart().flatMap(this::archiveWith);
         if (archive.isPresent()) {
             try {

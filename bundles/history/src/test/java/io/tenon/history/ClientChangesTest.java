@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.history.ChangeAuthors;
+import io.tenon.api.history.RestoreItem.Outcome;
 import io.tenon.api.history.UndoRequest.Revisions;
 import io.tenon.api.kv.KeyHistory;
 import io.tenon.wire.mvccpb.KeyValue;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -37,6 +39,8 @@ class ClientChangesTest {
     @TempDir
     private Path folder;
     private ValueSpool spool;
+    private Set<Long> liveLeases = Set.of();
+    private long firstLease;
 
     @BeforeEach
     void open() throws IOException {
@@ -59,7 +63,7 @@ class ClientChangesTest {
 
         Story(String script, long compacted) throws InterruptedException {
             this.compacted = compacted;
-            put(0);
+            put(firstLease);
             for (String word : script.split(" ", -1)) {
                 last++;
                 if (word.charAt(0) != 'u') {
@@ -76,7 +80,8 @@ class ClientChangesTest {
             Optional.ofNullable(changes.higherKey(Math.max(compacted, FIRST - 1))).ifPresent(first -> before(first).ifPresent(old -> traces.add(old, first)));
             before(last + 1).ifPresent(version -> traces.add(version, last + 1));
             Revisions span = new Revisions(FIRST, last);
-            client = new ClientChanges(this, span, new SpanAuthors(_ -> Optional.of(new ChangeAuthors.Found(authors, List.of())), "c", span, _ -> { }));
+            client = new ClientChanges(this, span, new SpanAuthors(_ -> Optional.of(new ChangeAuthors.Found(authors, List.of())), "c", span, _ -> { }),
+                    liveLeases);
         }
 
         private void put(long lease) {
@@ -132,7 +137,7 @@ class ClientChangesTest {
             cp op          | -1 | another client has changed it afterwards, in revision 4
             up cp          | -1 | its change in revision 3 has no known author
             cp up          | -1 | its change in revision 4 has no known author
-            cl ud          | -1 | it had a lease, and is gone
+            cl ud          | -1 | it got a lease in the span, and has expired with it; an undo without --by brings it back
             o. cd o.       |  5 | from 3
             op op cd       |  5 | from 5
             cp op cp       |  5 | a compaction has removed some of its changes, so their authors are not known
@@ -158,6 +163,20 @@ class ClientChangesTest {
         story.choose(Optional.empty());
         assertTrue(story.client.unknown().getFirst().startsWith("no author is known for the revisions 3-4, 7:"), story.client.unknown()::toString);
         assertTrue(story.client.notes().getFirst().contains("in revision 9."), story.client.notes()::toString);
+    }
+
+    @Test
+    void keyWhoseLeaseStillExistsHasNotExpired() throws InterruptedException {
+        liveLeases = Set.of(7L);
+        Story story = new Story("ol c. ud", -1);
+        story.choose(Optional.empty());
+        assertTrue(story.client.unknown().toString().contains("no author is known for revision 5:"), story.client.unknown()::toString);
+    }
+
+    @Test
+    void keyThatHadItsLeaseBeforeTheSpanIsSkipped() throws InterruptedException {
+        firstLease = 7;
+        assertEquals(new ClientChanges.Leave(Outcome.SKIP, "it had a lease, and is gone"), new Story("cl ud", -1).choose(Optional.empty()));
     }
 
     @Test
