@@ -52,8 +52,10 @@ public final class AuthorsComponent implements ChangeAuthors, PeerEndpoint {
      * directory survives the restore, so only its records since the creation of that directory count.
      */
     static Instant notBefore(Path auditFolder, Path memberDirectory) throws IOException {
-        return auditFolder.toAbsolutePath().normalize().startsWith(memberDirectory.toAbsolutePath().normalize()) ? Instant.EPOCH
-                : Files.readAttributes(memberDirectory, BasicFileAttributes.class).creationTime().toInstant();
+        // A symbolic link may lead out of the member's directory. A folder that cannot be seen yet may be mounted later.
+        boolean isInside = Files.exists(auditFolder) ? auditFolder.toRealPath().startsWith(memberDirectory.toRealPath())
+                : !Files.isSymbolicLink(auditFolder) && auditFolder.toAbsolutePath().normalize().startsWith(memberDirectory.toAbsolutePath().normalize());
+        return isInside ? Instant.EPOCH : Files.readAttributes(memberDirectory, BasicFileAttributes.class).creationTime().toInstant();
     }
 
     @Deactivate

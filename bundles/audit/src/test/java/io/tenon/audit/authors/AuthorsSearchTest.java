@@ -117,6 +117,13 @@ class AuthorsSearchTest {
     }
 
     @Test
+    void linkedFolderCountsAsOutsideOfTheMember() throws Exception {
+        Path member = Files.createDirectories(folder.resolve("member"));
+        Path link = Files.createSymbolicLink(member.resolve("audit"), Files.createDirectories(folder.resolve("disk")));
+        assertTrue(AuthorsComponent.notBefore(link, member).isAfter(Instant.EPOCH));
+    }
+
+    @Test
     void damagedLinesHideNoLaterOnes() throws Exception {
         append("a", 1, HEAD + change(2, "torn").substring(0, 90) + "\n" + "x".repeat(3 * RevisionIndex.BLOCK_BYTES) + "\n\n" + change(3, "whole"));
         assertEquals("[whole] [UNREADABLE]", found(index("a", Instant.EPOCH), 2, 3));
