@@ -82,9 +82,13 @@ public final class RequestShares {
             return sizeBytes <= RequestMemory.FREE_BYTES && lightBytes + sizeBytes <= LIGHT_BYTES;
         }
 
-        /** One request always fits, so a connection waits only for the end of its own requests, and no other event loop has to wake it. */
+        /**
+         * One request always fits, so a connection waits only for the end of its own requests, and no other event loop has to wake it. It fits beside the
+         * light ones too: they overtake it, so the account of a busy connection is never empty.
+         */
         boolean fits(long sizeBytes) {
-            return isEmpty() || (bytes + sizeBytes <= poolBytes / holders.get() && countedBytes.get() + sizeBytes <= poolBytes);
+            boolean onlyLight = bytes == lightBytes && lightBytes <= LIGHT_BYTES;
+            return onlyLight || isLight(sizeBytes) || (bytes + sizeBytes <= poolBytes / holders.get() && countedBytes.get() + sizeBytes <= poolBytes);
         }
 
         void add(long sizeBytes) {

@@ -38,6 +38,21 @@ class RequestSharesTest {
     }
 
     @Test
+    void lightRequestsDoNotStarveALargeOne() {
+        fill(shares.account());
+        RequestShares.Account busy = shares.account();
+        busy.add(10_000);
+        assertEquals(1, fill(busy));
+    }
+
+    @Test
+    void waitingRequestFitsWheneverANewOneWouldPass() {
+        RequestShares.Account account = shares.account();
+        fill(account);
+        assertTrue(account.fits(10_000));
+    }
+
+    @Test
     void memoryOfWaitingRequestsIsLimited() {
         assertTrue(shares.takeWaiting(16 * MIB));
         assertFalse(shares.takeWaiting(1));
