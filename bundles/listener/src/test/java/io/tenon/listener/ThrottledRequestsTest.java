@@ -8,6 +8,8 @@ import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor.MethodType;
+import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
 import io.tenon.api.request.RequestMemory;
@@ -25,6 +27,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -47,6 +50,7 @@ class ThrottledRequestsTest {
     /** Echo answers once this is complete. */
     private final CompletableFuture<Void> gate = new CompletableFuture<>();
     private final AtomicInteger arrived = new AtomicInteger();
+    private volatile Supplier<CompletableFuture<Void>> answerTime = () -> gate;
     private ManagedChannel heavy;
     private ManagedChannel quiet;
 
@@ -60,7 +64,7 @@ class ThrottledRequestsTest {
     void open() throws ClientPortException {
         ports.addService(BytesServiceClient.service(() -> {
             arrived.incrementAndGet();
-            return gate;
+            return answerTime.get();
         }));
         ports.open();
         heavy = NettyChannelBuilder.forAddress(ports.addresses().getFirst()).usePlaintext().build();
@@ -153,6 +157,32 @@ class ThrottledRequestsTest {
         List<Future<byte[]>> open = flood(SHARE + 5);
         await(() -> arrived.get() == open.size());
         assertAllAnswered(open);
+    }
+
+    /** The five shares take longer than the second that a drain gives to incomplete requests. */
+    @Test
+    void drainWaitsForThrottledRequests() throws Exception {
+        answerTime = () -> gate.thenRunAsync(() -> { }, CompletableFuture.delayedExecutor(300, TimeUnit.MILLISECONDS));
+        List<CompletableFuture<Status.Code>> ends = IntStream.range(0, 5 * SHARE).mapToObj(_ -> echoWithoutHalfClose()).toList();
+        await(() -> metric("tenon_requests_throttled_total") >= 4 * SHARE);
+        gate.complete(null);
+        ports.drain(() -> true);
+        assertEquals(List.of(Status.Code.OK), ends.stream().map(CompletableFuture::join).distinct().toList());
+    }
+
+    /** For a drain, this request is incomplete until it is answered. */
+    private CompletableFuture<Status.Code> echoWithoutHalfClose() {
+        var end = new CompletableFuture<Status.Code>();
+        ClientCall<byte[], byte[]> call = heavy.newCall(BytesServiceClient.ECHO.toBuilder().setType(MethodType.BIDI_STREAMING).build(), CallOptions.DEFAULT);
+        call.start(new ClientCall.Listener<>() {
+            @Override
+            public void onClose(Status status, Metadata trailers) {
+                end.complete(status.getCode());
+            }
+        }, new Metadata());
+        call.request(1);
+        call.sendMessage(LARGE);
+        return end;
     }
 
     @Test

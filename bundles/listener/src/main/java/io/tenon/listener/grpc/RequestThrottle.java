@@ -198,6 +198,7 @@ public final class RequestThrottle extends Http2FrameListenerDecorator {
         admissionScheduled = false;
         while (!waiting.isEmpty() && account.fits(waiting.getFirst().sizeBytes)) {
             admittedSinceReview = true;
+            shares.recordAdmission();
             try {
                 waiting.removeFirst().admit();
             } catch (Http2Exception failure) {
