@@ -15,6 +15,7 @@ import io.tenon.api.watch.Watches;
 import io.tenon.spi.call.CallFilter;
 import io.tenon.spi.call.CallPermit;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -22,12 +23,13 @@ import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 
 /** Applies the rate limits, and then the quotas: in the other order, a delayed write would hold its part of a quota. Thread-safe. */
-@Component(service = {CallFilter.class, ClientLimits.class, MetricSource.class, LimitFilter.class}, immediate = true)
+@Component(service = {ClientLimits.class, MetricSource.class, LimitFilter.class}, immediate = true)
 public final class LimitFilter implements CallFilter, ClientLimits, MetricSource {
     private final LimitThread thread = new LimitThread();
     private final RateLimiter rates = new RateLimiter(thread, this::mode);
     private final QuotaGuard quotas;
     private final List<LiveFlag> flags;
+    private final CompletableFuture<Void> firstLimit = new CompletableFuture<>();
     private volatile Mode mode = Mode.ENFORCE;
 
     @Activate
@@ -35,11 +37,23 @@ public final class LimitFilter implements CallFilter, ClientLimits, MetricSource
                        @Reference(target = Slot.TARGET) Watches watches) {
         quotas = new QuotaGuard(new UsageCounter.Store(keys, watches), thread, this::mode);
         flags = List.of(new LimitFlag(LimitFlags.MODE, value -> mode = LimitFlags.mode(value)),
-                new LimitFlag(LimitFlags.RATES, value -> rates.configure(LimitFlags.rates(value))),
-                new LimitFlag(LimitFlags.QUOTAS, value -> quotas.configure(LimitFlags.quotas(value))));
+                new LimitFlag(LimitFlags.RATES, value -> configure(rates::configure, LimitFlags.rates(value))),
+                new LimitFlag(LimitFlags.QUOTAS, value -> configure(quotas::configure, LimitFlags.quotas(value))));
         for (LiveFlag flag : flags) {
             flag.set(live.changed(flag.name()).orElseGet(() -> config.text(flag.name())));
         }
+    }
+
+    private void configure(Consumer<List<Limit>> target, List<Limit> limits) {
+        target.accept(limits);
+        if (!limits.isEmpty()) {
+            firstLimit.complete(null);
+        }
+    }
+
+    /** Runs the action once: now if a limit has been set, otherwise on the thread that sets the first one. */
+    void whenLimited(Runnable action) {
+        var _ = firstLimit.thenRun(action);
     }
 
     /** The kernel lets the calls go on that still wait here. */
