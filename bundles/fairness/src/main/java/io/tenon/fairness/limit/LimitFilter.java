@@ -26,7 +26,7 @@ import org.osgi.service.component.annotations.Reference;
 @Component(service = {ClientLimits.class, MetricSource.class, LimitFilter.class}, immediate = true)
 public final class LimitFilter implements CallFilter, ClientLimits, MetricSource {
     private final LimitThread thread = new LimitThread();
-    private final RateLimiter rates = new RateLimiter(thread, this::mode);
+    private final RateLimiter rates = new RateLimiter(thread, this::mode, Runtime.getRuntime().maxMemory());
     private final QuotaGuard quotas;
     private final List<LiveFlag> flags;
     private final CompletableFuture<Void> firstLimit = new CompletableFuture<>();

@@ -26,7 +26,10 @@ final class RateLimiter {
     /** The client that has not called for the longest time is forgotten, and so has full buckets again. */
     static final int MAX_CLIENTS = 10_000;
     static final long MAX_WAITING_BYTES = 32 << 20;
-    static final long MAX_WAITING_BYTES_OF_CLIENT = MAX_WAITING_BYTES / 4;
+    /** Waiting calls hold memory of their edge, which refuses all clients near a sixteenth of the heap. So they get the heap divided by this at most. */
+    private static final int HEAP_PARTS = 32;
+    /** The waiting calls of one client get the memory of all divided by this. */
+    private static final int CLIENT_PARTS = 4;
     /** An estimate of the objects of a waiting call. */
     static final int CALL_OVERHEAD_BYTES = 1 << 10;
     /** The size of an answer is known only afterwards, so a bucket of bytes may be overdrawn, by at most the amount of this time. */
@@ -38,6 +41,7 @@ final class RateLimiter {
 
     private final LimitTimer timer;
     private final Supplier<Mode> mode;
+    private final long maxWaitingBytes;
     private final Rule noRule = new Rule("");
     /** Replaced as a whole, so that a client without a limit takes no lock. */
     private volatile Map<String, Rule> rules = Map.of();
@@ -63,9 +67,10 @@ final class RateLimiter {
     private record Waiting(ClientCall call, Reply<CallPermit> reply, long untilNanos) {
     }
 
-    RateLimiter(LimitTimer timer, Supplier<Mode> mode) {
+    RateLimiter(LimitTimer timer, Supplier<Mode> mode, long maxHeapBytes) {
         this.timer = timer;
         this.mode = mode;
+        maxWaitingBytes = Math.min(MAX_WAITING_BYTES, maxHeapBytes / HEAP_PARTS);
     }
 
     /** Replaces the limits, also for the calls that wait. */
@@ -126,7 +131,7 @@ final class RateLimiter {
             return () -> reply.accept(CallPermit.NONE);
         }
         long heapBytes = heapBytes(call);
-        if (waitingBytes + heapBytes > MAX_WAITING_BYTES || account.queuedBytes >= MAX_WAITING_BYTES_OF_CLIENT) {
+        if (waitingBytes + heapBytes > maxWaitingBytes || account.queuedBytes >= maxWaitingBytes / CLIENT_PARTS) {
             rule.refused++;
             return () -> reply.refuse(Refusals.TOO_MANY_REQUESTS);
         }

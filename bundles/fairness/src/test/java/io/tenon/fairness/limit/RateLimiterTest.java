@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 class RateLimiterTest {
     private final ManualTimer timer = new ManualTimer();
     private Mode mode = Mode.ENFORCE;
-    private final RateLimiter limiter = new RateLimiter(timer, () -> mode);
+    private RateLimiter limiter = new RateLimiter(timer, () -> mode, 4L << 30);
     private long connection;
 
     private void limit(String flag) {
@@ -137,6 +137,16 @@ class RateLimiterTest {
         assertEquals(RateLimiter.MAX_WAITING_BYTES, limiter.waitingBytes());
         assertSame(CallPermit.NONE, call("e", Kind.WRITE).answer());
         assertEquals(Refusals.TOO_MANY_REQUESTS, call("e", Kind.WRITE).refusal());
+    }
+
+    @Test
+    void waitingCallsTakeA32ndOfASmallHeap() {
+        limiter = new RateLimiter(timer, () -> mode, 256 << 20);
+        limit("*=1/s");
+        for (int count = 0; count < 100; count++) {
+            call("client" + count % 10, Kind.WRITE, (1 << 20) - RateLimiter.CALL_OVERHEAD_BYTES, OptionalLong.empty());
+        }
+        assertEquals(8 << 20, limiter.waitingBytes());
     }
 
     @Test
