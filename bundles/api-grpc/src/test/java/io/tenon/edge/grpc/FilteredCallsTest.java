@@ -8,8 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.grpc.Metadata;
+import io.tenon.api.Refusal;
 import io.tenon.api.Refusals;
 import io.tenon.api.Reply;
+import io.tenon.api.StatusCode;
 import io.tenon.api.call.CallOutcome;
 import io.tenon.api.call.Client;
 import io.tenon.api.call.ClientCall;
@@ -151,6 +153,21 @@ class FilteredCallsTest implements CallFilter, CallPermit {
         next(asked).refuse(Refusals.TOO_MANY_REQUESTS);
         assertEquals("UNKNOWN: etcdserver: too many requests", put.client.end());
         assertEquals(1, ends.size());
+    }
+
+    @Test
+    void onlyAPermittedClientLearnsOfAQuota() throws Exception {
+        Refusal quota = Refusal.of(StatusCode.RESOURCE_EXHAUSTED, "quota exceeded");
+        grpc.gate.shut();
+        var permitted = put();
+        next(asked).refuse(quota);
+        assertEquals("RESOURCE_EXHAUSTED: quota exceeded", permitted.client.end());
+
+        var denied = put();
+        Reply<CallPermit> question = next(asked);
+        grpc.gate.refusal = Optional.of(Refusals.PERMISSION_DENIED);
+        question.refuse(quota);
+        assertEquals("PERMISSION_DENIED: etcdserver: permission denied", denied.client.end());
     }
 
     @Test

@@ -186,6 +186,11 @@ public final class ObservedRequest {
         }
     }
 
+    /** True if the filters were asked and have not admitted the request. The thread that refuses the request may call this too. */
+    boolean isWaiting() {
+        return phase == Phase.WAITING;
+    }
+
     /** False if nothing has to be reported any more. */
     public boolean isOpen() {
         return phase != Phase.ENDED;

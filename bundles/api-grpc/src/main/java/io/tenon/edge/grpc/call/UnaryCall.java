@@ -10,6 +10,8 @@ import io.tenon.api.CallContext;
 import io.tenon.api.Refusal;
 import io.tenon.api.Refusals;
 import io.tenon.api.RefusedException;
+import io.tenon.api.Reply;
+import io.tenon.api.StatusCode;
 import io.tenon.api.answer.LongAnswer;
 import io.tenon.api.answer.LongReply;
 import io.tenon.api.auth.Admission;
@@ -280,6 +282,15 @@ final class UnaryCall<Q extends MessageLite, A> extends ServerCall.Listener<Inpu
 
     @Override
     public void refuse(Refusal refusal) {
+        if (admission != null && refusal.code() == StatusCode.RESOURCE_EXHAUSTED && observed.isWaiting() && observed.call().kind() == ClientCall.Kind.WRITE) {
+            // A quota's refusal tells whether a key exists and how long it is, and the permissions of a write are otherwise checked only when it is applied.
+            calls.gate().admit(Demands.putsOf(observed.call()), context, Reply.of(_ -> answerWith(refusal), this::answerWith));
+        } else {
+            answerWith(refusal);
+        }
+    }
+
+    private void answerWith(Refusal refusal) {
         this.refusal = refusal;
         loopQueue.complete(this);
     }
