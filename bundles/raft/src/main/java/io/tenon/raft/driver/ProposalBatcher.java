@@ -18,6 +18,7 @@ import io.tenon.spi.consensus.MessageSink;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /** Gives this member's own proposals to the core or forwards them to the leader, and tells each its outcome. Owned by the raft loop. */
@@ -30,9 +31,11 @@ final class ProposalBatcher {
     private final RaftCore core;
     private final Inbox<Proposal> inbox;
     private final Inbox<Proposal> urgent;
+    private final AtomicInteger urgentInInbox;
     private final MessageSink peers;
     /** Made once: until a method is optimized, the JVM makes such an object by a native call. */
-    private final Consumer<Proposal> gatherProposal = this::gather;
+    private final Consumer<Proposal> gatherProposal = this::gatherFromInbox;
+    private final Consumer<Proposal> gatherUrgent = this::gather;
     /** Proposals for the next core step, and the payloads of those that are normal entries. */
     private final List<Proposal> proposals = new ArrayList<>();
     private List<ByteString> payloads = new ArrayList<>();
@@ -42,22 +45,35 @@ final class ProposalBatcher {
         this.core = core;
         inbox = inboxes.proposals;
         urgent = inboxes.urgent;
+        urgentInInbox = inboxes.urgentInProposals;
         this.peers = peers;
     }
 
     /** Makes one core step of all that wait: one append to the log and one message to each follower, however many there are. */
     int take() {
         proposalBytes = 0;
-        // An urgent proposal that found fewer than a chunk waiting is in the first chunk, and later urgent ones must not overtake it.
+        // An urgent proposal that found fewer than a chunk waiting is usually in the first chunk, and later urgent ones must not overtake it.
         int chunk = inbox.drain(gatherProposal, PROPOSAL_CHUNK);
-        // The proposer limits the memory of urgent proposals.
-        int taken = chunk + urgent.drain(gatherProposal, MAX_PROPOSALS_PER_STEP / 2);
+        int taken = chunk + takeUrgent();
         while (chunk == PROPOSAL_CHUNK && taken < MAX_PROPOSALS_PER_STEP && proposalBytes < MAX_PROPOSAL_BYTES_PER_STEP) {
             chunk = inbox.drain(gatherProposal, PROPOSAL_CHUNK);
             taken += chunk;
         }
         proposeGathered();
         return taken;
+    }
+
+    /** The proposer limits the memory of urgent proposals. Their number is read first, because one that comes later may follow a new one in the inbox. */
+    private int takeUrgent() {
+        int count = Math.min(urgent.size(), MAX_PROPOSALS_PER_STEP / 2);
+        return urgentInInbox.get() == 0 ? urgent.drain(gatherUrgent, count) : 0;
+    }
+
+    private void gatherFromInbox(Proposal proposal) {
+        if (proposal.isUrgent()) {
+            urgentInInbox.decrementAndGet();
+        }
+        gather(proposal);
     }
 
     private void gather(Proposal proposal) {

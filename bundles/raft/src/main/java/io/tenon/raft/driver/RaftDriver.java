@@ -32,6 +32,7 @@ import java.util.Collections;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
@@ -67,6 +68,8 @@ public final class RaftDriver implements Consensus {
     static final class Inboxes {
         final Inbox<Proposal> proposals = new Inbox<>(MOST_PROPOSALS);
         final Inbox<Proposal> urgent = new Inbox<>(MAX_URGENT_PROPOSALS);
+        /** The urgent ones among {@link #proposals}. They are older than those in {@link #urgent}. */
+        final AtomicInteger urgentInProposals = new AtomicInteger();
         final Inbox<ReadIndexReply> reads = new Inbox<>(MOST_READS);
         final Inbox<Message> messages = new Inbox<>(MOST_MESSAGES);
         /** Occasional calls of the loop, which it makes itself. */
@@ -141,8 +144,17 @@ public final class RaftDriver implements Consensus {
 
     /** An urgent proposal overtakes only a queue that the next step may not empty, and never another urgent one. */
     private boolean enqueue(Proposal proposal) {
-        boolean overtakes = proposal.isUrgent() && (inboxes.proposals.size() >= ProposalBatcher.PROPOSAL_CHUNK || inboxes.urgent.size() > 0);
-        return (overtakes && inboxes.urgent.offer(proposal)) || inboxes.proposals.offer(proposal);
+        if (!proposal.isUrgent()) {
+            return inboxes.proposals.offer(proposal);
+        }
+        if (inboxes.proposals.size() < ProposalBatcher.PROPOSAL_CHUNK && inboxes.urgent.size() == 0) {
+            inboxes.urgentInProposals.incrementAndGet();
+            if (inboxes.proposals.offer(proposal)) {
+                return true;
+            }
+            inboxes.urgentInProposals.decrementAndGet();
+        }
+        return inboxes.urgent.offer(proposal);
     }
 
     @Override

@@ -164,6 +164,7 @@ final class DriverHarness implements CommitSink, MessageSink {
         OptionalLong onlyInTerm = OptionalLong.empty();
         boolean abandoned;
         boolean urgent;
+        Runnable onGathered = () -> { };
         Runnable onAccepted = () -> { };
 
         RecordedProposal(String text) {
@@ -192,6 +193,7 @@ final class DriverHarness implements CommitSink, MessageSink {
 
         @Override
         public boolean isAbandoned() {
+            onGathered.run();
             return abandoned;
         }
 

@@ -251,6 +251,23 @@ class SingleMemberDriverTest {
     }
 
     @Test
+    void urgentProposalsThatComeDuringAStepKeepTheirOrder() {
+        var driver = driverHarness.startLeading();
+        var first = new RecordedProposal("x");
+        first.onGathered = () -> List.of("checkpoint", "renewal").forEach(text -> {
+            var urgent = new RecordedProposal(text);
+            urgent.urgent = true;
+            driver.propose(urgent);
+        });
+        driver.propose(first);
+        for (int i = 1; i < ProposalBatcher.PROPOSAL_CHUNK; i++) {
+            driver.propose(new RecordedProposal("x"));
+        }
+        driverHarness.settle();
+        assertEquals(List.of("checkpoint", "renewal"), driverHarness.committedText().stream().filter(text -> !text.equals("x")).toList());
+    }
+
+    @Test
     void urgentProposalFollowsThoseThatAStepHasLeft() {
         var driver = driverHarness.startLeading();
         var last = new RecordedProposal("last");

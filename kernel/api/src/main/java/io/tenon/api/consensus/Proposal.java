@@ -23,7 +23,7 @@ public interface Proposal {
         return false;
     }
 
-    /** True if it keeps the cluster working, like an expiry or a change of members. It may then overtake waiting proposals. Asked on the proposing thread. */
+    /** True if it keeps the cluster working, like an expiry or a change of members. It may then overtake waiting proposals. The answer never changes. */
     default boolean isUrgent() {
         return type() != EntryType.NORMAL;
     }
