@@ -147,7 +147,7 @@ public final class ProposalPipeline {
         long id = ids.next();
         ByteString data = codec.encode(request, id);
         long heapBytes = heapBytes(kind, request, data);
-        Content content = new Content(id, kind, request, data, heapBytes, onlyInTerm, reservation(kind, onlyInTerm, heapBytes));
+        Content content = new Content(id, kind, request, data, heapBytes, onlyInTerm, reservation(kind, request, onlyInTerm, heapBytes));
         Optional<Refusal> refusal = refusal(content);
         if (refusal.isPresent()) {
             reply.refuse(refusal.get());
@@ -173,10 +173,11 @@ public final class ProposalPipeline {
      * The reserved memory that a request gets; 0 if it has to compete with the writes of clients. Expiry, compaction and alarms must pass under any load,
      * because they free the store or protect it. The revocation of a lease is urgent only as the leader's decision.
      */
-    private long reservation(RequestKind kind, OptionalLong onlyInTerm, long heapBytes) {
+    private long reservation(RequestKind kind, InternalRaftRequest request, OptionalLong onlyInTerm, long heapBytes) {
         boolean urgent = onlyInTerm.isPresent() || switch (kind) {
             case COMPACTION, ALARM, LEASE_CHECKPOINT, CLUSTER_VERSION_SET, CLUSTER_MEMBER_ATTR_SET, DOWNGRADE_INFO_SET -> true;
-            case PUT, TXN, RANGE, DELETE_RANGE, LEASE_GRANT, LEASE_REVOKE, AUTH, V2 -> false;
+            case PUT, TXN, RANGE, DELETE_RANGE, LEASE_GRANT, LEASE_REVOKE, AUTH -> false;
+            case V2 -> request.getV2().getPath().startsWith(V2_CLUSTER_PREFIX);
         };
         long bytes = Math.max(heapBytes, MIN_RESERVATION_BYTES);
         return urgent && reservedBytes.get(kind.ordinal()) + bytes <= MAX_RESERVED_BYTES ? bytes : 0;
@@ -433,9 +434,10 @@ public final class ProposalPipeline {
             return content.onlyInTerm;
         }
 
+        /** A leader's checkpoint is urgent without a reservation too. If a renewal overtook it, the next leader would end the lease early. */
         @Override
         public boolean isUrgent() {
-            return content.reservedBytes > 0;
+            return content.reservedBytes > 0 || content.onlyInTerm.isPresent();
         }
 
         @Override

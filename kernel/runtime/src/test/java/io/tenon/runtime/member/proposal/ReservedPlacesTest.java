@@ -14,12 +14,15 @@ import io.tenon.testkit.state.RecordedReply;
 import io.tenon.wire.etcdserverpb.AlarmRequest;
 import io.tenon.wire.etcdserverpb.CompactionRequest;
 import io.tenon.wire.etcdserverpb.InternalRaftRequest;
+import io.tenon.wire.etcdserverpb.LeaseCheckpoint;
 import io.tenon.wire.etcdserverpb.LeaseCheckpointRequest;
 import io.tenon.wire.etcdserverpb.LeaseRevokeRequest;
 import io.tenon.wire.etcdserverpb.PutRequest;
+import io.tenon.wire.etcdserverpb.Request;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -65,6 +68,22 @@ class ReservedPlacesTest {
     void urgentRequestsPassTheLimitOfUnappliedEntries() {
         entriesBehind = ProposalCheck.MOST_ENTRIES_BEHIND + 1;
         assertOnlyUrgentRequestsPass();
+    }
+
+    @Test
+    void checkpointBeyondTheReservedMemoryStaysUrgent() {
+        var many = LeaseCheckpointRequest.newBuilder().addAllCheckpoints(Collections.nCopies(100_000, LeaseCheckpoint.newBuilder().setID(7).build()));
+        InternalRaftRequest request = InternalRaftRequest.newBuilder().setLeaseCheckpoint(many).build();
+        assertFalse(RecordedReply.<Object>of(reply -> pipeline.propose(request, OptionalLong.of(2), reply)).done());
+        assertEquals(List.of(true), proposed.stream().map(Proposal::isUrgent).toList());
+    }
+
+    @Test
+    void attributesOfAMemberAreUrgentAsAV2Request() {
+        entriesBehind = ProposalCheck.MOST_ENTRIES_BEHIND + 1;
+        Request.Builder put = Request.newBuilder().setMethod("PUT");
+        assertFalse(propose(InternalRaftRequest.newBuilder().setV2(put.setPath("/0/members/1/attributes")).build()).done());
+        assertEquals(Refusals.TOO_MANY_REQUESTS, propose(InternalRaftRequest.newBuilder().setV2(put.setPath("/1/key")).build()).refusal());
     }
 
     @Test
