@@ -229,6 +229,7 @@ final class LogWriter implements Loop {
         if (syncNeeded) {
             sync();
             syncNeeded = false;
+            preallocator.onSynced(records.offset() - batchOffset);
             resources.times().synced(resources.loops().nowNanos() - writtenNanos);
         }
         view = offsetIndex.view();

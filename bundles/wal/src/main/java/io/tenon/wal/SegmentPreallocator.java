@@ -15,10 +15,14 @@ import java.util.concurrent.CompletionException;
  * Prepares the next segment's file before it is needed, so that the writer does not wait for 64 MB.
  *
  * <p>The space is claimed and then filled with zeros. Claimed space alone makes each sync that touches new blocks also write the file
- * system's journal; see docs/formats/wal.md for the measurement. Filling takes as long as the disk takes for one segment, and happens
- * while the current one is half full.
+ * system's journal; see docs/formats/wal.md for the measurement. Filling begins when the current segment is half full. Claimed space reads
+ * as zeros too, so filling may end anywhere.
  */
 final class SegmentPreallocator {
+    /** Zeros between two syncs. A sync of the log queues behind them, and behind a whole segment it would wait for 100 ms or more. */
+    static final int PORTION_BYTES = 1 << 20;
+    /** With syncs of this mean size, the journal costs less than writing each block twice. */
+    static final int MAX_BYTES_PER_SYNC = 32 << 10;
     /** A file of zeros under a temporary name, locked. */
     record Prepared(Path path, DiskFile file, Closeable lock) {
 
@@ -37,6 +41,11 @@ final class SegmentPreallocator {
     private final LogLocation location;
     private final BackgroundExecutor background;
     private Optional<CompletableFuture<Prepared>> next;
+    /** Cleared by the writer when zeros are not worth their time; read by the background. */
+    private volatile boolean filling;
+    /** The syncs of the log since the last file was taken, and their bytes. */
+    private long syncs;
+    private long syncedBytes;
 
     /** @param prepared by the session before */
     SegmentPreallocator(WalDisk disk, LogLocation location, BackgroundExecutor background, Optional<Prepared> prepared) {
@@ -46,9 +55,16 @@ final class SegmentPreallocator {
         next = prepared.map(CompletableFuture::completedFuture);
     }
 
+    /** The writer has synced a batch of this size. */
+    void onSynced(long sizeBytes) {
+        syncs++;
+        syncedBytes += sizeBytes;
+    }
+
     /** Begins to prepare the file for a segment; nothing happens when that was begun before. */
     void prepare(long sequence) {
         if (next.isEmpty()) {
+            filling = syncedBytes <= syncs * MAX_BYTES_PER_SYNC;
             next = Optional.of(CompletableFuture.supplyAsync(() -> make(sequence), background));
         }
     }
@@ -60,6 +76,9 @@ final class SegmentPreallocator {
     Prepared take(long sequence) throws IOException {
         next = next.filter(made -> !made.isCompletedExceptionally());
         prepare(sequence);
+        filling = false;
+        syncs = 0;
+        syncedBytes = 0;
         CompletableFuture<Prepared> made = next.orElseThrow();
         next = Optional.empty();
         try {
@@ -83,7 +102,7 @@ final class SegmentPreallocator {
             DiskFile file = disk.create(path);
             try {
                 file.reserve(location.segmentBytes());
-                file.writeZeros(0, location.segmentBytes());
+                fill(file);
                 file.sync();
                 return new Prepared(path, file, disk.lock(path));
             } catch (IOException failed) {
@@ -92,6 +111,16 @@ final class SegmentPreallocator {
             }
         } catch (IOException failed) {
             throw new UncheckedIOException(LogErrors.io("prepare the next segment", path, failed));
+        }
+    }
+
+    /** Leaves the last portion unsynced. */
+    private void fill(DiskFile file) throws IOException {
+        for (long from = 0; filling && from < location.segmentBytes(); from += PORTION_BYTES) {
+            if (from > 0) {
+                file.sync();
+            }
+            file.writeZeros(from, Math.min(from + PORTION_BYTES, location.segmentBytes()));
         }
     }
 
@@ -107,6 +136,7 @@ final class SegmentPreallocator {
 
     /** Takes the file if its preparation was begun, and waits for it; a failed one no longer matters. The background must still run. */
     Optional<Prepared> takeBegun() {
+        filling = false;
         Optional<Prepared> made = next.flatMap(begun -> begun.handle((file, failed) -> Optional.ofNullable(file)).join());
         next = Optional.empty();
         return made;

@@ -139,7 +139,7 @@ final class WalHarness {
     }
 
     /** Runs work where it is given. */
-    private static final class DirectExecutor implements BackgroundExecutor {
+    static final class DirectExecutor implements BackgroundExecutor {
         @Override
         public void execute(Runnable work) {
             work.run();
