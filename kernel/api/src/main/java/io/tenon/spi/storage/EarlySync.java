@@ -7,7 +7,8 @@ import java.io.IOException;
  * on the same disk, whose syncs queue behind all that was written at once. Owned by the writer.
  */
 public final class EarlySync {
-    private static final long PORTION_BYTES = 8L << 20;
+    /** A disk that writes 500 MB a second needs 4 ms for these. */
+    private static final long PORTION_BYTES = 2L << 20;
 
     private final Aside.Work sync;
     private final Aside syncs = new Aside("tenon-early-sync");

@@ -27,6 +27,8 @@ import java.util.function.LongSupplier;
  * <p>{@code saved mark <= marks of sealed batches <= applied mark}, in this order.
  */
 public final class StorageCoordinator {
+    /** An engine that keeps up gets small batches, because syncs of the log wait for all that it writes at once. */
+    static final long MAX_IDLE_BATCH_BYTES = 2 << 20;
     /** The most tasks that one call gives the engine: a batch, a flush and a rewrite of the store. */
     private static final int TASKS_A_CALL = 3;
 
@@ -194,7 +196,8 @@ public final class StorageCoordinator {
             return;
         }
         boolean due = nowNanos - openSinceNanos >= limits.batchNanos() || open.operations() >= limits.batchOps()
-                || open.deletions() >= MOST_DELETIONS || open.sizeBytes() >= limits.batchBytes();
+                || open.deletions() >= MOST_DELETIONS || open.sizeBytes() >= limits.batchBytes()
+                || (open.sizeBytes() >= MAX_IDLE_BATCH_BYTES && sealedBytes.get() == 0);
         if (due && engine.isPresent() && engine.get().hasRoom()) {
             seal(applied, nowNanos);
         }

@@ -179,4 +179,17 @@ class StorageCoordinatorTest {
         assertEquals(List.of(1), next.batches);
         assertThrows(IllegalStateException.class, storage::dropUnsaved, "an engine is attached");
     }
+
+    @Test
+    void batchesAreSmallOnlyWhileEngineKeepsUp() {
+        storage.detach();
+        var roomy = new StorageCoordinator(loops, new StorageCoordinator.BatchLimits(Duration.ofMillis(100).toNanos(), 1000, 1 << 24, 1 << 26), Runnable::run);
+        roomy.attach(session);
+        for (byte key = 1; key <= 3; key++) {
+            roomy.put(Bucket.META, new byte[] {key}, new byte[(int) StorageCoordinator.MAX_IDLE_BATCH_BYTES]);
+            roomy.sealIfDue(mark(key), loops.nowNanos());
+        }
+        loops.stepUntilIdle();
+        assertEquals(List.of(1), session.batches);
+    }
 }
