@@ -12,6 +12,7 @@ import io.tenon.api.Refusals;
 import io.tenon.api.Reply;
 import io.tenon.api.answer.LongAnswer;
 import io.tenon.api.answer.LongReply;
+import io.tenon.api.kv.RangeResult;
 import io.tenon.wire.etcdserverpb.DeleteRangeRequest;
 import io.tenon.wire.etcdserverpb.DeleteRangeResponse;
 import io.tenon.wire.etcdserverpb.PutRequest;
@@ -129,7 +130,18 @@ class LongAnswerTest {
     }
 
     @Test
-    void longRangeIsTheSameWhetherItsRowsAreHeldOrReadAgain() throws Exception {
+    void rowsAreHeldOnlyIfOneTurnReadsThem() throws Exception {
+        fill();
+        Client<RangeResult> all = ask(reply -> node.mvcc.range(ALL, MvccNode.CALLER, reply));
+        assertEquals(0, node.memory.takenBytes());
+        Client<RangeResult> some = ask(reply -> node.mvcc.range(ALL.toBuilder().setLimit(50).build(), MvccNode.CALLER, reply));
+        assertTrue(node.memory.takenBytes() > 0);
+        assertEquals(expected(0), all.takeAll(RangeResponse.parser()).getKvsList());
+        assertEquals(expected(0).subList(0, 50), some.takeAll(RangeResponse.parser()).getKvsList());
+    }
+
+    @Test
+    void longRangeIsTheSameWithMuchOrLittleMemory() throws Exception {
         fill();
         List<KeyValue> expected = expected(0);
         RangeResponse held = takeRange(ALL);

@@ -34,6 +34,8 @@ public final class LongRead {
     private static final int MAX_PIECES_IN_TURN = 16;
     /** Pieces are read ahead only while less than this part of the memory for answers is taken, so slow clients hold little more than without. */
     private static final int READ_AHEAD_PARTS = 8;
+    /** The same limit for a large heap: the collector copies these pieces while all calls pause. */
+    private static final long MAX_READ_AHEAD_BYTES = 8 << 20;
     private static final Refusal NO_PIECES = Refusal.of(StatusCode.RESOURCE_EXHAUSTED,
             "etcdserver: the answer is too large for one message, request fewer keys at a time");
 
@@ -49,6 +51,8 @@ public final class LongRead {
     /** Memory for the list of rows, if it is long. */
     private Optional<Share> places = Optional.empty();
     private int measured;
+    /** The rows are known to be more than one turn reads. */
+    private boolean exceedsTurn;
     /** Runs when other answers need the memory. */
     private volatile Runnable onReclaim = this::close;
 
@@ -64,7 +68,8 @@ public final class LongRead {
     public static LongRead begin(Tools tools, PartialResponse partialResponse, MvccView view) {
         LongRead read = later(tools, partialResponse, view);
         try {
-            if (read.placesBytes() <= AnswerMemory.FREE_BYTES) {
+            read.exceedsTurn = read.listings.stream().anyMatch(rows -> rows.exceeds(view, TURN_BYTES));
+            if (read.placesBytes() <= AnswerMemory.FREE_BYTES && !read.exceedsTurn) {
                 read.measure(view);
             }
             return read;
@@ -95,6 +100,10 @@ public final class LongRead {
      * @param whole makes it of rows that are all held; empty when they are not any more
      */
     public <T> void answer(Reply<T> reply, Supplier<Optional<T>> whole) {
+        if (exceedsTurn && reply instanceof LongReply<T>) {
+            // The summaries give the length, so holding the rows would save no read. It would fill the heap, and read them before their pieces get a turn.
+            cacheBudget.stop();
+        }
         if (placesBytes() <= AnswerMemory.FREE_BYTES) {
             turn(reply, whole);
             return;
@@ -323,9 +332,10 @@ public final class LongRead {
         private List<Share> withSharesAhead(Share share, RowPieces rows, int wanted) {
             List<Share> shares = new ArrayList<>(List.of(share));
             long bytes = rows.pieceBytes(wanted);
+            long maxTakenBytes = Math.min(MAX_READ_AHEAD_BYTES, memory.limitBytes() / READ_AHEAD_PARTS);
             for (int next = wanted + 1; next < rows.pieces() && shares.size() < MAX_PIECES_IN_TURN; next++) {
                 bytes += rows.pieceBytes(next);
-                boolean isFree = bytes <= TURN_BYTES && memory.takenBytes() + rows.pieceBytes(next) <= memory.limitBytes() / READ_AHEAD_PARTS;
+                boolean isFree = bytes <= TURN_BYTES && memory.takenBytes() + rows.pieceBytes(next) <= maxTakenBytes;
                 Optional<Share> more = isFree ? memory.tryTake(rows.pieceBytes(next), this::giveUp) : Optional.empty();
                 if (more.isEmpty()) {
                     break;

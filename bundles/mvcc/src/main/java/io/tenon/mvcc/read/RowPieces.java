@@ -88,7 +88,7 @@ public final class RowPieces {
     }
 
     /** True only if the rows are certain to be longer. The first row decides whether all are looked up, which short answers must not pay for. */
-    private boolean exceeds(MvccView view, long maxBytes) {
+    boolean exceeds(MvccView view, long maxBytes) {
         int rows = Math.min(size(), MAX_FORECAST_ROWS);
         return rows > 0 && knownLengths(view, 0, 1).filter(first -> 2L * first[0] * rows > maxBytes).flatMap(_ -> knownLengths(view, 0, rows))
                 .filter(all -> Arrays.stream(all).asLongStream().sum() > maxBytes).isPresent();
