@@ -23,6 +23,7 @@ final class CatchUp {
     private final WatcherRegistry registry;
     private final Map<Source, UnsyncedQueue> queues = new EnumMap<>(Source.class);
     private int passesOnWorkers;
+    private int lateWatchers;
 
     /** Where the next events of a watcher are read. */
     private enum Source {
@@ -46,6 +47,7 @@ final class CatchUp {
     void add(Watcher watcher) {
         watcher.place(Place.LATE);
         if (watcher.stream().late().add(watcher)) {
+            lateWatchers++;
             replies.counts().fellBehind();
         }
         enqueue(watcher);
@@ -55,9 +57,14 @@ final class CatchUp {
     void remove(Watcher watcher) {
         queues.values().forEach(queue -> queue.remove(watcher));
         if (watcher.stream().late().remove(watcher)) {
+            lateWatchers--;
             replies.counts().caughtUp();
         }
         watcher.place(Place.NOWHERE);
+    }
+
+    boolean isEmpty() {
+        return lateWatchers == 0;
     }
 
     /** The client reads again. */

@@ -10,16 +10,18 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
  * The newest revisions, in a ring that is bounded by count and bytes. The apply loop writes; any thread reads; none of them blocks. A reader that does
  * not find a revision reads history instead, so dropping the oldest is always safe.
  *
- * <p>Without watchers nothing is kept, and a change costs one volatile read.
+ * <p>Without watchers nothing is kept, and a change costs one volatile read. Revisions that all watchers have received are dropped early, because
+ * the collector would copy them in its pauses.
  */
 final class EventLog {
-    /** Revisions dropped per change while there are no watchers, so that no single change pays for the whole ring. */
+    /** Revisions dropped per change while no watcher needs them, so that no single change pays for the whole ring. */
     private static final int DROPPED_AT_ONCE = 64;
     private final AtomicReferenceArray<LoggedRevision> places;
     private final int mask;
     private final long mostBytes;
     private final AtomicInteger readers = new AtomicInteger();
     private volatile long published;
+    private volatile long released;
 
     /** Revisions {@code [oldest, next)} are kept. These three belong to the apply loop. */
     private long oldest;
@@ -50,6 +52,11 @@ final class EventLog {
         readers.decrementAndGet();
     }
 
+    /** No watcher needs the revisions up to this one. Called on the loop of the only shard. */
+    void release(long revision) {
+        released = revision;
+    }
+
     boolean read() {
         return readers.get() > 0;
     }
@@ -65,6 +72,7 @@ final class EventLog {
             drop(Integer.MAX_VALUE);
             oldest = revision;
         }
+        drop(Math.clamp(released + 1 - oldest, 0, DROPPED_AT_ONCE));
         LoggedRevision logged = new LoggedRevision(revision, changes);
         while (oldest < revision && (keptBytes + logged.sizeBytes() > mostBytes || revision - oldest > mask)) {
             drop(1);

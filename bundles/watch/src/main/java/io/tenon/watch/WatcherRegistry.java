@@ -112,7 +112,11 @@ final class WatcherRegistry {
     /** Delivers published events to synced watchers, and reads history for late ones. Returns the work done. */
     int step() {
         long published = log.published();
-        return plain.deliver(published) + previous.deliver(published) + catchUp.step();
+        int work = plain.deliver(published) + previous.deliver(published) + catchUp.step();
+        if (catchUp.isEmpty()) {
+            log.release(Math.min(plain.delivered(), previous.delivered()));
+        }
+        return work;
     }
 
     /** Advances groups without watchers to a revision. */

@@ -49,6 +49,26 @@ class CatchUpTest {
         assertEquals(List.of(revisionNow()), revisions(sink.take()), "and goes along again");
     }
 
+    @Test
+    void logKeepsOnlyRevisionsThatWatchersLack() {
+        world.create(stream, "k", more -> more);
+        world.settle();
+        for (int i = 0; i < 3; i++) {
+            world.put("k", "v" + i);
+            world.settle();
+        }
+        assertEquals(3, sink.take().stream().mapToInt(reply -> reply.events().size()).sum());
+        assertTrue(world.log().find(revisionNow() - 1).isEmpty());
+
+        // The workers do not run, so this watcher stays late.
+        world.create(stream, "k", more -> more.setStartRevision(1));
+        for (int i = 0; i < 3; i++) {
+            world.put("k", "w" + i);
+            world.loops.stepUntilIdle();
+        }
+        assertTrue(world.log().find(revisionNow() - 2).isPresent());
+    }
+
     /** A deletion is small, but the deleted value may be large. */
     @Test
     void largePreviousValuesAreReadInPieces() {

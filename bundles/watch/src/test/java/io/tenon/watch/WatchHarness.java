@@ -25,6 +25,7 @@ final class WatchHarness {
     private final Proposals proposals;
     private final int mostLogged;
     private WatchComponent engine;
+    private EventLog log;
     private long lastStream;
 
     WatchHarness() {
@@ -49,10 +50,15 @@ final class WatchHarness {
     }
 
     WatchComponent newEngine() {
-        EventLog log = new EventLog(mostLogged, 1 << 24);
+        log = new EventLog(mostLogged, 1 << 24);
         WatchReplies replies = new WatchReplies(proposals);
         ProgressTimer timer = new ProgressTimer(replies, PROGRESS_INTERVAL, 7);
         return new WatchComponent(log, new WatchShard(new HistoryAccess(log, keyspace, new BlockingTasks(workers)), replies, timer), loops);
+    }
+
+    /** The log of the newest engine. */
+    EventLog log() {
+        return log;
     }
 
     WatchComponent engine() {
