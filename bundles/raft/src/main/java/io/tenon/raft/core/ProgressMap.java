@@ -55,6 +55,15 @@ public final class ProgressMap {
         return place < 0 ? 0 : progresses[place].match();
     }
 
+    /** How far all members have acknowledged; {@link Long#MAX_VALUE} if there is none. */
+    long lowestMatch() {
+        long lowest = Long.MAX_VALUE;
+        for (Progress progress : progresses) {
+            lowest = Math.min(lowest, progress.match());
+        }
+        return lowest;
+    }
+
     /** Every member but one, ids ascending. */
     public void forEachBut(long self, Visitor visitor) {
         for (int i = 0; i < ids.length; i++) {

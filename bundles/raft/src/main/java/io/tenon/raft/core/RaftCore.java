@@ -14,6 +14,8 @@ import java.util.Optional;
 public final class RaftCore {
     /** How much of the log is loaded at once for the state machine after a restart. */
     public static final long LOAD_PAGE_BYTES = 1 << 20;
+    /** The cache while no peer is known to need it. A new leader serves a peer from it that is a few appends behind. */
+    static final long MAX_SPARE_CACHE_BYTES = 1 << 20;
 
     private final Member member;
     private final RaftLog log;
@@ -109,7 +111,7 @@ public final class RaftCore {
         if (durable.term() == member.term() && durable.mark().index() != 0) {
             log.durable(durable.mark());
         }
-        log.trim(cacheBytes());
+        trim();
     }
 
     private void applied(long index) {
@@ -117,7 +119,13 @@ public final class RaftCore {
         if (member.role() instanceof Leader leader) {
             leader.applied(payloadBytes);
         }
-        log.trim(cacheBytes());
+        trim();
+    }
+
+    /** The whole cache is for peers that are known to lack entries. Otherwise it would only lengthen the pauses of the collector, which copies it. */
+    private void trim() {
+        log.trim(Long.MAX_VALUE, cacheBytes());
+        log.trim(progress().lowestMatch(), MAX_SPARE_CACHE_BYTES);
     }
 
     private long cacheBytes() {

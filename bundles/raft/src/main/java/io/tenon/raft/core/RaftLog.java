@@ -296,9 +296,9 @@ final class RaftLog {
         return seen < window.base() || (!confChanges.isEmpty() && confChanges.first() <= commit);
     }
 
-    /** Drops entries from memory that are committed, durable and handed out, as long as more than {@code mostBytes} are kept. */
-    void trim(long mostBytes) {
-        window.shrink(Math.min(Math.min(applying, durable), commit), mostBytes);
+    /** Drops entries up to an index from memory that are committed, durable and handed out, as long as more than {@code maxBytes} are kept. */
+    void trim(long maxIndex, long maxBytes) {
+        window.shrink(Math.min(Math.min(applying, durable), Math.min(commit, maxIndex)), maxBytes);
     }
 
     /** Notes that the log no longer has the entries up to here. */
