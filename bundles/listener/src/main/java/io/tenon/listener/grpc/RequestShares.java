@@ -22,6 +22,8 @@ public final class RequestShares {
     private static final int POOL_PART = 4;
     private static final int WAITING_PART = 2;
     private static final long MIN_POOL_BYTES = 4 << 20;
+    /** Enough to keep the log busy. More would only wait in the heap, where the collector copies it while all calls pause. */
+    static final long MAX_SHARE_BYTES = 8 << 20;
 
     private final long poolBytes;
     private final long maxWaitingBytes;
@@ -100,7 +102,7 @@ public final class RequestShares {
          */
         boolean fits(long sizeBytes) {
             boolean onlyLight = bytes == lightBytes && lightBytes <= LIGHT_BYTES;
-            return onlyLight || isLight(sizeBytes) || (bytes + sizeBytes <= poolBytes / holders.get() && countedBytes.get() + sizeBytes <= poolBytes);
+            return onlyLight || isLight(sizeBytes) || (bytes + sizeBytes <= Math.min(MAX_SHARE_BYTES, poolBytes / holders.get()) && countedBytes.get() + sizeBytes <= poolBytes);
         }
 
         void add(long sizeBytes) {

@@ -38,6 +38,11 @@ class RequestSharesTest {
     }
 
     @Test
+    void shareOfLoneConnectionIsLimitedInLargeHeap() {
+        assertEquals(RequestShares.MAX_SHARE_BYTES / MIB, fill(new RequestShares(1024 * MIB, RequestShares.STALL_TIMEOUT).account()));
+    }
+
+    @Test
     void lightRequestsDoNotStarveALargeOne() {
         fill(shares.account());
         RequestShares.Account busy = shares.account();
