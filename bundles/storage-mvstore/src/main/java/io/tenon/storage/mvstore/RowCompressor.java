@@ -10,14 +10,15 @@ final class RowCompressor {
     /** A row stays as it is unless compression saves this part of it. */
     private static final int MIN_SAVED_PARTS = 8;
     /** Larger rows get a buffer of their own. */
-    private static final int BUFFER_BYTES = 64 << 10;
+    private static final int MAX_BUFFER_BYTES = 256 << 10;
 
-    private final byte[] buffer = new byte[BUFFER_BYTES];
+    private byte[] buffer = {};
 
     /** Returns the bytes to store: fewer than the row has, or the row itself. */
     byte[] compress(byte[] row) {
         int maxBytes = Lz4Blocks.maxBlockBytes(row.length);
         byte[] target = maxBytes <= buffer.length ? buffer : new byte[maxBytes];
+        buffer = target.length <= MAX_BUFFER_BYTES ? target : buffer;
         int length = Lz4Blocks.compress(row, row.length, target);
         return length < row.length - row.length / MIN_SAVED_PARTS ? Arrays.copyOf(target, length) : row;
     }
