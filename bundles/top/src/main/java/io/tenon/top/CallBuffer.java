@@ -1,5 +1,6 @@
 package io.tenon.top;
 
+import io.tenon.api.call.CallProgress;
 import io.tenon.api.call.EndedCall;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -22,6 +23,10 @@ final class CallBuffer {
 
     synchronized void addCall(Origin origin, long millis, EndedCall ended) {
         sumOf(origin, millis).addCall(ended);
+    }
+
+    synchronized void addProgress(Origin origin, long millis, CallProgress added) {
+        sumOf(origin, millis).addProgress(added);
     }
 
     synchronized void addEvents(Origin origin, long millis, int events, long sizeBytes) {

@@ -1,8 +1,8 @@
 package io.tenon.top;
 
 import io.tenon.api.Refusal;
-import io.tenon.api.Slot;
 import io.tenon.api.StatusCode;
+import io.tenon.api.call.CallProgress;
 import io.tenon.api.call.ClientCall;
 import io.tenon.api.call.EndedCall;
 import io.tenon.api.call.KeyAccess;
@@ -26,13 +26,9 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
-import org.osgi.service.component.annotations.Activate;
-import org.osgi.service.component.annotations.Component;
-import org.osgi.service.component.annotations.Reference;
 
 /** Counts the calls of this member, and answers queries about them (ADR 72). It has no thread: calls and queries do all the work. Thread-safe. */
-@Component(service = {CallFilter.class, LoadReports.class, MetricSource.class}, immediate = true)
-public final class LoadRecorder implements CallFilter, LoadReports, MetricSource {
+final class LoadRecorder implements CallFilter, LoadReports, MetricSource {
     private static final int BUFFERS = 16;
     private static final long NANOS_PER_MILLI = 1_000_000;
     private static final double MICROS_PER_SECOND = 1e6;
@@ -49,9 +45,7 @@ public final class LoadRecorder implements CallFilter, LoadReports, MetricSource
     private final List<CallBuffer> buffers;
     private final LongAdder missed = new LongAdder();
 
-    @Activate
-    public LoadRecorder(@Reference(target = Slot.TARGET) KeyHistory keys, @Reference(target = Slot.TARGET) Contracts contracts,
-                        @Reference(target = Slot.TARGET) StatusBoard board) {
+    LoadRecorder(KeyHistory keys, Contracts contracts, StatusBoard board) {
         this(new LoggedChanges(keys, contracts.slot(KeyRecovery.class)::revisionsBetween, System::nanoTime),
                 () -> board.read().running().flatMap(NodeStatus.Running::consensus).filter(ConsensusStatus::learner).isPresent(), System::nanoTime,
                 InstantSource.system());
@@ -79,6 +73,11 @@ public final class LoadRecorder implements CallFilter, LoadReports, MetricSource
         if (ended.call().kind() != ClientCall.Kind.COMMAND) {
             buffer().addCall(Origin.of(ended.call(), ended.outcome().branch()), millisOf(ended.endedNanos()), ended);
         }
+    }
+
+    @Override
+    public void onProgress(ClientCall call, CallProgress added) {
+        buffer().addProgress(Origin.of(call, KeyAccess.Branch.ALWAYS), millisOf(clockNanos.getAsLong()), added);
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.tenon.top;
 
 import io.tenon.api.RefusedException;
-import io.tenon.api.Slot;
 import io.tenon.api.call.LoadReports;
 import io.tenon.api.call.LoadReports.Measure;
 import io.tenon.api.call.LoadReports.Query;
@@ -20,19 +19,14 @@ import java.time.ZonedDateTime;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.osgi.service.component.annotations.Activate;
-import org.osgi.service.component.annotations.Component;
-import org.osgi.service.component.annotations.Reference;
 
 /** The page Load of the console. Its parameters are {@code view}, {@code by}, {@code from}, {@code since} and {@code until}, as in the shell. Thread-safe. */
-@Component(service = PageSource.class, immediate = true)
-public final class TopPage implements PageSource {
+final class TopPage implements PageSource {
     private static final int MAX_ROWS = 25;
 
     private final LoadReports reports;
 
-    @Activate
-    public TopPage(@Reference(target = Slot.TARGET) Contracts contracts) {
+    TopPage(Contracts contracts) {
         reports = contracts.slot(LoadReports.class);
     }
 

@@ -1,5 +1,6 @@
 package io.tenon.top;
 
+import io.tenon.api.call.CallProgress;
 import io.tenon.api.call.EndedCall;
 import io.tenon.api.call.LoadReports.Load;
 import io.tenon.api.call.LoadReports.Measure;
@@ -34,9 +35,14 @@ final class Usage {
         calls++;
         refused += ended.outcome().refusal().isPresent() ? 1 : 0;
         requestBytes += ended.call().requestBytes();
-        responseBytes += ended.outcome().responseBytes();
-        timeMicros += Math.max(0, ended.totalNanos()) / NANOS_PER_MICRO;
+        responseBytes += Math.max(0, ended.outcome().responseBytes() - ended.reported().responseBytes());
+        timeMicros += Math.max(0, ended.totalNanos() - ended.reported().nanos()) / NANOS_PER_MICRO;
         queuedMicros += ended.queuedNanos() / NANOS_PER_MICRO;
+    }
+
+    void addProgress(CallProgress added) {
+        responseBytes += added.responseBytes();
+        timeMicros += added.nanos() / NANOS_PER_MICRO;
     }
 
     void addEvents(int count, long sizeBytes) {

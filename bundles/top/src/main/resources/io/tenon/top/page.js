@@ -59,7 +59,7 @@ export default class TopPage extends Page {
       until: row.minute + MINUTE_MILLIS}))}>${format.time(row.minute)}</a>`};
     const requests = report.source === 'log' ? [PREFIX, KIND] : [CLIENT, PREFIX, KIND];
     const names = {requests, clients: [CLIENT], connections: [CLIENT, ADDRESS], prefixes: [PREFIX], kinds: [KIND], minutes: [minute, ...requests]}[report.view];
-    const hasRest = report.rest.calls > 0 || report.rest.events > 0;
+    const hasRest = Object.values(report.rest).some(amount => amount > 0);
     const columns = names.map((column, at) => ({...column, cell: row => !row.isRest ? column.cell(row) : at === 0 ? '(the rest)' : nothing}));
     return html`
       <p class="summary">${format.count(report.total.calls)} ${report.source === 'log' ? 'changes of keys in the cluster' : 'calls to this member'}

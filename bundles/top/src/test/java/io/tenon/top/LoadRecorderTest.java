@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import io.tenon.api.Refusals;
 import io.tenon.api.RefusedException;
+import io.tenon.api.call.AdmittedCall;
 import io.tenon.api.call.CallOutcome;
 import io.tenon.api.call.Client;
 import io.tenon.api.call.ClientCall;
@@ -24,8 +25,10 @@ import io.tenon.api.call.LoadReports.Source;
 import io.tenon.api.call.LoadReports.View;
 import io.tenon.api.history.KeyRecovery.TimedRevisions;
 import io.tenon.api.kv.KeyHistory;
+import io.tenon.spi.call.FilterChain;
 import io.tenon.spi.state.Change;
 import io.tenon.testkit.RecordedMetrics;
+import io.tenon.testkit.state.RecordedReply;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -269,5 +272,19 @@ class LoadRecorderTest {
         assertEquals(2_000, report.total().calls());
         assertTrue(report.notes().get(1).startsWith("100 revisions of the span are compacted"), report.toString());
         assertTrue(report.notes().get(2).startsWith("The last 400 revisions"), report.toString());
+    }
+
+    @Test
+    void longAnswerIsShownBeforeItsEndAndCountedOnce() {
+        FilterChain chain = new FilterChain(0, () -> nowNanos);
+        chain.add(recorder);
+        AdmittedCall list = RecordedReply.<AdmittedCall>of(reply -> chain.admit(read("api", "/registry/pods/"), reply)).answer();
+        for (int piece = 0; piece < 5; piece++) {
+            pass(Duration.ofMillis(300));
+            list.pause(100);
+        }
+        assertEquals(new Load(0, 0, 0, 400, 1_201_000, 0, 0, 0), recent(View.REQUESTS, Measure.TIME).rows().getFirst().load());
+        list.end(CallOutcome.answered(1, 500));
+        assertEquals(new Load(1, 0, 10, 500, 1_502_000, 0, 0, 0), recent(View.REQUESTS, Measure.TIME).rows().getFirst().load());
     }
 }

@@ -39,7 +39,7 @@ public final class LimitsCommand extends Command {
         arguments.end();
         if (!contracts.awaitProvider(ClientLimits.class)) {
             return arguments.answer(report(Cell.none(), List.of(), List.of())
-                    .remark("The bundle fairness does not run. --tenon-rate-limits and --tenon-quotas start it."));
+                    .remark("The bundle fairness does not run. 'start fairness' starts it if it is stopped; otherwise name it in the node's profile."));
         }
         ClientLimits.Mode mode = limits.mode();
         Report report = report(Cell.of(mode), limits.rates(), limits.quotas());

@@ -34,7 +34,7 @@ public final class SlowCommand extends Command {
             "ring: until consensus took it; commit: until a quorum had it on disk; apply: until it was applied;",
             "answer: until readers could see it and the answer was sent; queued: delayed by a limit or a fair queue"), "slow");
 
-    private static final String NO_CALLS = "Reads and addresses are recorded only while the bundle top runs (--tenon-top).";
+    private static final String NO_CALLS = "Reads and addresses are recorded only while the bundle top runs and --tenon-top is true.";
     private static final int MAX_CLIENT_COLUMNS = 24;
 
     private final SlowRequests slow;

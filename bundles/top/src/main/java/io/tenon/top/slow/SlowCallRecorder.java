@@ -14,10 +14,8 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.osgi.service.component.annotations.Component;
 
 /** Keeps the slowest recent calls. A call that is not slower than the fastest of them costs no lock and no allocation. Thread-safe. */
-@Component(service = {CallFilter.class, SlowCalls.class}, immediate = true)
 public final class SlowCallRecorder implements CallFilter, SlowCalls {
     /** The limit for reads, and again for other calls. Writes wait for the disk, and would otherwise displace every read. */
     static final int MAX_CALLS = 16;

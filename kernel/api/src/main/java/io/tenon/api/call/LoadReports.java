@@ -12,7 +12,7 @@ import org.osgi.annotation.versioning.ProviderType;
 @Contract(absent = LoadReports.ABSENT)
 public interface LoadReports {
     /** For the operator of a node without a provider. */
-    String ABSENT = "This member does not record its load, because the bundle top does not run: start the member with --tenon-top.";
+    String ABSENT = "This member does not record its load, because the bundle top does not run, or --tenon-top is false.";
 
     /**
      * Returns the heaviest rows of a span of time. Reading the log blocks for a few seconds at most, so no loop calls this.

@@ -1,6 +1,7 @@
 package io.tenon.spi.call;
 
 import io.tenon.api.Reply;
+import io.tenon.api.call.CallProgress;
 import io.tenon.api.call.ClientCall;
 import io.tenon.api.call.EndedCall;
 import org.osgi.annotation.versioning.ConsumerType;
@@ -59,6 +60,10 @@ public interface CallFilter {
 
     /** A call has ended: it was answered, or refused by the gate, a filter or the node. It may have begun before this filter was registered. */
     default void onEnd(EndedCall ended) {
+    }
+
+    /** A long answer is still being sent, and has come this much further since its arrival or the last report. Called at most twice a second for a call. */
+    default void onProgress(ClientCall call, CallProgress added) {
     }
 
     /** Events were sent to the watcher that this call has created, perhaps before this filter was registered. */

@@ -1,5 +1,6 @@
 package io.tenon.spi.call;
 
+import io.tenon.api.call.CallProgress;
 import io.tenon.api.call.Client;
 import io.tenon.api.call.ClientCall;
 import io.tenon.api.call.EndedCall;
@@ -109,7 +110,7 @@ final class EndReceiver {
             missed++;
         } else {
             keptBytes += sizeBytes;
-            kept.add(new EndedCall(ended.call().withCopiedKeys(), ended.outcome(), ended.queuedNanos(), ended.endedNanos()));
+            kept.add(new EndedCall(ended.call().withCopiedKeys(), ended.outcome(), ended.queuedNanos(), ended.endedNanos(), ended.reported()));
         }
     }
 
@@ -123,6 +124,13 @@ final class EndReceiver {
             sizeBytes += KEY_BYTES + access.key().size() + access.rangeEnd().size();
         }
         return sizeBytes;
+    }
+
+    void onProgress(ClientCall call, CallProgress added) {
+        GuardedFilter filter = current;
+        if (filter != null) {
+            filter.onProgress(call, added);
+        }
     }
 
     void onEvents(ClientCall watcher, int events, long sizeBytes) {

@@ -3,6 +3,7 @@ package io.tenon.spi.call;
 import io.tenon.api.Reply;
 import io.tenon.api.call.AdmittedCall;
 import io.tenon.api.call.CallOutcome;
+import io.tenon.api.call.CallProgress;
 import io.tenon.api.call.ClientCall;
 import io.tenon.api.call.ClientCalls;
 import io.tenon.api.call.EndedCall;
@@ -147,6 +148,12 @@ public final class FilterChain implements ClientCalls {
 
     long nowNanos() {
         return clockNanos.getAsLong();
+    }
+
+    void progressed(ClientCall call, CallProgress added) {
+        for (EndReceiver receiver : receivers) {
+            receiver.onProgress(call, added);
+        }
     }
 
     void ended(EndedCall ended) {

@@ -4,8 +4,10 @@ import io.tenon.api.Refusal;
 import io.tenon.api.Reply;
 import io.tenon.api.call.AdmittedCall;
 import io.tenon.api.call.CallOutcome;
+import io.tenon.api.call.CallProgress;
 import io.tenon.api.call.ClientCall;
 import io.tenon.api.call.EndedCall;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -19,6 +21,7 @@ final class FilteredCall implements AdmittedCall {
     private static final Object OPEN = new Object();
     /** The answer to a question whose filter was removed. */
     private static final Object CLOSED = new Object();
+    private static final long PROGRESS_INTERVAL_NANOS = Duration.ofMillis(500).toNanos();
 
     private final FilterChain chain;
     /** Shared with other calls, so it is copied when a successor takes the place of a filter. That happens only before the call is admitted. */
@@ -33,6 +36,9 @@ final class FilteredCall implements AdmittedCall {
     private volatile long queuedNanos;
     /** The last question that a filter has left open; null if there was none. */
     private volatile Question delayed;
+    /** Both are written by the edge when it pauses the call, before the end. */
+    private long sentBytes;
+    private CallProgress reported = CallProgress.NONE;
 
     FilteredCall(FilterChain chain, GuardedFilter[] filters, ClientCall call, Reply<AdmittedCall> reply) {
         this.chain = chain;
@@ -92,6 +98,12 @@ final class FilteredCall implements AdmittedCall {
 
     @Override
     public void pause(long pieceBytes) {
+        sentBytes += pieceBytes;
+        long totalNanos = chain.nowNanos() - call.arrivedNanos();
+        if (outcome == null && totalNanos - reported.nanos() >= PROGRESS_INTERVAL_NANOS) {
+            chain.progressed(call, new CallProgress(totalNanos - reported.nanos(), sentBytes - reported.responseBytes()));
+            reported = new CallProgress(totalNanos, sentBytes);
+        }
         for (int index = 0; index < permits.length && outcome == null; index++) {
             CallPermit permit = permits[index];
             if (permit != null) {
@@ -147,7 +159,7 @@ final class FilteredCall implements AdmittedCall {
                 filters[index].run(() -> permit.release(outcome));
             }
         }
-        chain.ended(new EndedCall(call, outcome, queuedNanos, chain.nowNanos()));
+        chain.ended(new EndedCall(call, outcome, queuedNanos, chain.nowNanos(), reported));
     }
 
     /**

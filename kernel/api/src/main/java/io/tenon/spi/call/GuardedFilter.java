@@ -1,6 +1,7 @@
 package io.tenon.spi.call;
 
 import io.tenon.api.LogPace;
+import io.tenon.api.call.CallProgress;
 import io.tenon.api.call.ClientCall;
 import io.tenon.api.call.EndedCall;
 import java.util.Optional;
@@ -87,6 +88,10 @@ final class GuardedFilter {
     /** False if the filter is closed, and has not seen this end. */
     boolean onEnd(EndedCall ended) {
         return run(() -> filter.onEnd(ended)) != Result.CLOSED;
+    }
+
+    void onProgress(ClientCall call, CallProgress added) {
+        run(() -> filter.onProgress(call, added));
     }
 
     void onEvents(ClientCall watcher, int events, long sizeBytes) {
