@@ -10,7 +10,7 @@ import java.util.stream.IntStream;
 
 /** Keys of fixed length: a prefix, dots, and the key's number in decimal digits, so that key order is number order. Thread-safe. */
 final class KeySpace {
-    private static final String PREFIX = "bench/";
+    static final String PREFIX = "bench/";
     private static final int DIGITS = 10;
     /** Prefix and digits. */
     static final int SHORTEST_BYTES = PREFIX.length() + DIGITS;

@@ -2,6 +2,7 @@ package io.tenon.bench;
 
 import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
+import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -46,9 +47,9 @@ final class NoiseCommand implements Callable<Integer> {
             long fromNanos = System.nanoTime();
             for (int client = 0; client < options.clients; client++) {
                 if (lists) {
-                    repeat(connections, ListPage.RANGE, () -> list);
+                    repeat(connections.channel(client), ListPage.RANGE, () -> list);
                 } else {
-                    repeat(connections, PutCommand.PUT, () -> PutCommand.put(keys, value));
+                    repeat(connections.channel(client), PutCommand.PUT, () -> PutCommand.put(keys, value));
                 }
             }
             System.out.println(STARTED);
@@ -60,14 +61,14 @@ final class NoiseCommand implements Callable<Integer> {
         return 0;
     }
 
-    private <A> void repeat(Connections connections, MethodDescriptor<byte[], A> method, Supplier<byte[]> request) {
-        ClientCall<byte[], A> call = connections.channel(0).newCall(method, CallOptions.DEFAULT.withWaitForReady());
+    private <A> void repeat(Channel channel, MethodDescriptor<byte[], A> method, Supplier<byte[]> request) {
+        ClientCall<byte[], A> call = channel.newCall(method, CallOptions.DEFAULT.withWaitForReady());
         call.start(new ClientCall.Listener<>() {
             @Override
             public void onClose(Status status, Metadata trailers) {
                 if (!stopped) {
                     (status.isOk() ? answered : failed).increment();
-                    repeat(connections, method, request);
+                    repeat(channel, method, request);
                 }
             }
         }, new Metadata());

@@ -3,7 +3,9 @@ package io.tenon.bench;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.grpc.MethodDescriptor.MethodType;
+import io.tenon.servers.Await;
 import io.tenon.servers.ChildProcess;
+import io.tenon.servers.OperatorShell;
 import io.tenon.servers.RawMethods;
 import io.tenon.wire.etcdserverpb.AuthEnableRequest;
 import io.tenon.wire.etcdserverpb.AuthRoleAddRequest;
@@ -32,11 +34,17 @@ import picocli.CommandLine.TypeConversionException;
     "Measures a quiet client beside a heavy one, on new clusters of each server in turn; prints its latencies and failures in Markdown.",
     "",
     "In each second, the quiet client puts 100 keys, half of them with 10 KB, gets 100, watches them, renews 100 leases of 5 s, and lets ten others expire. "
-        + "The heavy client is a process of its own, which may need 2 GB for lists. Each has one connection, to the leader."})
+        + "The heavy client is a process of its own, which may need 2 GB for lists. It calls the leader."})
 final class NoisyCommand implements Callable<Integer> {
     private static final String PASSWORD = "bench";
+    /** Each connection has at least one of the lists. */
+    private static final int MAX_CONNECTIONS = 64;
     private static final int LISTED_KEYS = 200;
     private static final int LISTED_VALUE_BYTES = 100_000;
+    /** A virtual machine returns the memory of an ended process to its host, which delays syncs for some seconds. Lists take the most, and so come last. */
+    private static final int REST_SECONDS = 3;
+    /** The span that {@code top} shows by default, and one of its steps. */
+    private static final int TOP_SPAN_SECONDS = 12;
 
     @Option(names = "--server", required = true, paramLabel = "NAME=COMMAND", description = "command that accepts etcd's flags; may be given several times")
     private List<String> servers;
@@ -44,7 +52,16 @@ final class NoisyCommand implements Callable<Integer> {
     @Option(names = "--members", defaultValue = "1", description = "members of a cluster (default: ${DEFAULT-VALUE})")
     private int members;
 
-    @Option(names = "--loads", split = ",", converter = Noise.ByName.class, defaultValue = "none,lists,small-puts,large-puts", paramLabel = "LOAD",
+    @Option(names = "--follower", description = "the quiet client calls a follower instead of the leader")
+    private boolean follower;
+
+    @Option(names = "--connections", defaultValue = "1", description = "connections of the heavy client, at most 64 (default: ${DEFAULT-VALUE})")
+    private int connections;
+
+    @Option(names = "--top", description = "instead of latencies, measure when the command top of the first server names each load")
+    private boolean top;
+
+    @Option(names = "--loads", split = ",", converter = Noise.ByName.class, defaultValue = "none,small-puts,large-puts,lists", paramLabel = "LOAD",
             description = "loads of the heavy client, one after the other (default: ${DEFAULT-VALUE})")
     private List<Noise> loads;
 
@@ -99,6 +116,10 @@ final class NoisyCommand implements Callable<Integer> {
         }
     }
 
+    /** They are found before authentication is enabled, because the status then needs a login. */
+    private record CalledMembers(MemberUnderTest quiet, MemberUnderTest heavy) {
+    }
+
     /** One measurement; the rates are those of the heavy client. */
     private record Sample(QuietClient.Result quiet, double answeredPerSecond, double failedPerSecond) {
     }
@@ -108,31 +129,66 @@ final class NoisyCommand implements Callable<Integer> {
         if (members < 1 || rounds < 1 || seconds < 1 || identities < 0 || identities > 2) {
             throw new IllegalArgumentException("--members, --rounds and --seconds must be positive, and --identities 0, 1 or 2");
         }
+        if ((follower && members == 1) || connections < 1 || connections > MAX_CONNECTIONS) {
+            throw new IllegalArgumentException("--follower needs several --members, and --connections must be between 1 and " + MAX_CONNECTIONS);
+        }
+        if (top) {
+            measureTop();
+        } else {
+            compare();
+        }
+        return 0;
+    }
+
+    private void compare() throws Exception {
         Map<Noise, Map<String, List<Sample>>> all = new EnumMap<>(Noise.class);
         for (int round = 0; round < rounds; round++) {
             for (String server : Rounds.order(servers, round)) {
                 try (ClusterUnderTest cluster = new ClusterUnderTest(server, members)) {
-                    String endpoint = prepare(cluster);
+                    CalledMembers called = prepare(cluster);
                     if (warmupSeconds > 0) {
-                        measure(endpoint, Noise.SMALL_PUTS, warmupSeconds);
+                        measure(called, Noise.SMALL_PUTS, warmupSeconds);
                     }
                     for (Noise noise : loads) {
+                        TimeUnit.SECONDS.sleep(measurements == 0 ? 0 : REST_SECONDS);
                         System.err.printf("%-12s round %d  %s%n", cluster.name(), round + 1, noise.title);
                         all.computeIfAbsent(noise, _ -> new LinkedHashMap<>()).computeIfAbsent(cluster.name(), _ -> new ArrayList<>())
-                                .add(measure(endpoint, noise, seconds));
+                                .add(measure(called, noise, seconds));
                     }
                 }
             }
         }
         print(all);
-        return 0;
     }
 
-    /** Starts the cluster with its keys and users, and returns the leader's endpoint. */
-    private String prepare(ClusterUnderTest cluster) throws Exception {
+    /** Each load begins when {@code top} shows only the quiet client. The time includes the start of the shell, which would disturb a measurement of latency. */
+    private void measureTop() throws Exception {
+        try (ClusterUnderTest cluster = new ClusterUnderTest(servers.getFirst(), members)) {
+            CalledMembers called = prepare(cluster);
+            OperatorShell shell = new OperatorShell(called.heavy.data());
+            System.out.println("| the other client | first row of `top` after, s |\n|---|---:|");
+            for (Noise noise : loads.stream().filter(load -> load != Noise.NONE).toList()) {
+                measure(called, Noise.NONE, TOP_SPAN_SECONDS);
+                String prefix = '"' + (noise == Noise.LISTS ? NoiseCommand.LISTED : KeySpace.PREFIX) + '"';
+                Process heavy = startHeavy(called.heavy, noise);
+                try (BufferedReader printed = heavy.inputReader()) {
+                    nextLine(printed);
+                    long fromNanos = System.nanoTime();
+                    Await.until("top to name " + prefix, () -> shell.run("top --limit 1 --json").ok().contains(prefix));
+                    System.out.printf("| %s | %.1f |%n", noise.title, (System.nanoTime() - fromNanos) / 1e9);
+                } finally {
+                    heavy.destroyForcibly().waitFor(1, TimeUnit.MINUTES);
+                }
+            }
+        }
+    }
+
+    /** Starts the cluster with its keys and users. */
+    private CalledMembers prepare(ClusterUnderTest cluster) throws Exception {
         cluster.launch(List.of("--bcrypt-cost", "4"));
         cluster.awaitAll();
         MemberUnderTest leader = cluster.leader();
+        CalledMembers called = new CalledMembers(follower ? cluster.followers().getFirst() : leader, leader);
         ByteString value = KeySpace.value(LISTED_VALUE_BYTES, 1);
         for (int number = 0; loads.contains(Noise.LISTS) && number < LISTED_KEYS; number++) {
             ask(leader, "KV/Put", PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(NoiseCommand.LISTED + number)).setValue(value).build());
@@ -145,7 +201,7 @@ final class NoisyCommand implements Callable<Integer> {
             }
             ask(leader, "Auth/AuthEnable", AuthEnableRequest.getDefaultInstance());
         }
-        return leader.addresses().endpoint();
+        return called;
     }
 
     private static void ask(MemberUnderTest member, String method, MessageLite request) throws Exception {
@@ -156,13 +212,14 @@ final class NoisyCommand implements Callable<Integer> {
         return identities == 0 ? List.of() : List.of("--user", user + ":" + PASSWORD);
     }
 
-    private Sample measure(String endpoint, Noise noise, int lengthSeconds) throws Exception {
+    private Sample measure(CalledMembers called, Noise noise, int lengthSeconds) throws Exception {
+        String endpoint = called.quiet.addresses().endpoint();
         try (Connections connection = new Connections(LoadOptions.of(List.of(endpoint), login("quiet").toArray(String[]::new)))) {
             QuietClient quiet = new QuietClient(connection, "/quiet/" + ++measurements + "/");
             if (noise == Noise.NONE) {
                 return new Sample(quiet.run(lengthSeconds), 0, 0);
             }
-            Process heavy = startHeavy(endpoint, noise);
+            Process heavy = startHeavy(called.heavy, noise);
             try (BufferedReader printed = heavy.inputReader()) {
                 if (!nextLine(printed).equals(NoiseCommand.STARTED)) {
                     throw new IOException("the heavy client has not started");
@@ -185,11 +242,12 @@ final class NoisyCommand implements Callable<Integer> {
         return line;
     }
 
-    private Process startHeavy(String endpoint, Noise noise) throws IOException {
+    private Process startHeavy(MemberUnderTest member, Noise noise) throws IOException {
         List<String> words = new ArrayList<>(priority == Priority.LOW ? List.of("nice", "-n", "19") : List.of());
         words.addAll(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx512m", "-XX:MaxDirectMemorySize=3g", "-XX:+UseSerialGC",
                 "--sun-misc-unsafe-memory-access=allow", "--enable-native-access=ALL-UNNAMED", "-Dslf4j.internal.verbosity=ERROR", "-cp",
-                System.getProperty("java.class.path"), Bench.class.getName(), "noise", "--endpoints", endpoint));
+                System.getProperty("java.class.path"), Bench.class.getName(), "noise"));
+        words.addAll(List.of("--endpoints", member.addresses().endpoint(), "--connections", Integer.toString(connections)));
         words.addAll(List.of(noise.options.split(" ")));
         words.addAll(login(identities == 1 ? "quiet" : "heavy"));
         return ChildProcess.builder(words).redirectError(ProcessBuilder.Redirect.INHERIT).start();
