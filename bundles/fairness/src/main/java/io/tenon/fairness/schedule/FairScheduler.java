@@ -3,6 +3,7 @@ package io.tenon.fairness.schedule;
 import io.tenon.api.call.CallOutcome;
 import io.tenon.fairness.schedule.LaneQueue.Exit;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -11,7 +12,8 @@ import java.util.stream.Stream;
 
 /**
  * Decides when each call may use the node (ADR 73). A lane has contention while a flow is served beside a sibling that demands much more of that lane. Without
- * contention every call runs at once. With it, light flows still do, and the others share the lane's window by cost.
+ * contention every call runs at once. With it, light flows still do, and the others share the lane's window by cost. The lighter flow may be that of
+ * another member, which is asked during a {@link Flood}.
  *
  * <p>A state machine without clock, thread or I/O. One thread at a time calls it, with a time that does not go back.
  */
@@ -22,19 +24,30 @@ final class FairScheduler {
     static final Duration CONTENTION_TIME = Duration.ofSeconds(5);
     /** A flow with further open calls shows the contention again soon. This short time limits the effect of a load that begins unevenly. */
     private static final Duration BUSY_CONTENTION_TIME = Duration.ofSeconds(1);
+    /** During a flood, the peers are asked at this interval. Their answer holds until two further ones are overdue. */
+    static final Duration QUESTION_INTERVAL = Duration.ofSeconds(1);
+    static final Duration PEER_CONTENTION_TIME = QUESTION_INTERVAL.multipliedBy(3);
     private static final long SWEEP_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final Flow root = new Flow();
     private final List<LaneQueue> queues;
     private final long maxWaitingBytes;
+    private final Consumer<Flood> floods;
+    /** By lane. */
+    private final long[] nextQuestionNanos = new long[Lane.COUNT];
     private long sweptNanos;
 
     /** The state for the metrics. */
     record Status(List<LaneQueue.Status> lanes, int flows, long waitingBytes, long maxWaitingBytes) {
     }
 
-    /** @param decisions takes the calls of {@link ScheduledCall.Waiter}s, and runs them in their order after the scheduler has returned */
-    FairScheduler(long maxWaitingBytes, Consumer<Runnable> decisions, long nowNanos) {
+    /**
+     * @param decisions takes the calls of {@link ScheduledCall.Waiter}s, and runs them in their order after the scheduler has returned
+     * @param floods    takes the floods about which the peers are to be asked
+     */
+    FairScheduler(long maxWaitingBytes, Consumer<Runnable> decisions, Consumer<Flood> floods, long nowNanos) {
+        this.floods = floods;
+        Arrays.fill(nextQuestionNanos, nowNanos);
         this.maxWaitingBytes = maxWaitingBytes;
         queues = Stream.of(Lane.values()).map(lane -> new LaneQueue(lane, root, decisions, nowNanos)).toList();
         sweptNanos = nowNanos;
@@ -48,6 +61,7 @@ final class FairScheduler {
             // Until this call ends, a flood that has just begun would get thousands of calls into the node.
             findContention(call.flow, nowNanos);
         }
+        findFlood(call, nowNanos);
         while (!runs && waitingBytes() > maxWaitingBytes) {
             LaneQueue largest = Collections.max(queues, Comparator.comparingLong(queue -> queue.member().waitingBytes()));
             largest.refuseAsTooMany(largest.member().lastOfLargestQueue(), nowNanos);
@@ -57,11 +71,43 @@ final class FairScheduler {
 
     /** Adds a new call that begins without asking, and whose pieces are scheduled. */
     void register(ScheduledCall call, long nowNanos) {
-        if (nowNanos - sweptNanos >= SWEEP_NANOS) {
+        sweep(nowNanos);
+        call.flow = root.enter(call.key);
+    }
+
+    private void sweep(long nowNanos) {
+        long elapsedNanos = nowNanos - sweptNanos;
+        if (elapsedNanos >= SWEEP_NANOS) {
             sweptNanos = nowNanos;
             root.sweep();
+            if (elapsedNanos >= CONTENTION_TIME.toNanos()) {
+                // A flow outlives one sweep, and this member has been idle for too long to report it to a peer.
+                root.sweep();
+            }
         }
-        call.flow = root.enter(call.key);
+    }
+
+    private void findFlood(ScheduledCall call, long nowNanos) {
+        long demand = call.share().clientDemand();
+        if (demand >= Flood.MIN_DEMAND && nowNanos - nextQuestionNanos[call.lane.ordinal()] >= 0 && !queue(call.lane).hasLighterFlow(nowNanos)) {
+            nextQuestionNanos[call.lane.ordinal()] = nowNanos + QUESTION_INTERVAL.toNanos();
+            floods.accept(new Flood(call.lane, call.key.client(), call.key.prefix(), demand));
+        }
+    }
+
+    /** True if this member serves a flow that a peer's flood delays. The answers of other peers do not count, or two members would confirm each other. */
+    boolean contendsWith(Flood flood, long nowNanos) {
+        sweep(nowNanos);
+        LaneQueue queue = queue(flood.lane());
+        if (root.hasClientLighterThan(flood, nowNanos)) {
+            queue.contendUntil(nowNanos + PEER_CONTENTION_TIME.toNanos());
+        }
+        return queue.hasLighterFlow(nowNanos);
+    }
+
+    /** A peer has answered that it serves a lighter flow. */
+    void onPeerContention(Lane lane, long nowNanos) {
+        queue(lane).contendForPeerUntil(nowNanos + PEER_CONTENTION_TIME.toNanos());
     }
 
     /** The call has made a piece of its answer, and uses nothing until it is resumed. */
@@ -74,7 +120,9 @@ final class FairScheduler {
     /** Returns true if the call may make its next piece now. Otherwise its waiter is told to proceed later, unless the call ends before. */
     boolean resume(ScheduledCall call, long nowNanos) {
         pause(call, nowNanos);
-        return queue(Lane.PIECE).enter(call, nowNanos);
+        boolean runs = queue(Lane.PIECE).enter(call, nowNanos);
+        findFlood(call, nowNanos);
+        return runs;
     }
 
     /** Ends a call that was admitted. Called once. */
@@ -91,6 +139,9 @@ final class FairScheduler {
     }
 
     private void findContention(Flow served, long nowNanos) {
+        if (!served.beginComparison()) {
+            return;
+        }
         for (LaneQueue queue : queues) {
             if (served.hasHeavierSibling(queue.lane(), nowNanos)) {
                 queue.contendUntil(nowNanos + (served.hasCalls() ? BUSY_CONTENTION_TIME : CONTENTION_TIME).toNanos());

@@ -4,7 +4,6 @@ import io.tenon.api.Refusal;
 import io.tenon.api.Reply;
 import io.tenon.api.call.CallOutcome;
 import io.tenon.api.call.ClientCall;
-import io.tenon.api.config.NodeConfig;
 import io.tenon.api.metrics.MetricSink;
 import io.tenon.api.metrics.MetricSource;
 import io.tenon.spi.call.CallFilter;
@@ -15,24 +14,18 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
-import org.osgi.service.component.annotations.Activate;
-import org.osgi.service.component.annotations.Component;
-import org.osgi.service.component.annotations.Deactivate;
-import org.osgi.service.component.annotations.Reference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the {@link FairScheduler} on the threads of the calls, under one lock. Its timer runs only while a call waits. Thread-safe. */
-@Component(service = {CallFilter.class, MetricSource.class}, immediate = true)
-public final class FairnessFilter implements CallFilter, MetricSource {
+/** Runs the {@link FairScheduler} on the threads of the calls, under one lock. Its timer runs only while a call waits or peers are asked. Thread-safe. */
+final class FairnessFilter implements CallFilter, MetricSource {
     private static final Logger LOG = LoggerFactory.getLogger(FairnessFilter.class);
-    /** Waiting requests may take this part of the heap. */
-    private static final int HEAP_PART = 4;
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(1);
     private static final double NANOS_PER_SECOND = 1e9;
 
-    private final Stage stage;
+    private final BiConsumer<Flood, Runnable> peers;
     private final LongSupplier clockNanos;
     private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, Thread.ofPlatform().name("tenon-fairness").daemon().factory());
     /** At most one for each call that has waited. They run outside the lock. */
@@ -44,19 +37,13 @@ public final class FairnessFilter implements CallFilter, MetricSource {
     private boolean ticking;
     private boolean stopped;
 
-    @Activate
-    public FairnessFilter(@Reference NodeConfig config) {
-        // The flags of the limits start this bundle too.
-        this(config.isOn("tenon-fairness") ? Stage.SCHEDULE : Stage.NONE, Runtime.getRuntime().maxMemory() / HEAP_PART, System::nanoTime);
-    }
-
-    FairnessFilter(Stage stage, long maxWaitingBytes, LongSupplier clockNanos) {
-        this.stage = stage;
+    /** @param peers as {@link ContentionProtocol#ask} */
+    FairnessFilter(BiConsumer<Flood, Runnable> peers, long maxWaitingBytes, LongSupplier clockNanos) {
+        this.peers = peers;
         this.clockNanos = clockNanos;
-        scheduler = new FairScheduler(maxWaitingBytes, decisions::add, clockNanos.getAsLong());
+        scheduler = new FairScheduler(maxWaitingBytes, decisions::add, this::onFlood, clockNanos.getAsLong());
     }
 
-    @Deactivate
     void stop() {
         synchronized (lock) {
             stopped = true;
@@ -80,7 +67,7 @@ public final class FairnessFilter implements CallFilter, MetricSource {
 
     @Override
     public Stage stage() {
-        return stage;
+        return Stage.SCHEDULE;
     }
 
     @Override
@@ -91,6 +78,32 @@ public final class FairnessFilter implements CallFilter, MetricSource {
             case LIST -> new Permit(call, Lane.LIST, reply).admit();
             case SNAPSHOT -> new Permit(call, Lane.PIECE, reply).beginAtOnce();
             case WATCH, RENEWAL, LOGIN, PROBE, ADMINISTRATION, COMMAND -> reply.accept(CallPermit.NONE);
+        }
+    }
+
+    /** Answers a peer that has this flood. */
+    boolean contendsWith(Flood flood) {
+        synchronized (lock) {
+            return scheduler.contendsWith(flood, clockNanos.getAsLong());
+        }
+    }
+
+    /** Called under the lock. The first call to a peer loads many classes, which must not delay an event loop. */
+    private void onFlood(Flood flood) {
+        if (!stopped) {
+            timer.execute(() -> askPeers(flood));
+        }
+    }
+
+    private void askPeers(Flood flood) {
+        try {
+            peers.accept(flood, () -> {
+                synchronized (lock) {
+                    scheduler.onPeerContention(flood.lane(), clockNanos.getAsLong());
+                }
+            });
+        } catch (RuntimeException e) {
+            LOG.error("the fair queues cannot ask the peers for contention", e);
         }
     }
 

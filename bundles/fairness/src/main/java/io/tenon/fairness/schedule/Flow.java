@@ -11,6 +11,7 @@ final class Flow {
     /** Limit of the flows on each level. Further children of a flow share one more, which is its overflow. */
     static final int MAX_PER_LEVEL = 4_096;
     private static final long OVERFLOW_KEY = 0;
+    private static final int MAX_SKIPPED_COMPARISONS = 15;
 
     /** Null for the member. */
     private final Flow parent;
@@ -24,6 +25,7 @@ final class Flow {
     private int calls;
     private boolean usedSinceSweep;
     private boolean known;
+    private int skippedComparisons;
 
     /** The levels of the tree, from its root on. */
     enum Level { MEMBER, CLIENT, CONNECTION, PREFIX }
@@ -66,6 +68,13 @@ final class Flow {
         return calls > 0;
     }
 
+    /** True if it is time for {@link #hasHeavierSibling}. A flow with many open calls soon has another occasion, so it skips most comparisons. */
+    boolean beginComparison() {
+        boolean due = skippedComparisons >= Math.min(calls / 2, MAX_SKIPPED_COMPARISONS);
+        skippedComparisons = due ? 0 : skippedComparisons + 1;
+        return due;
+    }
+
     private Flow child(Level below, long key) {
         Flow known = children.get(key);
         if (known != null) {
@@ -92,8 +101,8 @@ final class Flow {
 
     FlowShare share(Lane lane) {
         if (shares[lane.ordinal()] == null) {
-            // The sum of many small prefixes is no heavy prefix: a lone client that writes to all of them would contend with itself.
-            FlowShare.Rank rank = overflow && level == Level.PREFIX ? FlowShare.Rank.UNRANKED : FlowShare.Rank.RANKED;
+            // The sum of many small prefixes or connections is no heavy one: a lone client that uses all of them would contend with itself.
+            FlowShare.Rank rank = overflow && level != Level.CLIENT ? FlowShare.Rank.UNRANKED : FlowShare.Rank.RANKED;
             shares[lane.ordinal()] = parent == null ? new FlowShare() : new FlowShare(parent.share(lane), level, rank);
         }
         return shares[lane.ordinal()];
@@ -109,5 +118,22 @@ final class Flow {
             }
         }
         return false;
+    }
+
+    /**
+     * True if a client below this root demands much less than a flood at another member. The flood's own client counts only with another prefix: one program
+     * that calls all members has most of its open calls at the slowest.
+     */
+    boolean hasClientLighterThan(Flood flood, long nowNanos) {
+        return children.entrySet().stream().anyMatch(client -> {
+            FlowShare share = client.getValue().shares[flood.lane().ordinal()];
+            long demand = share == null ? 0 : share.peakDemand(nowNanos);
+            return client.getKey() != flood.client() ? demand * FlowShare.HEAVIER_CLIENT_FACTOR <= flood.demand()
+                    : demand * FlowShare.HEAVIER_FLOW_FACTOR <= flood.demand() && client.getValue().hasConnectionWithout(flood.prefix());
+        });
+    }
+
+    private boolean hasConnectionWithout(long prefix) {
+        return children.values().stream().anyMatch(connection -> !connection.children.containsKey(prefix));
     }
 }

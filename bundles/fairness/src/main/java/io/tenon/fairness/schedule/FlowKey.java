@@ -15,7 +15,7 @@ record FlowKey(long client, long connection, long prefix) {
     static FlowKey of(ClientCall call) {
         Client client = call.client();
         long prefix = call.keys().isEmpty() ? BASIS : prefixHash(call.keys().getFirst().key());
-        return new FlowKey(hash(client.name()), mix(hash(client.host()), client.connection()), prefix);
+        return new FlowKey(hash(client.name()), mix(mix(BASIS, client.host().hashCode()), client.connection()), prefix);
     }
 
     private static long hash(String text) {
@@ -26,15 +26,23 @@ record FlowKey(long client, long connection, long prefix) {
         return hash;
     }
 
-    /** The prefix is the first two segments that end with a slash: {@code /registry/pods/} for a pod, {@code /a/} for {@code /a/b}, and none for {@code a}. */
+    /**
+     * The prefix is the first two segments that end with a slash: {@code /registry/pods/} for a pod, {@code /a/} for {@code /a/b}, and none for {@code a}. It is
+     * text. Some binary keys have the byte of a slash by chance, and a client that writes them would contend with itself.
+     */
     private static long prefixHash(ByteString key) {
         long prefix = BASIS;
         long hash = BASIS;
         int segments = 0;
+        boolean ascii = true;
         for (int at = 0; at < Math.min(key.size(), MAX_HASHED_LENGTH) && segments < PREFIX_SEGMENTS; at++) {
             byte next = key.byteAt(at);
+            if (next >= 0 && next < ' ') {
+                break;
+            }
+            ascii &= next > 0;
             hash = mix(hash, next);
-            if (next == '/' && at > 0) {
+            if (next == '/' && at > 0 && (ascii || key.substring(0, at).isValidUtf8())) {
                 prefix = hash;
                 segments++;
             }

@@ -25,9 +25,9 @@ final class FlowShare {
     private static final long MAX_LIGHT_LEAD = 256;
     /** Limits how long a flow waits for an answer that was much larger than expected. */
     private static final long MAX_LEAD = 4_096;
-    private static final int HEAVIER_CLIENT_FACTOR = 2;
+    static final int HEAVIER_CLIENT_FACTOR = 2;
     /** Larger than that of clients, because one program spreads its calls unevenly over connections and prefixes. */
-    private static final int HEAVIER_FLOW_FACTOR = 4;
+    static final int HEAVIER_FLOW_FACTOR = 8;
     private static final Comparator<FlowShare> BY_TAG = Comparator.<FlowShare>comparingLong(share -> share.tag).thenComparingLong(share -> share.turn);
 
     /** Null for the member. */
@@ -85,6 +85,11 @@ final class FlowShare {
         }
     }
 
+    /** The demand of the client that this flow belongs to. */
+    long clientDemand() {
+        return level == Level.CLIENT ? demand : parent.clientDemand();
+    }
+
     long peakDemand(long nowNanos) {
         return Math.max(demand, peak.value(nowNanos));
     }
@@ -100,13 +105,18 @@ final class FlowShare {
     }
 
     /** True if a call, whose cost is part of the demand already, may pass the window. */
-    boolean isLight(long cost) {
+    boolean isLight(long cost, long nowNanos) {
         if (waitingCalls > 0 || demand > MAX_LIGHT_PREFIX_COST) {
             return false;
         }
         for (FlowShare share = this; share.parent != null; share = share.parent) {
             long maxCost = share.level == Level.CLIENT ? MAX_LIGHT_CLIENT_COST : MAX_LIGHT_CONNECTION_COST;
             if (share.lightCost + cost > maxCost || (share.parent.waitingCalls > 0 && share.tag - share.parent.virtualTime > MAX_LIGHT_LEAD)) {
+                return false;
+            }
+            // A client that spreads its flood over thousands of connections or prefixes has only small flows, and none of them is light.
+            if (share.level != Level.CLIENT && share.waitingCalls == 0 && share.parent.waitingCalls > 0
+                    && share.demand >= share.parent.heaviestChild.value(nowNanos)) {
                 return false;
             }
         }

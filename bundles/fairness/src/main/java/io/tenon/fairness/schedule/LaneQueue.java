@@ -25,6 +25,7 @@ final class LaneQueue {
     private final Histogram waits = Histogram.doubling(Histogram.Unit.SECONDS, 0.001, 16);
     private long inWindowCost;
     private long contendedUntilNanos;
+    private long peerContendedUntilNanos;
     private long lastStallNanos;
     private long refusedCalls;
 
@@ -42,6 +43,7 @@ final class LaneQueue {
         member = root.share(lane);
         window = new AdaptiveWindow(lane);
         contendedUntilNanos = nowNanos;
+        peerContendedUntilNanos = nowNanos;
         lastStallNanos = nowNanos - 1;
     }
 
@@ -53,15 +55,24 @@ final class LaneQueue {
         return member;
     }
 
-    /** The window holds at least until then. */
+    /** The window holds at least until then, for a flow of this member. */
     void contendUntil(long untilNanos) {
         if (untilNanos - contendedUntilNanos > 0) {
             contendedUntilNanos = untilNanos;
         }
     }
 
-    private boolean isContended(long nowNanos) {
+    /** The same for a flow of another member. */
+    void contendForPeerUntil(long untilNanos) {
+        peerContendedUntilNanos = untilNanos;
+    }
+
+    boolean hasLighterFlow(long nowNanos) {
         return contendedUntilNanos - nowNanos > 0;
+    }
+
+    private boolean isContended(long nowNanos) {
+        return hasLighterFlow(nowNanos) || peerContendedUntilNanos - nowNanos > 0;
     }
 
     /** Returns true if the call runs now, and false if it waits. */
@@ -72,7 +83,7 @@ final class LaneQueue {
         share.addDemand(call.cost(), nowNanos);
         if (waiting.isEmpty() && !isContended(nowNanos)) {
             call.phase = Phase.UNLIMITED;
-        } else if (share.isLight(call.cost())) {
+        } else if (share.isLight(call.cost(), nowNanos)) {
             call.phase = Phase.LIGHT;
             share.addLightCost(call.cost());
             share.charge(call.cost());
@@ -155,6 +166,7 @@ final class LaneQueue {
     /** Starts all waiting calls. */
     void flush(long nowNanos) {
         contendedUntilNanos = nowNanos;
+        peerContendedUntilNanos = nowNanos;
         dispatch(nowNanos);
     }
 

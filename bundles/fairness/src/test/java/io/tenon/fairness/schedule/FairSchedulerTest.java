@@ -102,10 +102,9 @@ class FairSchedulerTest {
         assertBetween(0, 4, slowdownBesideConnections(noise, 64));
     }
 
-    /** Each of these connections is light, so the client always has its whole light cost open beside the window. */
     @Test
-    void connectionPerCallSlowsQuietClientAtMostTenTimes() {
-        assertBetween(0, 10, slowdownBesideConnections(Noise.SMALL_PUTS, 10_000));
+    void quietClientIsProtectedFromConnectionPerCall() {
+        assertBetween(0, 4, slowdownBesideConnections(Noise.SMALL_PUTS, 10_000));
     }
 
     @ParameterizedTest

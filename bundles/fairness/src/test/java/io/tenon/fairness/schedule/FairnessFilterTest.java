@@ -15,7 +15,6 @@ import io.tenon.api.call.Client;
 import io.tenon.api.call.ClientCall;
 import io.tenon.api.call.ClientCall.Kind;
 import io.tenon.api.call.KeyAccess;
-import io.tenon.spi.call.CallFilter.Stage;
 import io.tenon.spi.call.CallPermit;
 import io.tenon.testkit.RecordedMetrics;
 import io.tenon.testkit.state.RecordedReply;
@@ -39,7 +38,7 @@ class FairnessFilterTest {
     private static final Duration DEADLINE = Duration.ofMillis(200);
 
     private final AtomicLong nowNanos = new AtomicLong();
-    private final FairnessFilter filter = new FairnessFilter(Stage.SCHEDULE, MAX_WAITING * ScheduledCall.OVERHEAD_BYTES, nowNanos::get);
+    private final FairnessFilter filter = new FairnessFilter((_, _) -> { }, MAX_WAITING * ScheduledCall.OVERHEAD_BYTES, nowNanos::get);
 
     @AfterEach
     void stop() {
@@ -188,6 +187,15 @@ class FairnessFilterTest {
         assertNotEquals(key("/registry/pods/a"), key("/registry/leases/a"));
         assertEquals(key("/jobs/1"), key("/jobs/2"));
         assertEquals(key("a"), key("b".repeat(1 << 20) + "/"));
+    }
+
+    @Test
+    void binaryKeyHasNoPrefix() {
+        for (String hex : List.of("812f0000", "002f61")) {
+            KeyAccess binary = KeyAccess.of(KeyAccess.Use.READ, ByteString.fromHex(hex), ByteString.EMPTY);
+            assertEquals(key("a"), FlowKey.of(new ClientCall(HEAVY, Kind.GET, "", List.of(binary), "", 0, 0, OptionalLong.empty())));
+        }
+        assertNotEquals(key("/größe/a"), key("/grüße/a"));
     }
 
     private FlowKey key(String key) {

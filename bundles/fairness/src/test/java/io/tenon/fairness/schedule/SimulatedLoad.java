@@ -35,7 +35,7 @@ final class SimulatedLoad {
     private final Random random = new Random(1);
     private final Queue<Event> events = new PriorityQueue<>(Comparator.comparingLong(Event::atNanos).thenComparingLong(Event::order));
     private final Queue<Runnable> decisions = new ArrayDeque<>();
-    private final FairScheduler scheduler = new FairScheduler(64 << 20, decisions::add, ORIGIN_NANOS);
+    private final FairScheduler scheduler = new FairScheduler(64 << 20, decisions::add, _ -> { }, ORIGIN_NANOS);
     private final long[] processorFreeNanos = new long[2];
     private final List<Sender> senders = new ArrayList<>();
     private final List<Call> unsynced = new ArrayList<>();

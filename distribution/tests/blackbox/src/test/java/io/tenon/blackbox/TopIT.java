@@ -39,7 +39,7 @@ class TopIT {
     void voterNamesTheClientAndLearnerNamesTheResource() throws Exception {
         InitialCluster first = InitialCluster.of("voter");
         InitialCluster both = first.with("learner");
-        try (TenonServer voter = TenonServer.start(folder.resolve("voter"), first.flags("voter", "--tenon-top")); EtcdClient client = new EtcdClient(voter)) {
+        try (TenonServer voter = TenonServer.start(folder.resolve("voter"), first.flags("voter")); EtcdClient client = new EtcdClient(voter)) {
             client.ok("Cluster/MemberAdd", MemberAddRequest.newBuilder().addPeerURLs(both.urls().get("learner")).setIsLearner(true).build());
             client.putOk("/registry/pods/shop/web", EtcdClient.bytes("p".repeat(100_000)));
             for (int list = 0; list < 5; list++) {
@@ -47,7 +47,7 @@ class TopIT {
             }
             Await.value("the lists", () -> rows(voter, "top --by bytes --since 10m", "client", "resource", "kind", "calls").getFirst(),
                     "127.0.0.1 pods list Range 5"::equals);
-            try (TenonServer learner = TenonServer.start(folder.resolve("learner"), both.flags("learner", "--initial-cluster-state=existing", "--tenon-top"))) {
+            try (TenonServer learner = TenonServer.start(folder.resolve("learner"), both.flags("learner", "--initial-cluster-state=existing"))) {
                 // A member knows the times of revisions only after it has caught up.
                 Await.until("a write in the learner's log", () -> {
                     client.putOk("/registry/example.com/widgets/shop/w", EtcdClient.bytes("widget"));
@@ -61,7 +61,7 @@ class TopIT {
     @Test
     void updateAndStopUnderLoadFailNoRequest() throws Exception {
         AtomicBoolean done = new AtomicBoolean();
-        try (TenonServer server = TenonServer.start(folder.resolve("a"), "--tenon-top"); EtcdClient client = new EtcdClient(server);
+        try (TenonServer server = TenonServer.start(folder.resolve("a")); EtcdClient client = new EtcdClient(server);
                 ExecutorService threads = Executors.newSingleThreadExecutor()) {
             Future<Void> load = threads.submit(() -> {
                 while (!done.get()) {

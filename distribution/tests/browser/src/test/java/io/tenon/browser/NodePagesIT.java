@@ -57,7 +57,7 @@ class NodePagesIT {
 
     @Test
     void loadPageNamesTheResourceInEachView() throws Exception {
-        try (Browser browser = new Browser(folder, Browser.Scheme.LIGHT); ConsoleNode node = ConsoleNode.start(folder, "--tenon-top")) {
+        try (Browser browser = new Browser(folder, Browser.Scheme.LIGHT); ConsoleNode node = ConsoleNode.start(folder)) {
             node.put("/registry/minions/n1", "node".repeat(10_000));
             browser.open(ConsoleNode.address(node.console()), "All members answer");
             browser.go("more/top?since=10m&by=bytes");

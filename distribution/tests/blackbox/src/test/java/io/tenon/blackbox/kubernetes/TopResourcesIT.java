@@ -46,7 +46,7 @@ class TopResourcesIT {
         ControlPlane.assumePrograms();
         // With its cache, the API server answers most lists by itself.
         List<String> flags = List.of("--watch-cache-sizes=pods#0", "--disable-admission-plugins=ServiceAccount");
-        try (TenonServer server = TenonServer.start(folder.resolve("a"), "--tenon-top", "--tenon-fairness", "--tenon-audit");
+        try (TenonServer server = TenonServer.start(folder.resolve("a"), "--tenon-audit");
                 ControlPlane plane = new ControlPlane(folder.resolve("plane"), server.endpoint(), flags)) {
             plane.startApiServer();
             plane.restartControllers(List.of("--leader-elect=true"));

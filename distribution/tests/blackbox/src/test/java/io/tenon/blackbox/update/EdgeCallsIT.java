@@ -45,7 +45,7 @@ class EdgeCallsIT {
         ImageCopy image = ImageCopy.in(folder);
         Files.write(image.deployed("journal.jar"), OutsideBundle.build(folder, "journal"));
         consolePort = FreePorts.next();
-        server = TenonServer.startFrom(image.home(), folder.resolve("node.etcd"), "--enable-v2", "--tenon-top", "--bcrypt-cost=4",
+        server = TenonServer.startFrom(image.home(), folder.resolve("node.etcd"), "--enable-v2", "--bcrypt-cost=4",
                 "--tenon-console-url=http://127.0.0.1:" + consolePort, "--tenon-root-password-file=" + Files.writeString(folder.resolve("password"), PASSWORD));
         server.awaitPrinted("serving the console");
         Await.until("the filter", () -> server.shell().run("journal:show").exitCode() == 0);

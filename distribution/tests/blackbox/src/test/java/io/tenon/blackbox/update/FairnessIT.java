@@ -41,7 +41,7 @@ class FairnessIT {
         ImageCopy image = ImageCopy.in(folder);
         image.leaveOut("fairness");
         image.deploy("fair.jar", ImageCopy.jar("fairness"));
-        try (TenonServer server = TenonServer.startFrom(image.home(), folder.resolve("a.etcd"), "--tenon-fairness");
+        try (TenonServer server = TenonServer.startFrom(image.home(), folder.resolve("a.etcd"));
                 EtcdClient heavy = new EtcdClient(server);
                 EtcdClient quiet = new EtcdClient(server);
                 ExecutorService threads = Executors.newCachedThreadPool()) {
