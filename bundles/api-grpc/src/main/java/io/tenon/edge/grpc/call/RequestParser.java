@@ -91,7 +91,9 @@ public final class RequestParser {
                 return first;
             }
         }
-        return ByteBuffer.wrap(stream.readNBytes(size));
+        // Without an array, readNBytes would collect the message in small ones, and copy it a second time.
+        byte[] message = new byte[size];
+        return ByteBuffer.wrap(message, 0, stream.readNBytes(message, 0, size));
     }
 
     /** The length of a compressed message is known only at its end; gRPC aborts one that exceeds the limit. */
