@@ -187,13 +187,18 @@ public final class EventLoopQueue implements Executor {
     boolean takes(int bytes) {
         long limitBytes = bytes > RequestMemory.FREE_BYTES ? MAX_LARGE_REQUEST_BYTES : MOST_REQUEST_BYTES;
         boolean taken = bytes <= SMALL_BYTES || requestBytes + bytes <= limitBytes || requestBytes == 0;
-        requestBytes += taken ? bytes : 0;
+        requestBytes += taken ? counted(bytes) : 0;
         return taken;
     }
 
     /** Called on the event loop. */
     void gives(int bytes) {
-        requestBytes -= bytes;
+        requestBytes -= counted(bytes);
+    }
+
+    /** Small requests are never refused here. If they counted, a flood of them would get the larger requests of other clients refused. */
+    private static int counted(int bytes) {
+        return bytes <= SMALL_BYTES ? 0 : bytes;
     }
 
     boolean isIdle() {

@@ -71,4 +71,12 @@ class EventLoopQueueTest {
         }
         assertTrue(large > 1 && IntStream.range(0, 100).allMatch(_ -> queue.takes(10_000)));
     }
+
+    @Test
+    void floodOfSmallRequestsLeavesMemoryForLargerOnes() {
+        for (long bytes = 0; bytes < Runtime.getRuntime().maxMemory() / 8; bytes += 4_000) {
+            assertTrue(queue.takes(4_000));
+        }
+        assertTrue(queue.takes(10_000));
+    }
 }
