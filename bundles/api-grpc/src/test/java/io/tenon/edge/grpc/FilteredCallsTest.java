@@ -241,18 +241,36 @@ class FilteredCallsTest implements CallFilter, CallPermit {
         assertEquals("key 2", next(traffic));
     }
 
-    /** A refusal would leave the key in the queue. A delay could delete a lock that the same lease has got by then. */
-    @Test
-    void failedLockLeavesItsQueueWithoutAdmission() throws Exception {
-        var holder = RangeResponse.newBuilder().addKvs(KeyValue.newBuilder().setCreateRevision(7));
-        grpc.keyValues.onTxn = _ -> TxnResponse.newBuilder().setSucceeded(true).addResponses(ResponseOp.getDefaultInstance())
-                .addResponses(ResponseOp.newBuilder().setResponseRange(holder)).build();
+    private io.grpc.ClientCall<LockRequest, LockResponse> lock() {
         grpc.ports.addService(new LockService(grpc.calls, grpc.ports.calls()));
         grpc.gate.shut();
         var lock = grpc.stream("v3lockpb.Lock/Lock", LockRequest.getDefaultInstance(), LockResponse.getDefaultInstance());
         lock.start(new StreamRecorder<>(), new Metadata());
         lock.sendMessage(LockRequest.newBuilder().setName(KEY).setLease(1).build());
         lock.halfClose();
+        return lock;
+    }
+
+    @Test
+    void delayedLockIsNotEnteredAfterItsClientHasLeft() throws Exception {
+        var lock = lock();
+        Reply<CallPermit> entry = next(asked);
+        lock.cancel("timed out", null);
+        // The same connection carries this put, so the node has read the cancellation before it.
+        put();
+        next(asked);
+        assertFalse(entry.isWanted());
+        entry.accept(this);
+        assertEquals(Optional.of(Refusals.REQUEST_CANCELED), next(released).refusal());
+    }
+
+    /** A refusal would leave the key in the queue. A delay could delete a lock that the same lease has got by then. */
+    @Test
+    void failedLockLeavesItsQueueWithoutAdmission() throws Exception {
+        var holder = RangeResponse.newBuilder().addKvs(KeyValue.newBuilder().setCreateRevision(7));
+        grpc.keyValues.onTxn = _ -> TxnResponse.newBuilder().setSucceeded(true).addResponses(ResponseOp.getDefaultInstance())
+                .addResponses(ResponseOp.newBuilder().setResponseRange(holder)).build();
+        lock();
         next(asked).accept(this);
         assertEquals("Txn", next(ends).call().operation());
         next(asked).refuse(Refusals.TOO_MANY_REQUESTS);

@@ -15,14 +15,21 @@ import io.tenon.api.call.ClientCall;
 import io.tenon.api.call.EtcdCalls;
 import io.tenon.api.call.KeyAccess;
 import io.tenon.grpc.call.CallOrigin;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /** One request as the filters of calls see it (ADR 71): it is admitted, may pause and resume, and ends once. Owned by the event loop of its call. */
 public final class ObservedRequest {
     /** Among the attributes of a unary call that the node makes to clean up after a client. The filters see its end, but neither delay nor refuse it. */
     public static final Attributes.Key<Boolean> CLEANUP = Attributes.Key.create("io.tenon.edge.grpc.call.cleanup");
+    /**
+     * Among the attributes of a unary call that the node makes for a client, and cannot cancel once it runs. It tells on any thread whether that client still
+     * waits. If not, a delayed call is refused instead of begun.
+     */
+    public static final Attributes.Key<BooleanSupplier> CLIENT_WAITS = Attributes.Key.create("io.tenon.edge.grpc.call.client-waits");
     /** Stands for every request that begins while there is no filter. Its methods change nothing. */
     static final ObservedRequest UNOBSERVED = new ObservedRequest();
 
@@ -44,6 +51,7 @@ public final class ObservedRequest {
     /** True while the filters are asked: an answer on the event loop is then one without a wait. */
     private boolean asking;
     private boolean exempt;
+    private BooleanSupplier clientWaits = () -> true;
     private long sentBytes;
     /** The part of the sent bytes that the filters know from pauses. */
     private long pausedBytes;
@@ -79,9 +87,10 @@ public final class ObservedRequest {
                 : OptionalLong.of(nowNanos + Math.min(MAX_TIMEOUT_NANOS, deadline.timeRemaining(TimeUnit.NANOSECONDS))));
     }
 
-    /** Lets the request pass without admission if its call has the attribute {@link #CLEANUP}. */
-    ObservedRequest exemptBy(Attributes attributes) {
+    /** Reads the attributes {@link #CLEANUP} and {@link #CLIENT_WAITS} of its call. */
+    ObservedRequest withAttributes(Attributes attributes) {
         exempt = attributes.get(CLEANUP) != null;
+        clientWaits = Objects.requireNonNullElse(attributes.get(CLIENT_WAITS), clientWaits);
         return this;
     }
 
@@ -115,7 +124,8 @@ public final class ObservedRequest {
                 if (isAnsweredAtOnce()) {
                     phase = Phase.RUNNING;
                 } else {
-                    loopQueue.execute(() -> goOn(afterWait), () -> given.end(CallOutcome.refused(Refusals.SERVER_STOPPED)));
+                    loopQueue.execute(() -> goOn(clientWaits.getAsBoolean() ? afterWait : () -> reply.refuse(Refusals.REQUEST_CANCELED)),
+                            () -> given.end(CallOutcome.refused(Refusals.SERVER_STOPPED)));
                 }
             }
 
@@ -126,7 +136,7 @@ public final class ObservedRequest {
 
             @Override
             public boolean isWanted() {
-                return reply.isWanted();
+                return reply.isWanted() && clientWaits.getAsBoolean();
             }
         });
         asking = false;

@@ -97,7 +97,7 @@ final class UnaryCall<Q extends MessageLite, A> extends ServerCall.Listener<Inpu
             this.request = request;
             if (calls.filters().hasFilters()) {
                 ClientCall described = EtcdCalls.describe(ObservedRequest.arrival(attributes, askedNanos), method.name(), request);
-                observed = new ObservedRequest(calls, loopQueue, context, described).exemptBy(attributes);
+                observed = new ObservedRequest(calls, loopQueue, context, described).withAttributes(attributes);
             }
             loopQueue.callBegins();
             ask();

@@ -69,7 +69,8 @@ record LockQueue(NodeClient node, ByteString prefix) {
         var txn = TxnRequest.newBuilder().addCompare(isCreatedAt(key.getKey(), 0))
                 .addSuccess(RequestOp.newBuilder().setRequestPut(key)).addSuccess(oldest)
                 .addFailure(RequestOp.newBuilder().setRequestRange(RangeRequest.newBuilder().setKey(key.getKey()))).addFailure(oldest);
-        return node.call("KV/Txn", txn.build(), TxnResponse.parser()).thenApply(entered ->
+        // A late entry would be followed by its removal, which could delete the lock that the client has got with its next attempt.
+        return node.callUnlessLeft("KV/Txn", txn.build(), TxnResponse.parser()).thenApply(entered ->
                 new Place(entered, entered.getSucceeded() ? Optional.empty() : Optional.of(entered.getResponses(0).getResponseRange().getKvs(0))));
     }
 

@@ -43,7 +43,8 @@ final class NodeClient {
     private final BooleanSupplier ready;
     /** Watches, and the calls of {@link #callUntilLeft}. */
     private final Set<OwnCall<?>> endWithClient = new HashSet<>();
-    private boolean left;
+    /** Filters of calls read it on their threads. */
+    private volatile boolean left;
 
     /** What tells who the client is: its token is in the headers, and its address and the name in its certificate among the attributes. */
     record Identity(Metadata headers, Attributes attributes) {
@@ -74,6 +75,11 @@ final class NodeClient {
      */
     <A extends MessageLite> CompletableFuture<A> call(String method, MessageLite request, Parser<A> parser) {
         return call(method, request, parser, Attributes.EMPTY);
+    }
+
+    /** As {@link #call}, but it is not made if the client leaves while a filter of calls delays it. */
+    <A extends MessageLite> CompletableFuture<A> callUnlessLeft(String method, MessageLite request, Parser<A> parser) {
+        return call(method, request, parser, Attributes.newBuilder().set(ObservedRequest.CLIENT_WAITS, () -> !left).build());
     }
 
     /** As {@link #call}, for a write that takes back an earlier one. No filter of calls delays or refuses it. */
