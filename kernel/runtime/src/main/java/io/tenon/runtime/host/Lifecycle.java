@@ -333,9 +333,9 @@ final class Lifecycle implements ProviderTracker.Listener {
             postponeExit.accept(timeout);
             thread.inTurn(() -> leadership.leave(LeadershipHandover.Reason.STOP));
             postponeExit.accept(timeout);
-            long deadlineNanos = System.nanoTime() + timeout.toNanos();
-            drainClients(leadership, deadlineNanos);
-            stopFilters.accept(deadlineNanos);
+            drainClients(leadership, System.nanoTime() + timeout.toNanos());
+            postponeExit.accept(timeout);
+            stopFilters.accept(System.nanoTime() + timeout.toNanos());
             postponeExit.accept(Duration.ZERO);
         }
         thread.inTurn(() -> {
