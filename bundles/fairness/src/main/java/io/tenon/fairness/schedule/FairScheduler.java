@@ -72,7 +72,7 @@ final class FairScheduler {
     /** Adds a new call that begins without asking, and whose pieces are scheduled. */
     void register(ScheduledCall call, long nowNanos) {
         sweep(nowNanos);
-        call.flow = root.enter(call.key);
+        call.join(root.enter(call.key));
     }
 
     private void sweep(long nowNanos) {
@@ -120,6 +120,7 @@ final class FairScheduler {
     /** Returns true if the call may make its next piece now. Otherwise its waiter is told to proceed later, unless the call ends before. */
     boolean resume(ScheduledCall call, long nowNanos) {
         pause(call, nowNanos);
+        call.flow.onListed(ScheduledCall.LIST_COST);
         boolean runs = queue(Lane.PIECE).enter(call, nowNanos);
         findFlood(call, nowNanos);
         return runs;
@@ -131,7 +132,10 @@ final class FairScheduler {
         own.leave(call, outcome.refusal().isEmpty() ? Exit.ANSWERED : Exit.FAILED, nowNanos);
         long responseCost = ScheduledCall.responseCost(outcome.responseBytes());
         if (responseCost > 0) {
-            call.flow.share(call.firstLane).charge(responseCost);
+            call.flow.share(call.firstLane).charge(responseCost, nowNanos);
+        }
+        if (call.firstLane == Lane.LIST && outcome.refusal().isEmpty()) {
+            call.flow.onListed(responseCost);
         }
         call.flow.leave();
         findContention(call.flow, nowNanos);
@@ -151,6 +155,12 @@ final class FairScheduler {
 
     void tick(long nowNanos) {
         queues.forEach(queue -> queue.tick(nowNanos));
+    }
+
+    /** Starts the waiting reads. Without a leader, linearizable ones fill the windows, and serializable ones must not wait behind them. */
+    void flushReads(long nowNanos) {
+        queue(Lane.GET).flush(nowNanos);
+        queue(Lane.LIST).flush(nowNanos);
     }
 
     /** Starts all waiting calls. */

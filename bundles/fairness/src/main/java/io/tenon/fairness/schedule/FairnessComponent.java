@@ -3,6 +3,7 @@ package io.tenon.fairness.schedule;
 import io.tenon.api.Slot;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.metrics.MetricSource;
+import io.tenon.api.proposal.Proposals;
 import io.tenon.spi.call.CallFilter;
 import io.tenon.spi.transport.LocalMember;
 import io.tenon.spi.transport.PeerBook;
@@ -28,9 +29,9 @@ public final class FairnessComponent {
 
     @Activate
     public FairnessComponent(BundleContext context, @Reference NodeConfig config, @Reference LocalMember self, @Reference(target = Slot.TARGET) PeerCalls calls,
-                             @Reference(target = Slot.TARGET) PeerBook book) {
+                             @Reference(target = Slot.TARGET) PeerBook book, @Reference(target = Slot.TARGET) Proposals proposals) {
         ContentionProtocol peers = new ContentionProtocol(self, calls, () -> book.page().members());
-        filter = new FairnessFilter(peers::ask, Runtime.getRuntime().maxMemory() / HEAP_PART, System::nanoTime);
+        filter = new FairnessFilter(peers::ask, () -> proposals.leader() != 0, Runtime.getRuntime().maxMemory() / HEAP_PART, System::nanoTime);
         services = !config.isOn("tenon-fairness") ? List.of() : List.of(
                 context.registerService(CallFilter.class, filter, new Hashtable<>()),
                 context.registerService(MetricSource.class, filter, new Hashtable<>()),
@@ -39,7 +40,8 @@ public final class FairnessComponent {
 
     @Deactivate
     void deactivate() {
-        services.forEach(ServiceRegistration::unregister);
+        // The filter starts the waiting calls in their fair order, and the kernel would start them in any.
         filter.stop();
+        services.forEach(ServiceRegistration::unregister);
     }
 }

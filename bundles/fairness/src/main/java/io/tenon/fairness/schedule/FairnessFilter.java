@@ -15,6 +15,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,6 +27,7 @@ final class FairnessFilter implements CallFilter, MetricSource {
     private static final double NANOS_PER_SECOND = 1e9;
 
     private final BiConsumer<Flood, Runnable> peers;
+    private final BooleanSupplier hasLeader;
     private final LongSupplier clockNanos;
     private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, Thread.ofPlatform().name("tenon-fairness").daemon().factory());
     /** At most one for each call that has waited. They run outside the lock. */
@@ -38,8 +40,9 @@ final class FairnessFilter implements CallFilter, MetricSource {
     private boolean stopped;
 
     /** @param peers as {@link ContentionProtocol#ask} */
-    FairnessFilter(BiConsumer<Flood, Runnable> peers, long maxWaitingBytes, LongSupplier clockNanos) {
+    FairnessFilter(BiConsumer<Flood, Runnable> peers, BooleanSupplier hasLeader, long maxWaitingBytes, LongSupplier clockNanos) {
         this.peers = peers;
+        this.hasLeader = hasLeader;
         this.clockNanos = clockNanos;
         scheduler = new FairScheduler(maxWaitingBytes, decisions::add, this::onFlood, clockNanos.getAsLong());
     }
@@ -125,6 +128,9 @@ final class FairnessFilter implements CallFilter, MetricSource {
                     onWaiting();
                 }
                 scheduler.tick(clockNanos.getAsLong());
+                if (!hasLeader.getAsBoolean()) {
+                    scheduler.flushReads(clockNanos.getAsLong());
+                }
             }
         } catch (RuntimeException e) {
             LOG.error("a tick of the fair queues failed", e);

@@ -25,6 +25,7 @@ final class Flow {
     private int calls;
     private boolean usedSinceSweep;
     private boolean known;
+    private long listCost = ScheduledCall.LIST_COST;
     private int skippedComparisons;
 
     /** The levels of the tree, from its root on. */
@@ -62,6 +63,16 @@ final class Flow {
     /** True once a call has ended. Before that, the demand of a flow says little: each flow is light when its first call arrives. */
     boolean isKnown() {
         return known;
+    }
+
+    /** The expected cost of the next list. */
+    long listCost() {
+        return listCost;
+    }
+
+    /** A list was answered, or has made a piece, at this cost. */
+    void onListed(long responseCost) {
+        listCost = responseCost < ScheduledCall.SHORT_LIST_COST ? ScheduledCall.SHORT_LIST_COST : ScheduledCall.LIST_COST;
     }
 
     boolean hasCalls() {

@@ -27,8 +27,8 @@ record FlowKey(long client, long connection, long prefix) {
     }
 
     /**
-     * The prefix is the first two segments that end with a slash: {@code /registry/pods/} for a pod, {@code /a/} for {@code /a/b}, and none for {@code a}. It is
-     * text. Some binary keys have the byte of a slash by chance, and a client that writes them would contend with itself.
+     * The prefix is the first two segments that end with a slash: {@code /registry/pods/} for a pod, {@code /a/} for {@code /a/b}, and none for {@code a}.
+     * It is text. Some binary keys have the byte of a slash by chance, and a client that writes them would contend with itself.
      */
     private static long prefixHash(ByteString key) {
         long prefix = BASIS;

@@ -21,10 +21,15 @@ final class FlowShare {
     /** The same for all light prefixes of a connection and of a client, so that more of them gain nothing. */
     private static final long MAX_LIGHT_CONNECTION_COST = 48;
     private static final long MAX_LIGHT_CLIENT_COST = 64;
+    /**
+     * Tags count the cost times this, except for a flow that demands at most half as much as a sibling of the same client. Clients without names share one
+     * address, and an equal share among dozens of flooding connections would be too small for an ordinary one.
+     */
+    private static final int LIGHTER_FLOW_WEIGHT = 8;
     /** A flow that is further ahead of its waiting siblings is not light. */
-    private static final long MAX_LIGHT_LEAD = 256;
+    private static final long MAX_LIGHT_LEAD = 256L * LIGHTER_FLOW_WEIGHT;
     /** Limits how long a flow waits for an answer that was much larger than expected. */
-    private static final long MAX_LEAD = 4_096;
+    private static final long MAX_LEAD = 4_096L * LIGHTER_FLOW_WEIGHT;
     static final int HEAVIER_CLIENT_FACTOR = 2;
     /** Larger than that of clients, because one program spreads its calls unevenly over connections and prefixes. */
     static final int HEAVIER_FLOW_FACTOR = 8;
@@ -130,12 +135,13 @@ final class FlowShare {
     }
 
     /** Counts served cost against the flow, on each level on which a call waits. Service that no other flow has wanted is free. */
-    void charge(long cost) {
+    void charge(long cost, long nowNanos) {
         for (FlowShare share = this; share.parent != null; share = share.parent) {
             FlowShare above = share.parent;
             if (above.waitingCalls > 0) {
                 boolean waits = share.waitingCalls > 0 && above.waitingChildren.remove(share);
-                share.tag = Math.min(Math.max(share.tag, above.virtualTime) + cost, above.virtualTime + MAX_LEAD);
+                boolean lighter = share.level != Level.CLIENT && 2 * share.peakDemand(nowNanos) <= above.heaviestChild.value(nowNanos);
+                share.tag = Math.min(Math.max(share.tag, above.virtualTime) + (lighter ? cost : cost * LIGHTER_FLOW_WEIGHT), above.virtualTime + MAX_LEAD);
                 if (waits) {
                     above.addWaitingChild(share);
                 }

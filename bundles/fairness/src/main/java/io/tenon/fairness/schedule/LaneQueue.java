@@ -14,6 +14,9 @@ import java.util.function.Consumer;
 final class LaneQueue {
     /** A call that runs longer waits for a leader, a lock or memory. It leaves the window, because it may depend on a call that waits here. */
     private static final long MIN_STALL_NANOS = Duration.ofMillis(250).toNanos();
+    /** The time between two scans of the queue, for each call in it. A scan holds the lock, and must not take more of the time as the queue grows. */
+    private static final long SCAN_INTERVAL_NANOS_PER_CALL = 5_000;
+    private static final int MAX_CALLS_SCANNED_EACH_TICK = 10_000;
 
     private final Lane lane;
     private final FlowShare member;
@@ -27,6 +30,7 @@ final class LaneQueue {
     private long contendedUntilNanos;
     private long peerContendedUntilNanos;
     private long lastStallNanos;
+    private long scannedNanos;
     private long refusedCalls;
 
     /** The state of a lane for its metrics. */
@@ -45,6 +49,7 @@ final class LaneQueue {
         contendedUntilNanos = nowNanos;
         peerContendedUntilNanos = nowNanos;
         lastStallNanos = nowNanos - 1;
+        scannedNanos = nowNanos;
     }
 
     Lane lane() {
@@ -86,7 +91,7 @@ final class LaneQueue {
         } else if (share.isLight(call.cost(), nowNanos)) {
             call.phase = Phase.LIGHT;
             share.addLightCost(call.cost());
-            share.charge(call.cost());
+            share.charge(call.cost(), nowNanos);
         } else if (waiting.isEmpty() && inWindowCost < window.limit()) {
             addToWindow(call);
         } else {
@@ -145,6 +150,13 @@ final class LaneQueue {
             lastStallNanos = nowNanos;
         }
         dispatch(nowNanos);
+        if (waiting.size() <= MAX_CALLS_SCANNED_EACH_TICK || nowNanos - scannedNanos >= waiting.size() * SCAN_INTERVAL_NANOS_PER_CALL) {
+            scannedNanos = nowNanos;
+            endLongWaits(nowNanos);
+        }
+    }
+
+    private void endLongWaits(long nowNanos) {
         List<ScheduledCall> over = waiting.stream().filter(call -> isAbandoned(call) || (lane != Lane.PIECE && nowNanos - call.dueNanos >= 0)).toList();
         for (ScheduledCall call : over) {
             if (isAbandoned(call)) {
@@ -180,7 +192,7 @@ final class LaneQueue {
     }
 
     private void start(ScheduledCall call, long nowNanos) {
-        call.share().charge(call.cost());
+        call.share().charge(call.cost(), nowNanos);
         removeWaiting(call, nowNanos);
         call.phase = Phase.UNLIMITED;
         call.sinceNanos = nowNanos;

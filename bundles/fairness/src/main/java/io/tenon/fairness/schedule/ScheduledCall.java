@@ -11,6 +11,8 @@ import java.time.Duration;
 final class ScheduledCall {
     /** The cost of a list and of a piece. The size of a list is unknown at first, and is charged at its end. */
     static final long LIST_COST = 32;
+    /** The cost of a list whose flow has got a short answer to its last one, as the queue of a lock does. */
+    static final long SHORT_LIST_COST = 4;
     /** An estimate of the heap that the objects of a waiting call take, here and in its edge. */
     static final long OVERHEAD_BYTES = 1 << 10;
     static final Duration MAX_WAIT = Duration.ofSeconds(30);
@@ -24,8 +26,9 @@ final class ScheduledCall {
     final Lane firstLane;
     final Waiter waiter;
     final long dueNanos;
-    private final long firstCost;
+    private final long requestCost;
     private final int requestBytes;
+    private long firstCost;
     Flow flow;
     Lane lane;
     Phase phase = Phase.IDLE;
@@ -65,9 +68,15 @@ final class ScheduledCall {
         this.lane = lane;
         this.waiter = waiter;
         requestBytes = call.requestBytes();
-        firstCost = (lane == Lane.LIST ? LIST_COST : 1) + call.keys().size() / KEYS_PER_UNIT + requestBytes / REQUEST_BYTES_PER_UNIT;
+        requestCost = call.keys().size() / KEYS_PER_UNIT + requestBytes / REQUEST_BYTES_PER_UNIT;
         long timeoutNanos = call.deadlineNanos().isPresent() ? call.deadlineNanos().getAsLong() - call.arrivedNanos() : Long.MAX_VALUE;
         dueNanos = call.arrivedNanos() + Math.min(timeoutNanos - timeoutNanos / LAST_PART, MAX_WAIT.toNanos());
+    }
+
+    /** Fixes the cost of the call, before it enters a lane. */
+    void join(Flow prefix) {
+        flow = prefix;
+        firstCost = requestCost + (firstLane == Lane.LIST ? prefix.listCost() : 1);
     }
 
     static long responseCost(long responseBytes) {

@@ -86,9 +86,9 @@ class FairSchedulerTest {
         assertTrue(slowdown(Queues.FIRST_COME, noise, QUIET) > 4);
     }
 
-    private static double slowdownBesideConnections(Noise noise, int connections) {
+    private static double slowdownBesideConnections(Noise noise, int connections, Client client) {
         SimulatedLoad load = new SimulatedLoad(Queues.FAIR, SYNC);
-        Sender quiet = quiet(load, QUIET);
+        Sender quiet = quiet(load, client);
         load.run(ofSeconds(2));
         double aloneMillis = quiet.p99Millis();
         noise.start(load, number -> client("heavy", number % connections));
@@ -99,12 +99,17 @@ class FairSchedulerTest {
     @ParameterizedTest
     @EnumSource
     void quietClientIsProtectedFromManyConnections(Noise noise) {
-        assertBetween(0, 4, slowdownBesideConnections(noise, 64));
+        assertBetween(0, 4, slowdownBesideConnections(noise, 64, QUIET));
     }
 
     @Test
     void quietClientIsProtectedFromConnectionPerCall() {
-        assertBetween(0, 4, slowdownBesideConnections(Noise.SMALL_PUTS, 10_000));
+        assertBetween(0, 4, slowdownBesideConnections(Noise.SMALL_PUTS, 10_000, QUIET));
+    }
+
+    @Test
+    void quietConnectionGetsMoreThanEqualShareOfItsClient() {
+        assertBetween(0, 4, slowdownBesideConnections(Noise.SMALL_PUTS, 128, client("heavy", -1)));
     }
 
     @ParameterizedTest

@@ -22,11 +22,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The clock moves only when a test moves it; the timer is real. */
@@ -38,7 +40,8 @@ class FairnessFilterTest {
     private static final Duration DEADLINE = Duration.ofMillis(200);
 
     private final AtomicLong nowNanos = new AtomicLong();
-    private final FairnessFilter filter = new FairnessFilter((_, _) -> { }, MAX_WAITING * ScheduledCall.OVERHEAD_BYTES, nowNanos::get);
+    private final AtomicBoolean hasLeader = new AtomicBoolean(true);
+    private final FairnessFilter filter = new FairnessFilter((_, _) -> { }, hasLeader::get, MAX_WAITING * ScheduledCall.OVERHEAD_BYTES, nowNanos::get);
 
     @AfterEach
     void stop() {
@@ -90,6 +93,25 @@ class FairnessFilterTest {
     void otherKindsOfHeavyClientNeverWait(Kind kind) {
         List.of(Kind.WRITE, Kind.GET, Kind.LIST).forEach(this::fill);
         assertTrue(send(HEAVY, kind).done());
+    }
+
+    @Test
+    void readsDoNotWaitWithoutLeader() {
+        RecordedReply<CallPermit> write = fill(Kind.WRITE).getLast();
+        List<RecordedReply<CallPermit>> reads = List.of(fill(Kind.GET).getLast(), fill(Kind.LIST).getLast());
+        hasLeader.set(false);
+        reads.forEach(RecordedReply::answer);
+        assertFalse(write.done());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1000, true", "1000000, false"})
+    void overlappingListsAreLightAfterShortAnswer(long responseBytes, boolean light) {
+        fill(Kind.LIST);
+        Client other = client("other", 3);
+        send(other, Kind.LIST).answer().release(CallOutcome.answered(1, responseBytes));
+        assertTrue(send(other, Kind.LIST).done());
+        assertEquals(light, send(other, Kind.LIST).done());
     }
 
     @Test
