@@ -161,7 +161,7 @@ final class NoisyCommand implements Callable<Integer> {
         print(all);
     }
 
-    /** Each load begins when {@code top} shows only the quiet client. The time includes the start of the shell, which would disturb a measurement of latency. */
+    /** Each load begins when {@code top} shows only the quiet client. The time includes the start of the shell, which would disturb the latencies. */
     private void measureTop() throws Exception {
         try (ClusterUnderTest cluster = new ClusterUnderTest(servers.getFirst(), members)) {
             CalledMembers called = prepare(cluster);
