@@ -102,7 +102,8 @@ public final class RequestShares {
          */
         boolean fits(long sizeBytes) {
             boolean onlyLight = bytes == lightBytes && lightBytes <= LIGHT_BYTES;
-            return onlyLight || isLight(sizeBytes) || (bytes + sizeBytes <= Math.min(MAX_SHARE_BYTES, poolBytes / holders.get()) && countedBytes.get() + sizeBytes <= poolBytes);
+            return onlyLight || isLight(sizeBytes)
+                    || (bytes + sizeBytes <= Math.min(MAX_SHARE_BYTES, poolBytes / holders.get()) && countedBytes.get() + sizeBytes <= poolBytes);
         }
 
         void add(long sizeBytes) {
