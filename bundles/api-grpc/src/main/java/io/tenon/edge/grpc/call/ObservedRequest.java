@@ -124,8 +124,7 @@ public final class ObservedRequest {
                 if (isAnsweredAtOnce()) {
                     phase = Phase.RUNNING;
                 } else {
-                    loopQueue.execute(() -> goOn(clientWaits.getAsBoolean() ? afterWait : () -> reply.refuse(Refusals.REQUEST_CANCELED)),
-                            () -> given.end(CallOutcome.refused(Refusals.SERVER_STOPPED)));
+                    loopQueue.execute(() -> goOn(afterWait), () -> given.end(CallOutcome.refused(Refusals.SERVER_STOPPED)));
                 }
             }
 
@@ -141,6 +140,11 @@ public final class ObservedRequest {
         });
         asking = false;
         return phase == Phase.RUNNING;
+    }
+
+    /** True if the request was made for a client that has left, and must not begin. */
+    boolean hasClientLeft() {
+        return !clientWaits.getAsBoolean();
     }
 
     private ClientCall withUser(CallContext caller) {

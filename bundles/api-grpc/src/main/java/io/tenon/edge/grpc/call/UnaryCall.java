@@ -173,6 +173,10 @@ final class UnaryCall<Q extends MessageLite, A> extends ServerCall.Listener<Inpu
     }
 
     private void begin(CallContext context) {
+        if (observed.hasClientLeft()) {
+            refuse(Refusals.REQUEST_CANCELED);
+            return;
+        }
         try {
             method.action().call(request, context, this);
         } catch (RefusedException e) {
