@@ -59,7 +59,7 @@ final class FairScheduler {
         boolean runs = queue(call.lane).enter(call, nowNanos);
         if (call.flow.isKnown()) {
             // Until this call ends, a flood that has just begun would get thousands of calls into the node.
-            findContention(call.flow, nowNanos);
+            findContention(call, nowNanos);
         }
         findFlood(call, nowNanos);
         while (!runs && waitingBytes() > maxWaitingBytes) {
@@ -132,22 +132,23 @@ final class FairScheduler {
         own.leave(call, outcome.refusal().isEmpty() ? Exit.ANSWERED : Exit.FAILED, nowNanos);
         long responseCost = ScheduledCall.responseCost(outcome.responseBytes());
         if (responseCost > 0) {
-            call.flow.share(call.firstLane).charge(responseCost, nowNanos);
+            call.flow.share(call.firstLane).charge(responseCost, call.key, nowNanos);
         }
         if (call.firstLane == Lane.LIST && outcome.refusal().isEmpty()) {
             call.flow.onListed(responseCost);
         }
         call.flow.leave();
-        findContention(call.flow, nowNanos);
+        findContention(call, nowNanos);
         own.dispatch(nowNanos);
     }
 
-    private void findContention(Flow served, long nowNanos) {
+    private void findContention(ScheduledCall call, long nowNanos) {
+        Flow served = call.flow;
         if (!served.beginComparison()) {
             return;
         }
         for (LaneQueue queue : queues) {
-            if (served.hasHeavierSibling(queue.lane(), nowNanos)) {
+            if (served.hasHeavierSibling(queue.lane(), call.key, nowNanos)) {
                 queue.contendUntil(nowNanos + (served.hasCalls() ? BUSY_CONTENTION_TIME : CONTENTION_TIME).toNanos());
             }
         }

@@ -12,6 +12,7 @@ final class Flow {
     static final int MAX_PER_LEVEL = 4_096;
     private static final long OVERFLOW_KEY = 0;
     private static final int MAX_SKIPPED_COMPARISONS = 15;
+    private static final int MAX_OPEN_SHORT_LISTS = 8;
 
     /** Null for the member. */
     private final Flow parent;
@@ -65,9 +66,9 @@ final class Flow {
         return known;
     }
 
-    /** The expected cost of the next list. */
+    /** The expected cost of the next list. One short answer does not make a whole burst cheap. */
     long listCost() {
-        return listCost;
+        return calls <= MAX_OPEN_SHORT_LISTS ? listCost : ScheduledCall.LIST_COST;
     }
 
     /** A list was answered, or has made a piece, at this cost. */
@@ -120,11 +121,13 @@ final class Flow {
     }
 
     /** True if this flow, its connection or its client has a sibling that demands much more of the lane. This flow need not use the lane itself. */
-    boolean hasHeavierSibling(Lane lane, long nowNanos) {
+    boolean hasHeavierSibling(Lane lane, FlowKey key, long nowNanos) {
         for (Flow flow = this; flow.parent != null; flow = flow.parent) {
             FlowShare above = flow.parent.shares[lane.ordinal()];
             FlowShare own = flow.shares[lane.ordinal()];
-            if (above != null && above.hasChildMuchHeavierThan(own == null ? 0 : own.peakDemand(nowNanos), nowNanos)) {
+            long demand = own == null ? 0 : own.peakDemand(nowNanos);
+            if (above != null && (above.hasChildMuchHeavierThan(demand, nowNanos)
+                    || (flow.level == Level.CONNECTION && above.floodsOtherPrefix(key, demand)))) {
                 return true;
             }
         }

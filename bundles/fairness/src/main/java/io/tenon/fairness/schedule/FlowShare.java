@@ -22,14 +22,21 @@ final class FlowShare {
     private static final long MAX_LIGHT_CONNECTION_COST = 48;
     private static final long MAX_LIGHT_CLIENT_COST = 64;
     /**
-     * Tags count the cost times this, except for a flow that demands at most half as much as a sibling of the same client. Clients without names share one
-     * address, and an equal share among dozens of flooding connections would be too small for an ordinary one.
+     * The weight of a flow that demands at most half as much as a sibling of the same client. Clients without names share one address, and an equal share
+     * among dozens of flooding connections would be too small for an ordinary one.
      */
     private static final int LIGHTER_FLOW_WEIGHT = 8;
+    /** A further weight for a connection while its client {@linkplain #floodsOtherPrefix floods another prefix}. */
+    private static final int MINOR_PREFIX_WEIGHT = 64;
+    /** A call counts this many times against another prefix, so a prefix keeps its lead only with four fifths of the cost. */
+    private static final int OPPOSING_VOTES = 4;
+    private static final long MAX_PREFIX_LEAD = 256;
+    /** The growth of a tag for the cost 1 at the weight 1. */
+    private static final long TAG_UNIT = (long) LIGHTER_FLOW_WEIGHT * MINOR_PREFIX_WEIGHT;
     /** A flow that is further ahead of its waiting siblings is not light. */
-    private static final long MAX_LIGHT_LEAD = 256L * LIGHTER_FLOW_WEIGHT;
+    private static final long MAX_LIGHT_LEAD = 256 * TAG_UNIT;
     /** Limits how long a flow waits for an answer that was much larger than expected. */
-    private static final long MAX_LEAD = 4_096L * LIGHTER_FLOW_WEIGHT;
+    private static final long MAX_LEAD = 4_096 * TAG_UNIT;
     static final int HEAVIER_CLIENT_FACTOR = 2;
     /** Larger than that of clients, because one program spreads its calls unevenly over connections and prefixes. */
     static final int HEAVIER_FLOW_FACTOR = 8;
@@ -55,6 +62,9 @@ final class FlowShare {
     /** Null while no call waits, because most flows never have a queue. A prefix has calls, and the other levels have children. */
     private NavigableSet<FlowShare> waitingChildren;
     private SequencedSet<ScheduledCall> queue;
+    /** Of a client: the prefix that leads a majority vote of its recent calls, and by how much cost. */
+    private long leadingPrefix;
+    private long prefixLead;
 
     /** Whether the flow can be the heaviest child of its parent. */
     enum Rank { RANKED, UNRANKED }
@@ -93,6 +103,21 @@ final class FlowShare {
     /** The demand of the client that this flow belongs to. */
     long clientDemand() {
         return level == Level.CLIENT ? demand : parent.clientDemand();
+    }
+
+    /** Counts a call for the leading prefix of its client. */
+    void vote(ScheduledCall call) {
+        FlowShare client = parent.parent;
+        if (client.prefixLead == 0) {
+            client.leadingPrefix = call.key.prefix();
+        }
+        long votes = client.leadingPrefix == call.key.prefix() ? call.cost() : -OPPOSING_VOTES * call.cost();
+        client.prefixLead = Math.clamp(client.prefixLead + votes, 0, MAX_PREFIX_LEAD);
+    }
+
+    /** True if this client demands much more than a flow, and nearly all for another prefix. No connection of such a flood need be heavy by itself. */
+    boolean floodsOtherPrefix(FlowKey key, long flowDemand) {
+        return leadingPrefix != key.prefix() && 2 * prefixLead >= MAX_PREFIX_LEAD && demand >= Math.max(Flood.MIN_DEMAND, HEAVIER_FLOW_FACTOR * flowDemand);
     }
 
     long peakDemand(long nowNanos) {
@@ -135,18 +160,23 @@ final class FlowShare {
     }
 
     /** Counts served cost against the flow, on each level on which a call waits. Service that no other flow has wanted is free. */
-    void charge(long cost, long nowNanos) {
+    void charge(long cost, FlowKey key, long nowNanos) {
         for (FlowShare share = this; share.parent != null; share = share.parent) {
             FlowShare above = share.parent;
             if (above.waitingCalls > 0) {
                 boolean waits = share.waitingCalls > 0 && above.waitingChildren.remove(share);
-                boolean lighter = share.level != Level.CLIENT && 2 * share.peakDemand(nowNanos) <= above.heaviestChild.value(nowNanos);
-                share.tag = Math.min(Math.max(share.tag, above.virtualTime) + (lighter ? cost : cost * LIGHTER_FLOW_WEIGHT), above.virtualTime + MAX_LEAD);
+                share.tag = Math.min(Math.max(share.tag, above.virtualTime) + cost * TAG_UNIT / share.weight(key, nowNanos), above.virtualTime + MAX_LEAD);
                 if (waits) {
                     above.addWaitingChild(share);
                 }
             }
         }
+    }
+
+    private int weight(FlowKey key, long nowNanos) {
+        boolean lighter = level != Level.CLIENT && 2 * peakDemand(nowNanos) <= parent.heaviestChild.value(nowNanos);
+        boolean minor = level == Level.CONNECTION && parent.floodsOtherPrefix(key, demand);
+        return (lighter ? LIGHTER_FLOW_WEIGHT : 1) * (minor ? MINOR_PREFIX_WEIGHT : 1);
     }
 
     void enqueue(ScheduledCall call) {

@@ -31,6 +31,7 @@ final class LaneQueue {
     private long peerContendedUntilNanos;
     private long lastStallNanos;
     private long scannedNanos;
+    private boolean turnOfOldest;
     private long refusedCalls;
 
     /** The state of a lane for its metrics. */
@@ -86,12 +87,13 @@ final class LaneQueue {
         call.sinceNanos = nowNanos;
         FlowShare share = call.share();
         share.addDemand(call.cost(), nowNanos);
+        share.vote(call);
         if (waiting.isEmpty() && !isContended(nowNanos)) {
             call.phase = Phase.UNLIMITED;
         } else if (share.isLight(call.cost(), nowNanos)) {
             call.phase = Phase.LIGHT;
             share.addLightCost(call.cost());
-            share.charge(call.cost(), nowNanos);
+            share.charge(call.cost(), call.key, nowNanos);
         } else if (waiting.isEmpty() && inWindowCost < window.limit()) {
             addToWindow(call);
         } else {
@@ -128,7 +130,7 @@ final class LaneQueue {
                 window.onFilled();
                 return;
             }
-            ScheduledCall call = member.takeTurn();
+            ScheduledCall call = takeTurn();
             if (isAbandoned(call)) {
                 refuse(call, Refusals.REQUEST_CANCELED, nowNanos);
             } else {
@@ -138,6 +140,17 @@ final class LaneQueue {
                 }
             }
         }
+    }
+
+    /** Every second turn of a client goes to the oldest call, if that is its own. So flows with a high weight starve no other. */
+    private ScheduledCall takeTurn() {
+        ScheduledCall fair = member.takeTurn();
+        ScheduledCall oldest = waiting.getFirst();
+        if (oldest.key.client() != fair.key.client()) {
+            return fair;
+        }
+        turnOfOldest = !turnOfOldest;
+        return turnOfOldest ? oldest : fair;
     }
 
     /** Frees the places of stalled calls, and ends the wait of calls that are abandoned or due. */
@@ -192,7 +205,7 @@ final class LaneQueue {
     }
 
     private void start(ScheduledCall call, long nowNanos) {
-        call.share().charge(call.cost(), nowNanos);
+        call.share().charge(call.cost(), call.key, nowNanos);
         removeWaiting(call, nowNanos);
         call.phase = Phase.UNLIMITED;
         call.sinceNanos = nowNanos;

@@ -68,7 +68,7 @@ final class ScheduledCall {
         this.lane = lane;
         this.waiter = waiter;
         requestBytes = call.requestBytes();
-        requestCost = call.keys().size() / KEYS_PER_UNIT + requestBytes / REQUEST_BYTES_PER_UNIT;
+        requestCost = (long) call.keys().size() / KEYS_PER_UNIT + requestBytes / REQUEST_BYTES_PER_UNIT;
         long timeoutNanos = call.deadlineNanos().isPresent() ? call.deadlineNanos().getAsLong() - call.arrivedNanos() : Long.MAX_VALUE;
         dueNanos = call.arrivedNanos() + Math.min(timeoutNanos - timeoutNanos / LAST_PART, MAX_WAIT.toNanos());
     }

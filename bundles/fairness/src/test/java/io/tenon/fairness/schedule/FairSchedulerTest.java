@@ -86,9 +86,9 @@ class FairSchedulerTest {
         assertTrue(slowdown(Queues.FIRST_COME, noise, QUIET) > 4);
     }
 
-    private static double slowdownBesideConnections(Noise noise, int connections, Client client) {
+    private static double slowdownBesideConnections(Noise noise, int connections) {
         SimulatedLoad load = new SimulatedLoad(Queues.FAIR, SYNC);
-        Sender quiet = quiet(load, client);
+        Sender quiet = quiet(load, QUIET);
         load.run(ofSeconds(2));
         double aloneMillis = quiet.p99Millis();
         noise.start(load, number -> client("heavy", number % connections));
@@ -99,17 +99,12 @@ class FairSchedulerTest {
     @ParameterizedTest
     @EnumSource
     void quietClientIsProtectedFromManyConnections(Noise noise) {
-        assertBetween(0, 4, slowdownBesideConnections(noise, 64, QUIET));
+        assertBetween(0, 4, slowdownBesideConnections(noise, 64));
     }
 
     @Test
     void quietClientIsProtectedFromConnectionPerCall() {
-        assertBetween(0, 4, slowdownBesideConnections(Noise.SMALL_PUTS, 10_000, QUIET));
-    }
-
-    @Test
-    void quietConnectionGetsMoreThanEqualShareOfItsClient() {
-        assertBetween(0, 4, slowdownBesideConnections(Noise.SMALL_PUTS, 128, client("heavy", -1)));
+        assertBetween(0, 4, slowdownBesideConnections(Noise.SMALL_PUTS, 10_000));
     }
 
     @ParameterizedTest
@@ -210,5 +205,20 @@ class FairSchedulerTest {
         load.run(ofSeconds(1));
         assertTrue(heavy.refused > 0 && middle.delayed > 0);
         assertEquals(0, middle.refused);
+    }
+
+    /** The beginning of the flood is not measured: it passes until it is noticed. */
+    @ParameterizedTest
+    @ValueSource(ints = {32, 128})
+    void quietConnectionKeepsUpBesideWideFloodOfItsClient(int connections) {
+        SimulatedLoad load = new SimulatedLoad(Queues.FAIR, SYNC);
+        Sender quiet = quiet(load, client("heavy", -1));
+        load.run(ofSeconds(2));
+        double aloneMillis = quiet.p99Millis();
+        Noise.SMALL_PUTS.start(load, number -> client("heavy", number % connections));
+        load.run(ofSeconds(2));
+        load.run(ofSeconds(8));
+        assertEquals(0, quiet.refused);
+        assertBetween(0, 4, quiet.p99Millis() / aloneMillis);
     }
 }
