@@ -81,7 +81,7 @@ class BundleNamesIT {
         List<String> words = Files.readAllLines(ServerKind.image().resolve("conf/profiles.conf")).stream().map(line -> line.replaceFirst("#.*|\\[.*", ""))
                 .flatMap(line -> Stream.of(line.split("\\s+"))).filter(word -> !word.isEmpty() && !word.startsWith("@")).toList();
         // These are left out by this node's own profile.
-        assertEquals(List.of("api-json", "metrics", "corruption", "console", "kubernetes"),
+        assertEquals(List.of("api-json", "metrics", "corruption", "top", "fairness", "console", "kubernetes"),
                 words.stream().filter(word -> names.stream().noneMatch(pattern(word))).toList());
     }
 
