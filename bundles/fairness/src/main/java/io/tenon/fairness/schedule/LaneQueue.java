@@ -31,7 +31,8 @@ final class LaneQueue {
     private long peerContendedUntilNanos;
     private long lastStallNanos;
     private long scannedNanos;
-    private boolean turnOfOldest;
+    /** The cost that fair turns have had more than the oldest calls. */
+    private long oldestCredit;
     private long refusedCalls;
 
     /** The state of a lane for its metrics. */
@@ -142,15 +143,16 @@ final class LaneQueue {
         }
     }
 
-    /** Every second turn of a client goes to the oldest call, if that is its own. So flows with a high weight starve no other. */
+    /** Half of a client's cost goes to the lane's oldest call, while that is its own. So flows with a high weight starve no other. */
     private ScheduledCall takeTurn() {
         ScheduledCall fair = member.takeTurn();
         ScheduledCall oldest = waiting.getFirst();
         if (oldest.key.client() != fair.key.client()) {
             return fair;
         }
-        turnOfOldest = !turnOfOldest;
-        return turnOfOldest ? oldest : fair;
+        boolean due = oldestCredit >= oldest.cost();
+        oldestCredit += due ? -oldest.cost() : fair.cost();
+        return due ? oldest : fair;
     }
 
     /** Frees the places of stalled calls, and ends the wait of calls that are abandoned or due. */

@@ -207,7 +207,31 @@ class FairSchedulerTest {
         assertEquals(0, middle.refused);
     }
 
-    /** The beginning of the flood is not measured: it passes until it is noticed. */
+    @Test
+    void smallPutsGetTheirCostBesideLargeOnesOfTheirClient() {
+        SimulatedLoad load = new SimulatedLoad(Queues.FAIR, SYNC);
+        Sender large = Noise.LARGE_PUTS.start(load, _ -> HEAVY);
+        Sender small = load.keepOpen(200, _ -> put(client("heavy", 2), SMALL));
+        load.run(ofSeconds(2));
+        load.run(ofSeconds(3));
+        assertBetween(15, 35, ((double) small.servedBytes / SMALL) / (large.servedBytes / 100_000.0));
+    }
+
+    private static double p99WhenWideFloodBegins(Queues queues) {
+        SimulatedLoad load = new SimulatedLoad(queues, SYNC);
+        Sender quiet = quiet(load, client("heavy", -1));
+        load.run(ofSeconds(2));
+        Noise.SMALL_PUTS.start(load, number -> client("heavy", number % 128));
+        load.run(ofSeconds(2));
+        return quiet.p99Millis();
+    }
+
+    @Test
+    void wideFloodIsNoticedBeforeItFillsTheNode() {
+        assertBetween(0, 0.1, p99WhenWideFloodBegins(Queues.FAIR) / p99WhenWideFloodBegins(Queues.FIRST_COME));
+    }
+
+    /** The beginning of the flood has its own test: it passes until it is noticed. */
     @ParameterizedTest
     @ValueSource(ints = {32, 128})
     void quietConnectionKeepsUpBesideWideFloodOfItsClient(int connections) {
