@@ -156,7 +156,7 @@ final class ReportCommand implements Callable<Integer> {
         System.setOut(new PrintStream(printed, true, StandardCharsets.UTF_8));
         int code;
         try {
-            code = new CommandLine(new Bench()).execute(words.toArray(String[]::new));
+            code = new CommandLine(new Bench()).setCaseInsensitiveEnumValuesAllowed(true).execute(words.toArray(String[]::new));
         } finally {
             System.setOut(before);
         }
