@@ -17,12 +17,12 @@ import java.util.OptionalLong;
 import java.util.stream.IntStream;
 
 /**
- * When revisions were made, to the second: etcd does not store that. The file grows by 24 bytes for each second with changes; the one before it is kept.
+ * When revisions were made, to the second: etcd does not store that. The file grows by 30 bytes for each second with changes; the one before it is kept.
  * Owned by the recorder's thread; other threads look times up.
  */
 final class RevisionTimes implements Closeable {
     /** Of one of two files: four days of seconds with changes. */
-    static final long MOST_FILE_BYTES = 8 << 20;
+    static final long MOST_FILE_BYTES = 10 << 20;
     private static final int MARK_BYTES = 2 * Long.BYTES;
     /** A shorter time without records hides no more than the resolution of these times. */
     private static final long SHORT_PAUSE_SECONDS = 2;

@@ -23,7 +23,8 @@ final class KeeperGroup {
     private static final long MAX_NOTES_BYTES = 1 << 20;
     private static final Logger LOG = LoggerFactory.getLogger(KeeperGroup.class);
     private static final long NOTE_BYTES = 200;
-    private static final long INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
+    /** News wait for this time and for the next tick. Both together stay below a second, or a write could be recorded two seconds after its own. */
+    private static final long INTERVAL_NANOS = Duration.ofMillis(800).toNanos();
 
     private final Content content;
     private final CatchUpCheck catchUp;

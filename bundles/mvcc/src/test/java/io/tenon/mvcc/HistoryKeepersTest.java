@@ -102,6 +102,21 @@ class HistoryKeepersTest {
     }
 
     @Test
+    void writeAfterNewsIsToldWithinASecond() {
+        RecordingKeeper keeper = new RecordingKeeper();
+        MvccNode node = node(keeper);
+        tickFor(node, 3);
+        node.put("a", "1");
+        node.state.tick(MvccNode.TICK_NANOS);
+        assertEquals(2, keeper.news.getLast().revision());
+        node.put("a", "2");
+        for (int tick = 0; tick < 9; tick++) {
+            node.state.tick(MvccNode.TICK_NANOS);
+        }
+        assertEquals(3, keeper.news.getLast().revision());
+    }
+
+    @Test
     void rowsStayUntilTheKeeperHasSavedThem() {
         RecordingKeeper keeper = new RecordingKeeper();
         MvccNode node = node(keeper);

@@ -76,9 +76,12 @@ class UndoPagesIT {
         return object.getAsJsonObject(part).get(field).getAsInt();
     }
 
-    /** Times are recorded to the second, so a span begins with a second in which nothing was written before. */
+    /** Times are recorded to the second, and later on a busy machine. So a span begins in the second after all earlier writes have their time. */
     private static Instant beginSpan() {
-        Instant start = Instant.ofEpochSecond(Instant.now().getEpochSecond() + 2);
+        node.put("/clock", "");
+        Await.until("a time for the last put", () -> !JsonParser.parseString(node.shell().run("history /clock --json").ok()).getAsJsonObject()
+                .getAsJsonArray("versions").get(0).getAsJsonObject().get("time").isJsonNull());
+        Instant start = Instant.ofEpochSecond(Instant.now().getEpochSecond() + 1);
         Await.until("the start of the span", () -> Instant.now().isAfter(start));
         return start;
     }

@@ -27,7 +27,7 @@ public interface HistoryKeeper {
     }
 
     /**
-     * Revisions were made, the member has caught up, or a keeper has started, which learns the newest revision in this way. Called at most once a second for
+     * Revisions were made, the member has caught up, or a keeper has started, which learns the newest revision in this way. Called about once a second for
      * each {@link Timing}, and never while nothing changes.
      */
     void advanced(News news);
