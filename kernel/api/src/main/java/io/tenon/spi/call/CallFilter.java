@@ -4,6 +4,10 @@ import io.tenon.api.Reply;
 import io.tenon.api.call.CallProgress;
 import io.tenon.api.call.ClientCall;
 import io.tenon.api.call.EndedCall;
+import io.tenon.spi.state.Handover;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
@@ -43,6 +47,22 @@ public interface CallFilter {
      */
     default boolean isMandatory() {
         return false;
+    }
+
+    /**
+     * The state for the next filter with this name. Called when the service is unregistered, so the filter may complete the result later, when its own threads
+     * have ended. It has to complete it, and not with an exception. The kernel keeps the state until a successor comes, so the filter has to bound its size.
+     */
+    default CompletionStage<Optional<Handover>> handover() {
+        return CompletableFuture.completedStage(Optional.empty());
+    }
+
+    /**
+     * Called once, before this filter sees any call.
+     *
+     * @param previous the {@link #handover} of the previous filter with this name; it is complete and empty if there was none
+     */
+    default void takeOver(CompletionStage<Optional<Handover>> previous) {
     }
 
     /**

@@ -7,12 +7,18 @@ import io.tenon.api.call.CallProgress;
 import io.tenon.api.call.ClientCall;
 import io.tenon.api.call.ClientCalls;
 import io.tenon.api.call.EndedCall;
+import io.tenon.spi.state.Handover;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
 /**
@@ -31,6 +37,8 @@ public final class FilterChain implements ClientCalls {
     private final List<GuardedFilter> filters = new ArrayList<>();
     /** The ends that were lost, by the name of a filter whose successor has not come in time. */
     private final Map<String, Long> missed = new HashMap<>();
+    /** The state of removed filters, by name, until a successor takes it. */
+    private final Map<String, CompletionStage<Optional<Handover>>> handovers = new ConcurrentHashMap<>();
     /** In the order of their stages. Both arrays are replaced as a whole. */
     private volatile GuardedFilter[] admitting = {};
     private volatile EndReceiver[] receivers = {};
@@ -46,9 +54,10 @@ public final class FilterChain implements ClientCalls {
         this.clockNanos = clockNanos;
     }
 
-    /** Adds a filter. Before this returns, the filter gets the ends that were kept for it. */
+    /** Adds a filter. Before this returns, the filter gets the state and the ends that were kept for it. */
     public void add(CallFilter filter) {
         GuardedFilter added = new GuardedFilter(filter);
+        added.takeOver(Objects.requireNonNullElse(handovers.remove(added.name()), CompletableFuture.completedStage(Optional.empty())));
         receiverFor(added).handTo(added);
         takePredecessors(added).forEach(old -> old.successorQueue().orElseThrow().handTo(added));
     }
@@ -78,6 +87,7 @@ public final class FilterChain implements ClientCalls {
 
     /** Removes a filter, and lets the calls go on that wait for it. Blocks until its running methods have returned, so a filter must not call this. */
     public void remove(CallFilter filter) {
+        present().stream().filter(one -> one.guards(filter)).forEach(one -> one.handOver(state -> handovers.put(one.name(), state)));
         takeOut(filter).forEach(GuardedFilter::close);
     }
 

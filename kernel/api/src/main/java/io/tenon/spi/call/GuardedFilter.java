@@ -4,12 +4,15 @@ import io.tenon.api.LogPace;
 import io.tenon.api.call.CallProgress;
 import io.tenon.api.call.ClientCall;
 import io.tenon.api.call.EndedCall;
+import io.tenon.spi.state.Handover;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -79,6 +82,14 @@ final class GuardedFilter {
         } finally {
             running.decrementAndGet();
         }
+    }
+
+    void handOver(Consumer<CompletionStage<Optional<Handover>>> receiver) {
+        run(() -> receiver.accept(filter.handover()));
+    }
+
+    void takeOver(CompletionStage<Optional<Handover>> previous) {
+        run(() -> filter.takeOver(previous));
     }
 
     Result admit(ClientCall call, FilteredCall.Question question) {
