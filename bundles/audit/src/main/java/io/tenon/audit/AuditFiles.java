@@ -48,7 +48,7 @@ final class AuditFiles {
     private long number;
     private long sizeBytes;
     private boolean unsynced;
-    /** Empty until the files have been seen for the first time. */
+    /** Empty until the files have been seen for the first time, or the previous writer has handed it over. */
     private Optional<Predecessor> predecessor = Optional.empty();
     private boolean startWritten;
 
@@ -138,7 +138,13 @@ final class AuditFiles {
         }
     }
 
-    private void notePredecessor(Predecessor found) {
+    /** The field {@code after} of the next writer; empty if the files have to tell. An earlier crash that no line reports yet is passed on. */
+    Optional<Predecessor> predecessorOfNext() {
+        return startWritten ? Optional.of(Predecessor.STOP) : predecessor;
+    }
+
+    /** Only the first call has an effect. */
+    void notePredecessor(Predecessor found) {
         predecessor = Optional.of(predecessor.orElse(found));
     }
 

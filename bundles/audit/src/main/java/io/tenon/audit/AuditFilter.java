@@ -16,10 +16,14 @@ import io.tenon.audit.AuditPolicy.Result;
 import io.tenon.spi.call.CallFilter;
 import io.tenon.spi.call.CallPermit;
 import io.tenon.spi.node.StartCheck;
+import io.tenon.spi.state.Handover;
 import io.tenon.spi.transport.LocalMember;
 import java.nio.channels.FileChannel;
 import java.time.InstantSource;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -47,6 +51,7 @@ public final class AuditFilter implements CallFilter, StartCheck, MetricSource {
     private final AuditWriter writer;
     private final LongSupplier clockNanos;
     private final Thread thread;
+    private final CompletableFuture<Void> takenOver = new CompletableFuture<>();
     /** At most one for each connection of the shell. */
     private final Set<ClientCall> runningCommands = ConcurrentHashMap.newKeySet();
 
@@ -58,7 +63,8 @@ public final class AuditFilter implements CallFilter, StartCheck, MetricSource {
 
     AuditFilter(NodeConfig config, NodeIdentity identity) {
         this(config, new AuditLines(identity, config.name(), InstantSource.system()), FileChannel::write, System::nanoTime);
-        thread.start();
+        // The writer's first line says how the previous writer has ended.
+        var _ = takenOver.thenRun(thread::start);
     }
 
     /** Does not start the writer's thread. */
@@ -71,12 +77,12 @@ public final class AuditFilter implements CallFilter, StartCheck, MetricSource {
         thread = Thread.ofPlatform().name("tenon-audit").daemon().unstarted(writer::run);
     }
 
-    /** The next version counts as failing while this writer has the lock of the directory, so the wait ends only when the disk counts as failing too. */
+    /** The next version counts as failing until this writer has ended, so the wait ends only when the disk counts as failing too. */
     @Deactivate
     void deactivate() throws InterruptedException {
         recordRunningCommands();
         queue.beginClose();
-        if (!thread.join(AuditWriter.STALL_TIMEOUT)) {
+        if (thread.isAlive() && !thread.join(AuditWriter.STALL_TIMEOUT)) {
             LOG.warn("the writer of the audit log still waits for the disk queued-bytes={}", queue.sizeBytes());
         }
     }
@@ -103,6 +109,21 @@ public final class AuditFilter implements CallFilter, StartCheck, MetricSource {
     @Override
     public boolean isMandatory() {
         return strict;
+    }
+
+    @Override
+    public CompletionStage<Optional<Handover>> handover() {
+        return writer.handover();
+    }
+
+    @Override
+    public void takeOver(CompletionStage<Optional<Handover>> previous) {
+        var _ = previous.thenAccept(state -> state.ifPresent(writer::takeOver)).whenComplete((_, failure) -> {
+            if (failure != null) {
+                LOG.error("the unwritten records of the previous version of the audit log are lost error={}", failure.toString());
+            }
+            takenOver.complete(null);
+        });
     }
 
     @Override
@@ -148,7 +169,7 @@ public final class AuditFilter implements CallFilter, StartCheck, MetricSource {
         }
         // Clients repeat these calls for as long as the output fails, and their records would fill the queue.
         if (ended.outcome().refusal().filter(NO_OUTPUT::equals).isPresent()) {
-            queue.countRefused();
+            queue.countRefused(1);
             return;
         }
         byte[] record = lines.call(ended, TimeUnit.NANOSECONDS.toMillis(Math.max(0, clockNanos.getAsLong() - ended.endedNanos())));

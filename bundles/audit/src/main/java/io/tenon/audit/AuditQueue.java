@@ -69,10 +69,10 @@ final class AuditQueue {
         });
     }
 
-    void countRefused() {
+    void countRefused(long count) {
         change(() -> {
-            untakenRefusals++;
-            refusedTotal = refusedTotal + 1;
+            untakenRefusals += count;
+            refusedTotal = refusedTotal + count;
         });
     }
 

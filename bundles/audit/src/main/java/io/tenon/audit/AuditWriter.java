@@ -1,16 +1,22 @@
 package io.tenon.audit;
 
+import io.tenon.audit.AuditLines.Predecessor;
+import io.tenon.spi.state.Handover;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,6 +32,8 @@ final class AuditWriter {
     private static final Duration SYNC_INTERVAL = Duration.ofSeconds(1);
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
     private static final Duration NO_TIMEOUT = Duration.ofNanos(Long.MAX_VALUE);
+    /** Changes with the content in {@link #handoverOf}, and with {@link AuditLines#FORMAT}, because the records are encoded lines. */
+    private static final int HANDOVER_FORMAT = 1;
 
     private final AuditQueue queue;
     private final AuditFiles files;
@@ -38,6 +46,7 @@ final class AuditWriter {
     /** Opens when the first attempt to write a line of the type stop has ended. */
     private final CountDownLatch stopAttempted = new CountDownLatch(1);
     private final CompletableFuture<Void> firstAttempt = new CompletableFuture<>();
+    private final CompletableFuture<Optional<Handover>> handover = new CompletableFuture<>();
     private long syncedNanos;
     private volatile State state = State.OPENING;
     private volatile OptionalLong busySinceNanos;
@@ -149,24 +158,60 @@ final class AuditWriter {
         return state == State.FAILING || stopAttempted.await(deadlineNanos - clockNanos.getAsLong(), TimeUnit.NANOSECONDS);
     }
 
-    /** Writes the last records and the line of the type stop, before a sync can delay them. Without that line, the next writer reports a crash. */
+    /** Writes the last records and the line of the type stop, before a sync can delay them. If that fails, the next writer gets the rest. */
     void finish() {
-        AuditQueue.Batch last = queue.takeLast();
-        long lost = last.records().size() + last.dropped();
+        Optional<AuditQueue.Batch> last = Optional.empty();
+        Optional<Handover> rest = Optional.empty();
         try {
+            last = Optional.of(queue.takeLast());
             writeBatch();
-            lost = 0;
-            begin(last);
+            begin(last.get());
+            last = Optional.empty();
             writeBatch();
             files.sync();
         } catch (IOException | RuntimeException failure) {
-            lost += batch.map(unwritten -> unwritten.records().size() + unwritten.dropped()).orElse(0L);
-            LOG.error("the audit log was closed with records that could not be written directory={} lost-records={} error={}", directory, lost,
-                    failure.toString());
+            rest = Optional.of(handoverOf(Stream.concat(batch.map(this::withoutWrittenCounts).stream(), last.stream()).toList(), failure));
         } finally {
             state = State.FAILING;
             closeFiles();
+            handover.complete(rest);
         }
+    }
+
+    /** The lines of {@link #begin} leave {@link #counts} in their order: dropped, refused, stop. */
+    private AuditQueue.Batch withoutWrittenCounts(AuditQueue.Batch begun) {
+        int linesAfterRefused = begun.endsWithStop() ? 1 : 0;
+        int linesAfterDropped = linesAfterRefused + (begun.refused() > 0 ? 1 : 0);
+        return new AuditQueue.Batch(begun.records(), begun.sizeBytes(), counts.size() > linesAfterDropped ? begun.dropped() : 0,
+                counts.size() > linesAfterRefused ? begun.refused() : 0, begun.endsWithStop());
+    }
+
+    private Handover handoverOf(List<AuditQueue.Batch> unwritten, Exception failure) {
+        byte[][] records = unwritten.stream().flatMap(each -> each.records().stream()).toArray(byte[][]::new);
+        long dropped = unwritten.stream().mapToLong(AuditQueue.Batch::dropped).sum();
+        long refused = unwritten.stream().mapToLong(AuditQueue.Batch::refused).sum();
+        LOG.error("the audit log was closed with records that could not be written; they are lost if the node stops before the bundle has written them"
+                + " directory={} unwritten-records={} dropped-records={} error={}", directory, records.length, dropped, failure.toString());
+        return new Handover("audit", HANDOVER_FORMAT,
+                Map.of("records", records, "dropped", dropped, "refused", refused, "after", files.predecessorOfNext().map(Predecessor::name)));
+    }
+
+    /** Completes when this writer has released the directory. It is empty if everything was written, and has at most {@link AuditQueue#MAX_BYTES}. */
+    CompletionStage<Optional<Handover>> handover() {
+        return handover;
+    }
+
+    /** Queues the rest of the previous writer, within the usual limit. Called before the writer's thread starts. */
+    void takeOver(Handover previous) {
+        if (previous.format() != HANDOVER_FORMAT || !(previous.content() instanceof Map<?, ?> content)) {
+            throw new IllegalArgumentException("the handover has the unknown format " + previous.format());
+        }
+        for (byte[] record : (byte[][]) content.get("records")) {
+            queue.add(record, AuditQueue.Share.ALL);
+        }
+        queue.countDropped((Long) content.get("dropped"));
+        queue.countRefused((Long) content.get("refused"));
+        ((Optional<?>) content.get("after")).ifPresent(name -> files.notePredecessor(Predecessor.valueOf((String) name)));
     }
 
     private void closeFiles() {

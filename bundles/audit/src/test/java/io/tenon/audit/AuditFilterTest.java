@@ -25,6 +25,7 @@ import io.tenon.api.config.Flags;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.disk.DurableFiles;
 import io.tenon.spi.call.FilterChain;
+import io.tenon.spi.state.Handover;
 import io.tenon.testkit.RecordedMetrics;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -37,6 +38,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
@@ -54,6 +58,7 @@ class AuditFilterTest {
     @TempDir
     private Path temporary;
     private final List<AuditFilter> filters = new ArrayList<>();
+    private final FilterChain chain = new FilterChain();
     private long freeBytes = Long.MAX_VALUE;
     private long nowNanos;
 
@@ -294,7 +299,6 @@ class AuditFilterTest {
 
     /** The answers to a put that arrives between two versions. */
     private List<String> putDuringUpdate() {
-        var chain = new FilterChain();
         AuditFilter old = start(STRICT);
         chain.add(old);
         chain.removeForUpdate(old);
@@ -320,6 +324,76 @@ class AuditFilterTest {
         assertEquals(List.of(AuditFilter.NO_OUTPUT.text()), putDuringUpdate());
     }
 
+    /** Adds a version to the chain, and does not step its writer. */
+    private AuditFilter register() {
+        var filter = new AuditFilter(config(STRICT), Calls.lines(), this::write, () -> nowNanos);
+        filters.add(filter);
+        chain.add(filter);
+        return filter;
+    }
+
+    private AuditFilter update(AuditFilter old) {
+        old.writer().step();
+        chain.removeForUpdate(old);
+        stop(old);
+        return register();
+    }
+
+    @Test
+    void updatesOnAFullDiskLoseAndRepeatNothing() throws IOException {
+        // The step is shorter than any line, so the disk becomes full in each of them.
+        for (int free = 0; free < 800; free += 47) {
+            DurableFiles.deleteTree(folder().path());
+            freeBytes = free;
+            AuditFilter first = register();
+            first.onEnd(changed(put("k"), 1));
+            first.onMissed(7);
+            first.onEnd(refused(put("k"), AuditFilter.NO_OUTPUT));
+            first.writer().step();
+            record(first, 2, 3);
+            AuditFilter third = update(update(first));
+            record(third, 3, 4);
+            freeBytes = Long.MAX_VALUE;
+            chain.remove(third);
+            stop(third);
+            assertEquals(List.of(numbers(1, 4), List.of("7"), List.of("1")), List.of(values("revision"), values("records"), values("calls")));
+            assertFalse(values("after").contains("crash"));
+        }
+    }
+
+    @Test
+    void updateOnAFullDiskDoesNotHideAnEarlierCrash() throws IOException {
+        AuditFilter crashed = start(Map.of());
+        freeBytes = 0;
+        stop(crashed);
+        AuditFilter next = update(register());
+        freeBytes = Long.MAX_VALUE;
+        stop(next);
+        assertEquals(List.of("nothing", "crash"), values("after"));
+    }
+
+    @Test
+    void lateHandoverStaysWithinTheLimitOfTheQueue() {
+        freeBytes = 0;
+        AuditFilter old = register();
+        record(old, 0, 8_000);
+        chain.removeForUpdate(old);
+        AuditFilter next = register();
+        record(next, 0, 8_000);
+        stop(old);
+        assertTrue(metric(next, "queue_bytes") <= AuditQueue.MAX_BYTES);
+        assertTrue(metric(next, "dropped_records_total") > 0);
+    }
+
+    @Test
+    void handoverOfAnUnknownFormatDoesNotStopTheLog() throws Exception {
+        var filter = new AuditFilter(config(Map.of()), new NodeIdentity(1, 2));
+        filter.takeOver(CompletableFuture.completedStage(Optional.of(new Handover("audit", 99, Map.of()))));
+        filter.deactivate();
+        assertEquals(Optional.empty(), filter.handover().toCompletableFuture().get(1, TimeUnit.MINUTES));
+        assertEquals(List.of("file", "start", "stop"), values("type"));
+    }
+
     @Test
     void stalledDiskCountsAsFailing() {
         var filter = new AuditFilter(config(STRICT), Calls.lines(), this::write, () -> nowNanos);
@@ -331,6 +405,7 @@ class AuditFilterTest {
     @Test
     void threadWritesTheRecordsOfAllCallersBeforeItEnds() throws Exception {
         var filter = new AuditFilter(config(Map.of()), new NodeIdentity(1, 2));
+        chain.add(filter);
         List<Thread> callers = LongStream.range(0, 4).mapToObj(at -> Thread.ofPlatform().start(() -> record(filter, 1 + at * 100, 101 + at * 100))).toList();
         for (Thread caller : callers) {
             caller.join();
@@ -346,7 +421,6 @@ class AuditFilterTest {
     @Test
     void logIsCompleteBeforeTheNodeStopsItsBundles() throws Exception {
         var filter = new AuditFilter(config(Map.of()), new NodeIdentity(1, 2));
-        var chain = new FilterChain();
         chain.add(filter);
         record(filter, 1, 2);
         chain.stop(System.nanoTime() + 60_000_000_000L);

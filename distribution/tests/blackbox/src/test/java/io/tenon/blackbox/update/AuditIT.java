@@ -86,8 +86,11 @@ class AuditIT {
         try (TenonServer server = TenonServer.startFrom(image.home(), folder.resolve("data"), "--tenon-audit-strict", "--tenon-audit-dir=" + log);
                 EtcdClient client = new EtcdClient(server)) {
             List<String> revisions = writeDuringUpdate(image, server, client);
-            Files.move(Files.createFile(folder.resolve("no-directory")), log.getParent(), StandardCopyOption.ATOMIC_MOVE);
+            // Like a full disk, a lock file that cannot be opened fails each write, but passes the check of the flags in an update.
+            Files.createDirectories(folder.resolve("broken/audit/lock"));
+            Files.move(Files.createSymbolicLink(folder.resolve("failing"), folder.resolve("broken")), log.getParent(), StandardCopyOption.ATOMIC_MOVE);
             Await.until("a write is refused", () -> !client.put("/unnoticed", EtcdClient.ZERO).status().isOk());
+            server.shell().run("update audit").ok();
             Status refused = client.put("/refused", EtcdClient.ZERO).status();
             assertEquals("UNAVAILABLE etcdserver: the audit log cannot be written", refused.getCode() + " " + refused.getDescription());
             assertEquals(0, client.get("/refused").getCount());
@@ -101,8 +104,8 @@ class AuditIT {
             List<String> recorded = values(lines.stream().filter(line -> line.has("changed")).toList(), "revision");
             assertTrue(recorded.containsAll(revisions));
             assertEquals(last - 1, recorded.size());
-            assertEquals(List.of("nothing", "stop"), values(lines, "after"));
-            assertEquals(List.of("stop audit"), values(lines, "subject"));
+            assertEquals(List.of("nothing", "stop", "stop"), values(lines, "after"));
+            assertEquals(List.of("update audit", "stop audit"), values(lines, "subject").stream().distinct().toList());
         }
     }
 
