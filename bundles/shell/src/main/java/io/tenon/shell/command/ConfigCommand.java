@@ -1,6 +1,7 @@
 package io.tenon.shell.command;
 
 import io.tenon.api.Slot;
+import io.tenon.api.config.DeclaredFlags;
 import io.tenon.api.config.Flag;
 import io.tenon.api.config.FlagTable;
 import io.tenon.api.config.LiveFlags;
@@ -15,6 +16,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -31,14 +34,16 @@ public final class ConfigCommand extends Command {
             "config set FLAG VALUE     changes such a flag until the node's next start; the others are read only at start"),
             "config set log-level debug");
 
+    private final BundleContext bundles;
     private final NodeConfig config;
     private final LiveFlags live;
     private final LogLevels log;
 
     @Activate
-    public ConfigCommand(@Reference NodeConfig config, @Reference(target = Slot.TARGET) LiveFlags live,
+    public ConfigCommand(BundleContext bundles, @Reference NodeConfig config, @Reference(target = Slot.TARGET) LiveFlags live,
                          @Reference(target = Slot.TARGET) LogLevels log) {
         super(HELP);
+        this.bundles = bundles;
         this.config = config;
         this.live = live;
         this.log = log;
@@ -76,9 +81,19 @@ public final class ConfigCommand extends Command {
         } else if (FlagTable.find(name).isEmpty() && !values().containsKey(name)) {
             throw arguments.complaint("there is no flag " + name);
         } else if (!values().containsKey(name)) {
+            DeclaredFlags.owner(name).ifPresent(owner -> requireRunning(arguments, name, owner));
             throw arguments.complaint("--" + name + " is read only at start; these change while the node runs: " + String.join(", ", values().keySet()));
         } else {
             live.set(name, value);
+        }
+    }
+
+    /** Only a running bundle tells which of its flags may change. */
+    private void requireRunning(CommandArguments arguments, String flag, String owner) {
+        List<Bundle> installed = new BundleNames(bundles).called(owner);
+        if (installed.stream().noneMatch(bundle -> bundle.getState() == Bundle.ACTIVE)) {
+            throw arguments.complaint("--" + flag + " belongs to the bundle " + owner + ", which "
+                    + (installed.isEmpty() ? "the node's profile and flags leave out" : "is stopped; 'start " + owner + "' starts it"));
         }
     }
 

@@ -90,6 +90,21 @@ class LimitsIT {
     }
 
     @Test
+    void configSetNamesTheBundleThatDoesNotRun() throws Exception {
+        try (TenonServer server = TenonServer.start(folder.resolve("c.etcd"))) {
+            assertSetIsRefused(server, "tenon-fairness false", "is read only at start");
+            assertSetIsRefused(server, "tenon-audit true", "the bundle audit, which the node's profile and flags leave out");
+            server.shell().run("stop fairness").ok();
+            assertSetIsRefused(server, "tenon-quotas /a/=1keys", "the bundle fairness, which is stopped; 'start fairness' starts it");
+        }
+    }
+
+    private static void assertSetIsRefused(TenonServer server, String flagAndValue, String cause) throws Exception {
+        String output = server.shell().run("config set " + flagAndValue).output();
+        assertTrue(output.contains(cause), output);
+    }
+
+    @Test
     void quotaWithoutAUnitEndsTheStart() {
         String log = TenonServer.logOfFailedStart(folder.resolve("b.etcd"), "--tenon-quotas=/a/=100");
         assertTrue(log.contains("is not of the form PREFIX=10000keys or PREFIX=1GiB"), log);
