@@ -13,6 +13,8 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -37,6 +39,11 @@ final class ContentionProtocol {
     private final LocalMember self;
     private final PeerCalls calls;
     private final Supplier<List<PeerAddress>> members;
+    /** Further questions to a peer that hangs would each take a connection. */
+    private final Set<OpenQuestion> open = ConcurrentHashMap.newKeySet();
+
+    private record OpenQuestion(long peer, Lane lane) {
+    }
 
     ContentionProtocol(LocalMember self, PeerCalls calls, Supplier<List<PeerAddress>> members) {
         this.self = self;
@@ -49,21 +56,28 @@ final class ContentionProtocol {
         String query = "cluster=" + Long.toHexString(self.clusterId()) + "&lane=" + flood.lane().label() + "&client=" + Long.toHexString(flood.client())
                 + "&prefix=" + Long.toHexString(flood.prefix()) + "&demand=" + flood.demand();
         PeerRequest question = new PeerRequest("GET", PATH, query, Map.of(), ByteString.EMPTY);
-        members.get().stream().filter(member -> member.id() != self.memberId()).forEach(peer -> call(peer.urls(), question, onContended));
+        for (PeerAddress peer : members.get()) {
+            OpenQuestion asked = new OpenQuestion(peer.id(), flood.lane());
+            if (peer.id() != self.memberId() && open.add(asked)) {
+                call(asked, peer.urls(), question, onContended);
+            }
+        }
     }
 
     /** Tries the URLs of a member one after the other. */
-    private void call(List<URI> urls, PeerRequest question, Runnable onContended) {
+    private void call(OpenQuestion asked, List<URI> urls, PeerRequest question, Runnable onContended) {
         if (urls.isEmpty()) {
+            open.remove(asked);
             return;
         }
         calls.call(urls.getFirst(), question, ANSWER_TIMEOUT, Reply.of(answer -> {
+            open.remove(asked);
             if (answer.status() == CONTENDED.status() && answer.body().equals(CONTENDED.body())) {
                 onContended.run();
             }
         }, refusal -> {
             LOG.debug("a peer has not answered the question for contention cause=\"{}\"", refusal.text());
-            call(urls.subList(1, urls.size()), question, onContended);
+            call(asked, urls.subList(1, urls.size()), question, onContended);
         }));
     }
 

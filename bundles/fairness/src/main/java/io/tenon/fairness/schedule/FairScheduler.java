@@ -24,9 +24,11 @@ final class FairScheduler {
     static final Duration CONTENTION_TIME = Duration.ofSeconds(5);
     /** A flow with further open calls shows the contention again soon. This short time limits the effect of a load that begins unevenly. */
     private static final Duration BUSY_CONTENTION_TIME = Duration.ofSeconds(1);
-    /** During a flood, the peers are asked at this interval. Their answer holds until two further ones are overdue. */
-    static final Duration QUESTION_INTERVAL = Duration.ofSeconds(1);
-    static final Duration PEER_CONTENTION_TIME = QUESTION_INTERVAL.multipliedBy(3);
+    /** During a flood, the peers are asked at this interval. It bounds the time for which a client that arrives at a peer is unprotected. */
+    static final Duration QUESTION_INTERVAL = Duration.ofMillis(100);
+    /** The interval after a peer has reported contention. Its answer holds until two further ones are overdue. */
+    static final Duration CONTENDED_QUESTION_INTERVAL = Duration.ofSeconds(1);
+    static final Duration PEER_CONTENTION_TIME = CONTENDED_QUESTION_INTERVAL.multipliedBy(3);
     private static final long SWEEP_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final Flow root = new Flow();
@@ -107,6 +109,7 @@ final class FairScheduler {
 
     /** A peer has answered that it serves a lighter flow. */
     void onPeerContention(Lane lane, long nowNanos) {
+        nextQuestionNanos[lane.ordinal()] = nowNanos + CONTENDED_QUESTION_INTERVAL.toNanos();
         queue(lane).contendForPeerUntil(nowNanos + PEER_CONTENTION_TIME.toNanos());
     }
 

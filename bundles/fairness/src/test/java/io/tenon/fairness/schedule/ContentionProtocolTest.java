@@ -3,6 +3,7 @@ package io.tenon.fairness.schedule;
 import static io.tenon.fairness.schedule.SimulatedLoad.client;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.Refusal;
@@ -18,6 +19,8 @@ import io.tenon.spi.transport.PeerEndpoint;
 import io.tenon.spi.transport.PeerRequest;
 import io.tenon.testkit.state.RecordedReply;
 import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -107,6 +110,37 @@ class ContentionProtocolTest {
     }
 
     @Test
+    void clientThatArrivesAtPeerIsFoundInATenthOfASecond() {
+        assertFalse(first.delaysFlood());
+        second.serve(client("quiet", 2), "/leases/b");
+        nowNanos += Duration.ofMillis(100).toNanos();
+        assertTrue(first.delaysFlood());
+    }
+
+    @Test
+    void contendedPeerIsAskedLessOften() {
+        second.serve(client("quiet", 2), "/leases/b");
+        assertTrue(first.delaysFlood());
+        nowNanos += FairScheduler.QUESTION_INTERVAL.toNanos();
+        assertTrue(first.delaysFlood());
+        assertEquals(1, questions);
+    }
+
+    @Test
+    void hangingPeerHasOneOpenQuestion() {
+        List<Reply<PeerAnswer>> asked = new ArrayList<>();
+        var protocol = new ContentionProtocol(new LocalMember(1, CLUSTER), (_, _, _, reply) -> asked.add(reply),
+                () -> List.of(new PeerAddress(2, List.of(DEAD))));
+        Flood flood = new Flood(Lane.WRITE, 1, 1, Flood.MIN_DEMAND);
+        protocol.ask(flood, () -> { });
+        protocol.ask(flood, () -> { });
+        assertEquals(1, asked.size());
+        asked.getFirst().refuse(Refusal.unknown("timeout"));
+        protocol.ask(flood, () -> { });
+        assertEquals(2, asked.size());
+    }
+
+    @Test
     void earlierClientOfIdlePeerDelaysNothing() {
         second.serve(client("quiet", 2), "/leases/b");
         nowNanos += FairScheduler.CONTENTION_TIME.toNanos();
@@ -120,7 +154,7 @@ class ContentionProtocolTest {
         List<Boolean> delayed = List.of(first.delaysFlood(), second.delaysFlood());
         assertEquals(List.of(true, true), delayed);
         for (int seconds = 0; seconds < 10; seconds++) {
-            nowNanos += FairScheduler.QUESTION_INTERVAL.toNanos();
+            nowNanos += FairScheduler.CONTENDED_QUESTION_INTERVAL.toNanos();
             delayed = List.of(first.delaysFlood(), second.delaysFlood());
         }
         assertEquals(List.of(false, false), delayed);
