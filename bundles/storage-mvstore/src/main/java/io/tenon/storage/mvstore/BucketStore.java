@@ -63,7 +63,8 @@ final class BucketStore implements SealedBatch.Visitor {
                 tallies.put(bucket, new RowTally(stored == null ? BucketTally.EMPTY : BucketTally.of(stored)));
             }
         }
-        largeRows = file.format() == FileFormat.V1 ? Optional.empty() : Optional.of(new LargeRowMap(store, maps.get(Bucket.KEY), rowTally(Bucket.KEY)));
+        largeRows = file.format() == FileFormat.V1 ? Optional.empty()
+                : Optional.of(new LargeRowMap(store, file, maps.get(Bucket.KEY), rowTally(Bucket.KEY)));
         durableState = store.registerVersionUsage();
     }
 
@@ -155,6 +156,7 @@ final class BucketStore implements SealedBatch.Visitor {
         file.beforeCommit();
         store.commit();
         file.afterCommit();
+        largeRows.ifPresent(LargeRowMap::evictCommitted);
     }
 
     /** Makes the last commit durable; afterwards, space that only older states need may be overwritten. */

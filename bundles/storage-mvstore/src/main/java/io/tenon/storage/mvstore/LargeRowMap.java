@@ -4,10 +4,15 @@ import io.tenon.spi.storage.RowDigest;
 import io.tenon.spi.storage.session.RowTally;
 import io.tenon.storage.mvstore.ByteArrayType.CheckedValue;
 import io.tenon.storage.mvstore.ByteArrayType.LargeValue;
+import io.tenon.storage.mvstore.file.BlockFileStore;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
+import org.h2.mvstore.DataUtils;
 import org.h2.mvstore.MVMap;
 import org.h2.mvstore.MVStore;
 import org.h2.mvstore.Page;
@@ -27,6 +32,9 @@ final class LargeRowMap {
     private final RowTally tally;
     private final MVMap<byte[], byte[]> largeRows;
     private final MVMap<byte[], byte[]> totals;
+    private final BlockFileStore file;
+    /** The keys of the large rows that were put since the last commit. */
+    private final List<byte[]> uncommitted = new ArrayList<>();
     private final RowCompressor compressor = new RowCompressor();
     /** The lengths of all large rows less their stored lengths: now, and as {@link #totals} has it. */
     private long savedBytes;
@@ -35,7 +43,8 @@ final class LargeRowMap {
     private boolean endsWithoutMarker;
 
     /** @param tally of the keyspace */
-    LargeRowMap(MVStore store, MVMap<byte[], byte[]> keyspace, RowTally tally) {
+    LargeRowMap(MVStore store, BlockFileStore file, MVMap<byte[], byte[]> keyspace, RowTally tally) {
+        this.file = file;
         this.keyspace = keyspace;
         this.tally = tally;
         largeRows = MovableMap.open(store, "key.large", LargeValue.INSTANCE);
@@ -56,6 +65,7 @@ final class LargeRowMap {
         }
         if (head.isPresent()) {
             putLarge(key, stored);
+            uncommitted.add(key);
             savedBytes += row.length - stored.length;
         }
         tally.add(digest);
@@ -84,7 +94,9 @@ final class LargeRowMap {
     private void forget(byte[] key, byte[] stored) {
         if (LargeRow.isMarked(stored)) {
             LargeRow large = LargeRow.parse(stored);
+            OptionalLong leaf = savedLeaf(key);
             largeRows.remove(key);
+            leaf.ifPresent(file::evict);
             savedBytes -= large.rowBytes() - large.storedBytes();
             tally.remove(large.digest());
         } else {
@@ -99,6 +111,26 @@ final class LargeRowMap {
             largeRows.put(Arrays.copyOf(lastKey, lastKey.length + 1), END_MARKER);
         }
         endsWithoutMarker = false;
+    }
+
+    /** Called after each commit. Readers take large rows from the file, so in the cache they would only be copied by the collector, during its pauses. */
+    void evictCommitted() {
+        uncommitted.forEach(key -> savedLeaf(key).ifPresent(file::evict));
+        uncommitted.clear();
+    }
+
+    /** The position of a key's leaf, without reading that leaf. Empty if it is not in the file yet, or is the root. */
+    private OptionalLong savedLeaf(byte[] key) {
+        Page<byte[], byte[]> page = root();
+        while (!page.isLeaf()) {
+            int place = MvStoreView.firstAbove(page, key);
+            long position = page.getChildPagePos(place);
+            if (DataUtils.isPageSaved(position) && DataUtils.isLeafPosition(position)) {
+                return OptionalLong.of(position);
+            }
+            page = page.getChildPage(place);
+        }
+        return OptionalLong.empty();
     }
 
     /** Called before each commit that has changed rows. */

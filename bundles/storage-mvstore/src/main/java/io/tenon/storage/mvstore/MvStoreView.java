@@ -141,7 +141,7 @@ final class MvStoreView extends HeldView<BucketStore.Snapshot> {
     }
 
     /** The position of the first key above this one. In a branch, it is the child for this key: child {@code i} has the keys below key {@code i}. */
-    private static int firstAbove(Page<byte[], byte[]> page, byte[] key) {
+    static int firstAbove(Page<byte[], byte[]> page, byte[] key) {
         int low = 0;
         int high = page.getKeyCount();
         while (low < high) {

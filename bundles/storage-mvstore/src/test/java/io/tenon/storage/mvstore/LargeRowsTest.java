@@ -143,6 +143,21 @@ class LargeRowsTest {
     }
 
     @Test
+    void writtenAndRemovedRowsStayOutOfTheCache() throws Exception {
+        try (var session = (MvStoreSession) new MvStoreEngine(FileDisk::open).open(temp.resolve("store"), new EngineOptions(64 << 20, false))) {
+            fill(session);
+            assertEquals(0, session.cachedMiB());
+            TestBatch batch = TestBatch.batch();
+            for (int number = 0; number < ROWS; number += 2) {
+                batch.delete(Bucket.KEY, key(number));
+            }
+            commit(session, batch);
+            assertEquals(0, session.cachedMiB());
+            check(session);
+        }
+    }
+
+    @Test
     void sizeTellsWhatCompressionSaves() throws Exception {
         long savedBytes;
         try (EngineSession session = open("store")) {

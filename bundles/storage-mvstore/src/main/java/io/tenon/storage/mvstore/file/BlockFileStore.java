@@ -23,6 +23,7 @@ import org.h2.mvstore.MVStore;
 import org.h2.mvstore.MVStoreException;
 import org.h2.mvstore.RandomAccessStore;
 import org.h2.mvstore.SFChunk;
+import org.h2.mvstore.cache.CacheLongKeyLIRS;
 
 /**
  * MVStore's file, with a checksum on every block; MVStore itself has none on data. MVStore writes whole blocks only: two of header, then chunks, each in one
@@ -35,7 +36,8 @@ public final class BlockFileStore extends RandomAccessStore {
     private static final int RELEASE_AT_ONCE = -1;
     /** Empties the chosen chunks, however full they are. */
     private static final int EVERYTHING_PERCENT = 101;
-    private static final VarHandle LAST_NUMBER = lastNumber();
+    private static final VarHandle LAST_NUMBER = field("lastChunkId", int.class);
+    private static final VarHandle CACHE = field("cache", CacheLongKeyLIRS.class);
 
     private final StoreDisk disk;
     private final Blocks blocks;
@@ -188,9 +190,14 @@ public final class BlockFileStore extends RandomAccessStore {
         LAST_NUMBER.set(this, number | Chunk.MAX_ID + 1);
     }
 
-    private static VarHandle lastNumber() {
+    /** Removes a saved page from MVStore's cache, which takes every page that is written or removed. Called between two commits. */
+    public void evict(long page) {
+        ((CacheLongKeyLIRS<?>) CACHE.get(this)).remove(page);
+    }
+
+    private static VarHandle field(String name, Class<?> type) {
         try {
-            return MethodHandles.privateLookupIn(FileStore.class, MethodHandles.lookup()).findVarHandle(FileStore.class, "lastChunkId", int.class);
+            return MethodHandles.privateLookupIn(FileStore.class, MethodHandles.lookup()).findVarHandle(FileStore.class, name, type);
         } catch (ReflectiveOperationException otherVersion) {
             throw new ExceptionInInitializerError(otherVersion);
         }
