@@ -55,9 +55,9 @@ class RestoreSourcesIT {
         return String.join(" ", Etcdctl.ok(server.endpoint(), "get", "--prefix", prefix).lines().toList());
     }
 
-    /** Times are recorded, and snapshots named, to the second. Returns a time after all that was written. */
+    /** Times are recorded, and snapshots named, to the second, and a busy node records them late. Returns a time after all that was written. */
     private static Instant nextSeconds() {
-        Instant time = Instant.ofEpochSecond(Instant.now().getEpochSecond() + 1);
+        Instant time = Instant.ofEpochSecond(Instant.now().getEpochSecond() + 2);
         Await.until("the next seconds", () -> Instant.now().isAfter(time.plusSeconds(1)));
         return time;
     }
