@@ -1,8 +1,8 @@
 package io.tenon.bench;
 
 import com.google.protobuf.ByteString;
-import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.MethodDescriptor;
+import io.grpc.MethodDescriptor.MethodType;
 import io.tenon.servers.FileTree;
 import io.tenon.servers.LocalAuthority;
 import io.tenon.servers.RawMethods;
@@ -77,6 +77,11 @@ final class ClusterUnderTest implements AutoCloseable {
 
     Optional<MemberUnderTest.Tls> tls() {
         return tls;
+    }
+
+    /** The options of a client that calls all members, without TLS. */
+    LoadOptions access() {
+        return LoadOptions.of(members.stream().map(member -> member.addresses().endpoint()).toList());
     }
 
     /** Of all members, since their start. */
@@ -211,6 +216,15 @@ final class ClusterUnderTest implements AutoCloseable {
 
     /** A server to measure: its name in tables, and a command that accepts etcd's flags. */
     record NamedCommand(String name, List<String> command) {
+
+        /** @throws IllegalArgumentException two servers have the same name */
+        static List<String> names(List<String> servers) {
+            List<String> names = servers.stream().map(server -> parse(server).name()).toList();
+            if (names.stream().distinct().count() < names.size()) {
+                throw new IllegalArgumentException("each --server needs a name of its own");
+            }
+            return names;
+        }
 
         /** @param text {@code NAME=COMMAND}; the command may have arguments, with spaces between them */
         static NamedCommand parse(String text) {

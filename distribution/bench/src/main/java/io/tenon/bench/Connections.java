@@ -43,11 +43,15 @@ final class Connections implements AutoCloseable {
     private final List<ManagedChannel> channels = new ArrayList<>();
 
     Connections(LoadOptions options) {
+        this(options, options.connections);
+    }
+
+    Connections(LoadOptions options, int count) {
         boolean epoll = Epoll.isAvailable();
         Optional<SslContext> tls = tls(options);
         group = new MultiThreadIoEventLoopGroup(options.threads, epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
         List<Login> logins = new ArrayList<>();
-        for (int at = 0; at < options.connections; at++) {
+        for (int at = 0; at < count; at++) {
             String endpoint = options.endpoints.get(at % options.endpoints.size()).replaceFirst("^https?://", "");
             int colon = endpoint.lastIndexOf(':');
             if (colon < 0) {

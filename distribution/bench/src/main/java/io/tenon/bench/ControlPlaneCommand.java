@@ -9,7 +9,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -57,10 +56,7 @@ final class ControlPlaneCommand implements Callable<Integer> {
         if (members < 1 || seconds < 1 || rounds < 1) {
             throw new IllegalArgumentException("--members, --seconds and --rounds must be positive");
         }
-        List<String> names = servers.stream().map(server -> ClusterUnderTest.NamedCommand.parse(server).name()).toList();
-        if (names.stream().distinct().count() < names.size()) {
-            throw new IllegalArgumentException("each --server needs a name of its own");
-        }
+        List<String> names = ClusterUnderTest.NamedCommand.names(servers);
         if (warmupSeconds > 0) {
             System.err.println("warming this generator up");
             try (ClusterUnderTest cluster = new ClusterUnderTest(servers.getLast(), 1)) {
@@ -73,11 +69,13 @@ final class ControlPlaneCommand implements Callable<Integer> {
                 try (ClusterUnderTest cluster = new ClusterUnderTest(server, members)) {
                     System.err.printf("%s, round %d of %d%n", cluster.name(), round + 1, rounds);
                     Round measured = new Round(cluster, options);
+                    HostTime before = HostTime.now();
                     ControlPlaneLoad ended = measured.load(seconds);
                     measured.restart();
                     if (maintenance) {
                         measured.maintain(ended);
                     }
+                    measured.record(HostTime.FIGURE, HostTime.now().stolenPercentSince(before));
                     measured.record("failures", (double) measured.failures);
                     table.add(cluster.name(), measured.figures);
                 }
@@ -109,7 +107,7 @@ final class ControlPlaneCommand implements Callable<Integer> {
         ControlPlaneLoad load(int seconds) throws Exception {
             cluster.launch(FLAGS);
             cluster.awaitFirstAnswers();
-            try (var load = new ControlPlaneLoad(options, cluster.members().stream().map(member -> member.addresses().endpoint()).toList())) {
+            try (var load = new ControlPlaneLoad(options, cluster.access())) {
                 long startNanos = System.nanoTime();
                 double cpuBefore = cluster.cpuSeconds();
                 load.create();
@@ -118,8 +116,7 @@ final class ControlPlaneCommand implements Callable<Integer> {
                 record("CPU of all members meanwhile, s", cpuCreated - cpuBefore);
                 long faultsCreated = majorFaults();
                 load.watch();
-                long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
-                ControlPlaneTimes times = counted(load.runUntil(() -> System.nanoTime() - endNanos >= 0));
+                ControlPlaneTimes times = counted(load.runFor(seconds));
                 for (Kind kind : Kind.values()) {
                     record(kind.title() + " p50, ms", times.millis(kind, 50));
                     record(kind.title() + " p99, ms", times.millis(kind, 99));
@@ -174,10 +171,7 @@ final class ControlPlaneCommand implements Callable<Integer> {
         }
 
         private ControlPlaneTimes counted(ControlPlaneTimes times) {
-            times.failures().forEach((reason, count) -> {
-                System.err.printf("%s: %,d times: %s%n", cluster.name(), count, reason);
-                failures += count;
-            });
+            failures += times.printFailures(cluster.name());
             return times;
         }
 

@@ -45,7 +45,7 @@ final class ControlPlaneLoad implements AutoCloseable {
     private static final MethodDescriptor<byte[], byte[]> COMPACT = RawMethods.of(MethodType.UNARY, "KV/Compact");
 
     private final ControlPlaneOptions options;
-    private final List<String> endpoints;
+    private final LoadOptions access;
     private final Resource nodeLeases;
     private final Resource pods;
     private final Resource events;
@@ -64,9 +64,10 @@ final class ControlPlaneLoad implements AutoCloseable {
     private record Resource(ResourceClient client, ObjectValues values, AtomicLongArray revisions) {
     }
 
-    ControlPlaneLoad(ControlPlaneOptions options, List<String> endpoints) {
+    /** @param access the endpoints, certificates and user */
+    ControlPlaneLoad(ControlPlaneOptions options, LoadOptions access) {
         this.options = options;
-        this.endpoints = endpoints;
+        this.access = access;
         nodeLeases = resource("leases", NODE_LEASE_BYTES, options.nodes);
         pods = resource("pods", options.podBytes, options.pods);
         events = resource("events", EVENT_BYTES, 0);
@@ -74,7 +75,7 @@ final class ControlPlaneLoad implements AutoCloseable {
 
     /** Goes on with the objects of a load that has ended, on new connections. */
     ControlPlaneLoad(ControlPlaneLoad before) {
-        this(before.options, before.endpoints);
+        this(before.options, before.access);
         copyRevisions(before.nodeLeases, nodeLeases);
         copyRevisions(before.pods, pods);
         eventsSent = before.eventsSent;
@@ -88,7 +89,7 @@ final class ControlPlaneLoad implements AutoCloseable {
     }
 
     private Resource resource(String name, int valueBytes, int objects) {
-        return new Resource(new ResourceClient(name, endpoints), new ObjectValues(valueBytes), new AtomicLongArray(objects));
+        return new Resource(new ResourceClient(name, access), new ObjectValues(valueBytes), new AtomicLongArray(objects));
     }
 
     private List<ResourceClient> clients() {
@@ -137,11 +138,15 @@ final class ControlPlaneLoad implements AutoCloseable {
         }
     }
 
+    ControlPlaneTimes runFor(int seconds) throws InterruptedException {
+        long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
+        return runUntil(() -> System.nanoTime() - endNanos >= 0);
+    }
+
     /** Sends the mix at its planned times until the condition holds, and waits for all answers and events. */
     ControlPlaneTimes runUntil(BooleanSupplier end) throws InterruptedException {
         times = new ControlPlaneTimes();
         double perSecond = FULL_RATE * options.load;
-        long requestsBetweenCompactions = Math.max(1, (long) (perSecond * options.compactionSeconds));
         long startNanos = System.nanoTime();
         RunProgress progress = RunProgress.start(startNanos, sent);
         for (long number = 0; !end.getAsBoolean(); number++) {
@@ -149,13 +154,36 @@ final class ControlPlaneLoad implements AutoCloseable {
             for (long left = plannedNanos - System.nanoTime(); left > 0; left = plannedNanos - System.nanoTime()) {
                 LockSupport.parkNanos(left);
             }
-            if (compacting && sent % requestsBetweenCompactions == 0) {
-                compact();
-            }
-            send(MIX.get((int) (sent++ % MIX.size())), plannedNanos);
+            sendNext(plannedNanos);
             progress.show(plannedNanos, sent, () -> TimeUnit.NANOSECONDS.toSeconds(plannedNanos - startNanos) + " s of load");
         }
         progress.end();
+        return finish();
+    }
+
+    /** Sends this many requests of the mix as fast as the cluster answers, with at most {@code open} at a time, and waits for all answers and events. */
+    ControlPlaneTimes run(long requests, int open) throws InterruptedException {
+        times = new ControlPlaneTimes();
+        RunProgress progress = RunProgress.start(System.nanoTime(), sent);
+        long end = sent + requests;
+        while (sent < end) {
+            acquire(inFlight, MAX_IN_FLIGHT - open + 1);
+            inFlight.release(MAX_IN_FLIGHT - open + 1);
+            sendNext(System.nanoTime());
+            progress.show(System.nanoTime(), sent, () -> String.format("%,d requests to go", end - sent));
+        }
+        progress.end();
+        return finish();
+    }
+
+    private void sendNext(long plannedNanos) {
+        if (compacting && sent % Math.max(1, (long) (FULL_RATE * options.load * options.compactionSeconds)) == 0) {
+            compact();
+        }
+        send(MIX.get((int) (sent++ % MIX.size())), plannedNanos);
+    }
+
+    private ControlPlaneTimes finish() throws InterruptedException {
         acquire(inFlight, MAX_IN_FLIGHT);
         inFlight.release(MAX_IN_FLIGHT);
         awaitEvents();
@@ -266,7 +294,7 @@ final class ControlPlaneLoad implements AutoCloseable {
 
     /** Reads all pods in pages at one revision, as an API server that starts. Blocks; called on another thread than the load. */
     void listPods() {
-        try (Connections connection = new Connections(LoadOptions.of(endpoints))) {
+        try (Connections connection = new Connections(access)) {
             ByteString from = ByteString.copyFromUtf8(pods.client.prefix());
             long revision = 0;
             int listed = 0;

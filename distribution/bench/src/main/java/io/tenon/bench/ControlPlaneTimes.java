@@ -2,6 +2,7 @@ package io.tenon.bench;
 
 import io.grpc.Status;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -52,8 +53,21 @@ final class ControlPlaneTimes {
         return latencies.get(kind).getValueAtPercentile(percentile) / 1e6;
     }
 
+    /** The latencies of all kinds of request together, in nanoseconds. */
+    Histogram requests() {
+        Histogram all = new Histogram(MAX_NANOS, DIGITS);
+        EnumSet.complementOf(EnumSet.of(Kind.WATCH)).forEach(kind -> all.add(latencies.get(kind)));
+        return all;
+    }
+
     /** How often each reason occurred. */
     Map<String, Long> failures() {
         return Map.copyOf(failures);
+    }
+
+    /** Prints the reasons to standard error, and returns the number of failures. */
+    long printFailures(String server) {
+        failures.forEach((reason, count) -> System.err.printf("%s: %,d times: %s%n", server, count, reason));
+        return failures.values().stream().mapToLong(count -> count).sum();
     }
 }

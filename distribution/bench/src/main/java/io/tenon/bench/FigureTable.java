@@ -34,6 +34,9 @@ final class FigureTable {
             }
             out.println("| " + String.join(" | ", cells) + " |");
         });
+        rows.getOrDefault(HostTime.FIGURE, Map.of()).forEach((server, stolen) -> IntStream.range(0, stolen.size())
+                .filter(round -> stolen.get(round) > HostTime.MAX_STOLEN_PERCENT).forEach(round -> out.printf(
+                        "%n**Round %d of %s is distorted**: the host stole %.0f %% of the processor time.%n", round + 1, server, stolen.get(round))));
     }
 
     private static String spread(List<Double> values) {

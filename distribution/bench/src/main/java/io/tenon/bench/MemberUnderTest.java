@@ -1,8 +1,8 @@
 package io.tenon.bench;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.MethodDescriptor;
+import io.grpc.MethodDescriptor.MethodType;
 import io.tenon.servers.FreePorts;
 import io.tenon.servers.RawMethods;
 import io.tenon.servers.ServerAddresses;
@@ -57,8 +57,8 @@ final class MemberUnderTest extends ServerProcess {
     MemberUnderTest(List<String> command, String name, Path folder, ServerAddresses addresses, Optional<Tls> tls) {
         String metrics = tls.isPresent() ? "http://127.0.0.1:" + FreePorts.next() : addresses.clientUrl();
         super(Stream.of(command, List.of("--name", name, "--data-dir", folder.resolve(name).toString(), "--quota-backend-bytes", Long.toString(8L << 30)),
-                addresses.flags(), tls.map(files -> files.flags(addresses, metrics)).orElse(List.of())).flatMap(List::stream).toList(), Map.of(),
-                folder.resolve(name + ".log"));
+                addresses.flags(), tls.map(files -> files.flags(addresses, metrics)).orElse(List.of())).flatMap(List::stream).toList(),
+                CollectorLog.environment(folder.resolve(name + ".gc")), folder.resolve(name + ".log"));
         metricsUrl = metrics;
         this.name = name;
         this.addresses = addresses;
@@ -83,6 +83,12 @@ final class MemberUnderTest extends ServerProcess {
 
     Path data() {
         return data;
+    }
+
+    /** The lines that its garbage collector has logged since its last start; none if it is no JVM. */
+    List<String> collectorLines() throws IOException {
+        Path file = data.resolveSibling(name + ".gc");
+        return Files.exists(file) ? Files.readAllLines(file) : List.of();
     }
 
     /** Size of its files without the log. */

@@ -17,9 +17,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine;
 
 /** {@code tenon-bench report}: runs the usual comparisons one after the other and writes their tables to one page. */
 @Command(name = "report", mixinStandardHelpOptions = true, sortOptions = false,
@@ -35,6 +35,8 @@ final class ReportCommand implements Callable<Integer> {
                     "ordinary --windows 10,20 --warmup 5 --rounds %1$d"),
             new Section("Control plane, three members", "New clusters with 0.3 GB of pods and a fifth of the requests of 5,000 nodes. Lower is better.",
                     "control-plane --pods 30000 --load 0.2 --seconds 15 --compact-every 5 --rounds %1$d"),
+            new Section("Three members in their first minute", "450 requests of a control plane each second. The work is that of all members.",
+                    "states --states new --pods 3000 --nodes 1000 --load 0.3 --warmup-requests 15000 --rounds %1$d"),
             new Section("Control plane, 1 GB", "One member, with half of the requests of 5,000 nodes. Lower is better.",
                     "control-plane --members 1 --pods 100000 --load 0.5 --seconds 15 --compact-every 5 --rounds %1$d"),
             new Section("A heavy client, one member", "The latencies of a quiet client beside another user, whose process has a low priority.",
@@ -42,7 +44,7 @@ final class ReportCommand implements Callable<Integer> {
             new Section("A heavy client, same user", "One member. The heavy client has 32 connections, another prefix, and a normal priority.",
                     "noisy --identities 1 --connections 32 --priority normal --seconds 8 --warmup 10 --rounds %1$d"),
             new Section("A heavy client, three members", "The heavy client has a low priority and calls the leader. The quiet user calls a follower.",
-                    "noisy --members 3 --follower --seconds 8 --rounds %1$d"),
+                    "noisy --members 3 --follower --seconds 8 --warmup 30 --loads small-puts,large-puts,none,lists --rounds %1$d"),
             new Section("A heavy client in top", "From the start of a load until the shell shows it first.", "noisy --top"),
             new Section("Cost of top, fairness and audit", "One client that is alone. The ratios are to a member without these bundles.",
                     "overhead --turns 6 --warmup 6"),

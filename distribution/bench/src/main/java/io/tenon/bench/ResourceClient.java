@@ -11,7 +11,6 @@ import io.grpc.Status;
 import io.tenon.servers.RawMethods;
 import io.tenon.wire.etcdserverpb.WatchResponse;
 import io.tenon.wire.mvccpb.Event;
-import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -32,9 +31,9 @@ final class ResourceClient implements AutoCloseable {
     private final LongAdder events = new LongAdder();
     private volatile boolean closed;
 
-    ResourceClient(String resource, List<String> endpoints) {
+    ResourceClient(String resource, LoadOptions access) {
         prefix = "/registry/" + resource + "/";
-        connections = new Connections(LoadOptions.of(endpoints, "--connections", Integer.toString(API_SERVERS)));
+        connections = new Connections(access, API_SERVERS);
     }
 
     String prefix() {

@@ -29,4 +29,17 @@ class FigureTableTest {
                 | time | 4.0 (1.5 to 8.0) | 3 (2 to 4) | 1.00 (0.50 to 4.00) |
                 """, printed.toString(StandardCharsets.UTF_8));
     }
+
+    @Test
+    void roundWithMuchStolenTimeIsMarked() {
+        HostTime before = HostTime.parse("cpu  100 0 100 100 0 0 0 50 0 0");
+        FigureTable table = new FigureTable(List.of("a"));
+        for (String line : List.of("cpu  150 0 110 130 0 0 0 60 40 0", "cpu  150 0 110 115 0 0 0 75 40 0")) {
+            table.add("a", Map.of(HostTime.FIGURE, HostTime.parse(line).stolenPercentSince(before)));
+        }
+        var printed = new ByteArrayOutputStream();
+        table.print(new PrintStream(printed, true, StandardCharsets.UTF_8));
+        assertEquals(List.of("**Round 2 of a is distorted**: the host stole 25 % of the processor time."),
+                printed.toString(StandardCharsets.UTF_8).lines().filter(line -> line.contains("distorted")).toList());
+    }
 }

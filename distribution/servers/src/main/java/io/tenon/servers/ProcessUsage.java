@@ -5,6 +5,9 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
 
 /** Processor time and memory of a process on this machine, as Linux counts them. */
 public final class ProcessUsage {
@@ -31,6 +34,31 @@ public final class ProcessUsage {
         return Long.parseLong(statFields()[9]);
     }
 
+    /** Calls of the families of {@code read} and {@code write}. Linux counts no other system calls, not even {@code send} and {@code recv}. */
+    public long readsAndWrites() {
+        String io = read("io");
+        return count(io, "syscr:") + count(io, "syscw:");
+    }
+
+    /** How often each running thread has waited and was woken, by the id of the thread. */
+    public Map<String, Long> wakeUps() {
+        Map<String, Long> wakeUps = new HashMap<>();
+        for (String thread : Objects.requireNonNull(proc.resolve("task").toFile().list(), "the process has ended")) {
+            try {
+                wakeUps.put(thread, count(read("task/" + thread + "/status"), "voluntary_ctxt_switches:"));
+            } catch (UncheckedIOException unreadable) {
+                if (Files.exists(proc.resolve("task/" + thread))) {
+                    throw unreadable;
+                }
+            }
+        }
+        return wakeUps;
+    }
+
+    private static long count(String lines, String name) {
+        return lines.lines().filter(line -> line.startsWith(name)).mapToLong(line -> Long.parseLong(line.replaceAll("\\D", ""))).findFirst().orElse(0);
+    }
+
     /** The sum of the first ones of utime, stime, cutime and cstime. */
     private long ticks(int times) {
         return Arrays.stream(statFields(), 11, 11 + times).mapToLong(Long::parseLong).sum();
@@ -43,8 +71,7 @@ public final class ProcessUsage {
     }
 
     public long residentBytes() {
-        return read("status").lines().filter(line -> line.startsWith("VmRSS:")).mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")))
-                .findFirst().orElse(0) * 1024;
+        return count(read("status"), "VmRSS:") * 1024;
     }
 
     private String read(String file) {

@@ -107,4 +107,16 @@ class TenonBenchIT {
                 "--seconds", "1", "--warmup", "0").ok();
         assertTrue(said.lines().anyMatch(line -> line.matches("\\| tenon( \\| [0-9.,]+){8} \\|")), said);
     }
+
+    @Test
+    @Tag("long")
+    void eachStateOfTwoClustersHasItsCounts() {
+        Path image = ServerKind.image().resolve("bin");
+        String said = CommandResult.of(image.resolve("tenon-bench").toString(), "states", "--server", "a=" + image.resolve("tenon"), "--server",
+                "b=" + image.resolve("tenon"), "--together", "--pods", "100", "--nodes", "100", "--load", "0.02", "--seconds", "1", "--warmup-requests",
+                "100").ok();
+        for (String row : List.of("failures \\| 0 \\| 0", "wake-ups a request \\| [1-9]", "allocated KB a request \\| [1-9]", "longest pause")) {
+            assertEquals(4, said.lines().filter(line -> line.matches("\\| " + row + ".*")).count(), said);
+        }
+    }
 }
