@@ -19,8 +19,8 @@
     <runtime.phase>pre-integration-test</runtime.phase>
     <deb.phase>pre-integration-test</deb.phase>
     <container.phase>none</container.phase>
-    <!-- "train", "none", or the cache of an earlier build: see archive/build. -->
-    <aot>train</aot>
+    <!-- "train", "short", "none", or the cache of an earlier build: see archive/build. -->
+    <aot>short</aot>
     <!-- A file to put into the container image. -->
     <etcdctl/>
     <deb.architecture>amd64</deb.architecture>
@@ -252,6 +252,7 @@
       <activation><property><name>runtime</name></property></activation>
       <properties>
         <runtime.phase>package</runtime.phase>
+        <aot>train</aot>
       </properties>
     </profile>
     <profile>
@@ -259,6 +260,7 @@
       <activation><property><name>container</name></property></activation>
       <properties>
         <runtime.phase>package</runtime.phase>
+        <aot>train</aot>
         <container.phase>package</container.phase>
       </properties>
     </profile>
@@ -267,6 +269,7 @@
       <activation><property><name>deb</name></property></activation>
       <properties>
         <runtime.phase>package</runtime.phase>
+        <aot>train</aot>
         <deb.phase>package</deb.phase>
       </properties>
     </profile>

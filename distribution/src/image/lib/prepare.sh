@@ -1,6 +1,7 @@
 # shellcheck shell=sh
 # Sourced by bin/tenon: runs a cluster for a moment. The JVM of the member that joins last, follows and then leads keeps the classes it has loaded.
 PREPARE_SECONDS=120
+PREPARE_REQUESTS=60000
 PREPARE_SHORT_RUN=-XX:TieredStopAtLevel=1
 PREPARE_SERVES='ready to serve client requests'
 
@@ -18,12 +19,14 @@ prepare_metrics_url() {
 prepare_member() {
     client=$(prepare_url "$2" 2379)
     peer=$(prepare_url "$2" 2380)
-    # With so short a log the last member is sent a snapshot.
+    # With so short a log the last member is sent a snapshot. The full training fills a longer one first.
+    short_log='--snapshot-count 3 --experimental-snapshot-catchup-entries 1'
+    [ -z "$full" ] || short_log='--snapshot-count 5000 --experimental-snapshot-catchup-entries 1000'
+    # shellcheck disable=SC2086 # flags are words
     "$self" --data-dir "$1/$2" --name "$2" --listen-client-urls "$client" --advertise-client-urls "$client" --listen-peer-urls "$peer" \
         --initial-advertise-peer-urls "$peer" --initial-cluster-state "$3" \
         --initial-cluster "1=$(prepare_url 1 2380),2=$(prepare_url 2 2380),3=$(prepare_url 3 2380)" \
-        --listen-metrics-urls "$(prepare_metrics_url "$2")" --auto-tls --peer-auto-tls \
-        --snapshot-count 3 --experimental-snapshot-catchup-entries 1 >"$1/$2.log" 2>&1 &
+        --listen-metrics-urls "$(prepare_metrics_url "$2")" --auto-tls --peer-auto-tls $short_log >"$1/$2.log" 2>&1 &
     members="$members $!"
     member=$!
 }
@@ -41,11 +44,26 @@ prepare_await() {
     done
 }
 
-# $1: folder, $2: which member, $3: which load, $4: bytes of a value
+# $1: folder, $2: which member, $3: which load, $4: bytes of a value, $5: requests, if not 200
 prepare_load() {
     "$home/bin/tenon-bench" "$3" --endpoints "$(prepare_url "$2" 2379)" --cacert "$1/$2/fixtures/client/cert.pem" --clients 10 --key-space 100 \
-        --value-size "$4" --total 200 --warmup 0 --seconds "$PREPARE_SECONDS" >"$1/load.log" 2>&1 ||
+        --value-size "$4" --total "${5:-200}" --warmup 0 --seconds "$PREPARE_SECONDS" >"$1/load.log" 2>&1 ||
         prepare_fail "the cluster that was to be learned from does not answer" "$1/load.log"
+}
+
+# With --full: the load of a control plane, long enough for the JVM to find its hot methods. $1: folder, $2: the role, then the members to call
+prepare_train() {
+    [ -n "$full" ] || return 0
+    echo "tenon: training as a $2 with $PREPARE_REQUESTS requests" >&2
+    scratch=$1
+    shift 2
+    endpoints=
+    for called in "$@"; do
+        endpoints=$endpoints${endpoints:+,}$(prepare_url "$called" 2379)
+        cat "$scratch/$called/fixtures/client/cert.pem"
+    done >"$scratch/certificates.pem"
+    "$home/bin/tenon-bench" train --endpoints "$endpoints" --cacert "$scratch/certificates.pem" --total "$PREPARE_REQUESTS" \
+        >"$scratch/load.log" 2>&1 || prepare_fail "the training has failed" "$scratch/load.log"
 }
 
 # $1: what happened, $2: file that tells more
@@ -55,8 +73,20 @@ prepare_fail() {
     exit 1
 }
 
-# $1: the file to make
+# $1: the file to make, then the arguments of the command
 prepare() {
+    case $#,$2 in
+        1,) full= ;;
+        2,--full) full=yes ;;
+        *)
+            echo "usage: tenon prepare [--full]"
+            echo "Makes later starts faster, and takes half a minute. --full takes some minutes, and also makes the first minutes after a start faster."
+            case $2 in
+                --help | -h) exit 0 ;;
+                *) exit 2 ;;
+            esac
+            ;;
+    esac
     folder=$(dirname "$1")
     work=$folder/work.$$
     mkdir -p "$work" || exit 1
@@ -72,6 +102,8 @@ prepare() {
     trap 'exit 1' HUP INT TERM
 
     # The other members and the load end before the optimizing compiler pays. Only the member that is recorded needs it, for its profiles.
+    # In the full training all need it: without it, the JVM encrypts slowly.
+    [ -z "$full" ] || PREPARE_SHORT_RUN=
     options=$TENON_JAVA_OPTS
     export TENON_JAVA_OPTS="$options $PREPARE_SHORT_RUN" TENON_BENCH_OPTS="$PREPARE_SHORT_RUN"
     prepare_member "$work" 1 new
@@ -80,6 +112,8 @@ prepare() {
     second=$member
     prepare_await "$work" 1 "$first" "$PREPARE_SERVES"
 
+    [ -z "$full" ] || prepare_load "$work" 1 put 256 6000
+
     export TENON_AOT_OUTPUT="$work/aot" TENON_JAVA_OPTS="$options"
     prepare_member "$work" 3 existing
     unset TENON_AOT_OUTPUT
@@ -87,6 +121,7 @@ prepare() {
     third=$member
     prepare_await "$work" 3 "$third" "$PREPARE_SERVES"
     prepare_load "$work" 3 txn-mixed 256
+    prepare_train "$work" follower 3 3 1
     # A leader that ends hands over to one that is left.
     for other in "$first" "$second"; do
         kill "$other"
@@ -100,6 +135,7 @@ prepare() {
     prepare_await "$work" 1 "$member" "$PREPARE_SERVES"
     # Large values are compressed.
     prepare_load "$work" 3 put 4096
+    prepare_train "$work" leader 3 3 1
     pages=$(prepare_metrics_url 3)
     "$home/bin/tenon-bench" scrape "$pages/readyz" "$pages/health" "$pages/metrics" >"$work/load.log" 2>&1 ||
         prepare_fail "the cluster that was to be learned from shows no metrics" "$work/load.log"

@@ -15,6 +15,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code bin/tenon prepare}. */
 class PrepareIT {
@@ -25,12 +27,13 @@ class PrepareIT {
     private Path folder;
 
     /** Each build runs the command twice, for the image and for the packages; this adds a folder that is named. */
-    @Test
+    @ParameterizedTest
+    @ValueSource(strings = {"prepare", "prepare --full"})
     @Tag("long")
-    void aotCacheIsCreatedAndReused() throws IOException {
+    void aotCacheIsCreatedAndReused(String arguments) throws IOException {
         Path learned = folder.resolve("learned");
-        String printed = CommandResult.of(List.of(ServerKind.image().resolve("bin/tenon").toString(), "prepare"), Map.of("TENON_AOT", learned.toString()), "")
-                .ok();
+        List<String> command = Stream.concat(Stream.of(ServerKind.image().resolve("bin/tenon").toString()), Stream.of(arguments.split(" "))).toList();
+        String printed = CommandResult.of(command, Map.of("TENON_AOT", learned.toString()), "").ok();
         assertTrue(printed.startsWith("tenon: later starts use " + learned), printed);
         try (Stream<Path> files = Files.list(learned)) {
             assertEquals(1, files.count(), "only the result is left");
