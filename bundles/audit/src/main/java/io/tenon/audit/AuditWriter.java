@@ -67,6 +67,8 @@ final class AuditWriter {
         directory = output.folder.path();
         syncedNanos = clockNanos.getAsLong();
         busySinceNanos = OptionalLong.of(syncedNanos);
+        // A writer that hangs outlives its bundle, whose class loader then finds no further classes. It needs these to finish.
+        var _ = List.of(Handover.class, Predecessor.class, AuditQueue.Batch.class);
     }
 
     /** Writes until the queue is closed. An idle writer does not wake up. */
@@ -201,13 +203,15 @@ final class AuditWriter {
         return handover;
     }
 
-    /** Queues the rest of the previous writer, within the usual limit. Called before the writer's thread starts. */
+    /** Queues the rest of the previous writer, within the usual limit. Thread-safe. */
     void takeOver(Handover previous) {
         if (previous.format() != HANDOVER_FORMAT || !(previous.content() instanceof Map<?, ?> content)) {
             throw new IllegalArgumentException("the handover has the unknown format " + previous.format());
         }
         for (byte[] record : (byte[][]) content.get("records")) {
-            queue.add(record, AuditQueue.Share.ALL);
+            if (!queue.add(record, AuditQueue.Share.ALL)) {
+                throw new IllegalStateException("its successor has stopped before it");
+            }
         }
         queue.countDropped((Long) content.get("dropped"));
         queue.countRefused((Long) content.get("refused"));

@@ -395,6 +395,17 @@ class AuditFilterTest {
     }
 
     @Test
+    void hangingPredecessorDoesNotStopTheLog() throws Exception {
+        var filter = new AuditFilter(config(Map.of()), new NodeIdentity(1, 2));
+        filter.takeOver(new CompletableFuture<>());
+        record(filter, 1, 2);
+        filter.onStop(System.nanoTime() + TimeUnit.MINUTES.toNanos(1));
+        assertEquals(numbers(1, 2), values("revision"));
+        filter.deactivate();
+        filter.handover().toCompletableFuture().get(1, TimeUnit.MINUTES);
+    }
+
+    @Test
     void stalledDiskCountsAsFailing() {
         var filter = new AuditFilter(config(STRICT), Calls.lines(), this::write, () -> nowNanos);
         nowNanos += AuditWriter.STALL_TIMEOUT.toNanos();
