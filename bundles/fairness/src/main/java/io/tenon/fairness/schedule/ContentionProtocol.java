@@ -10,6 +10,7 @@ import io.tenon.spi.transport.PeerEndpoint;
 import io.tenon.spi.transport.PeerRequest;
 import java.net.URI;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +42,8 @@ final class ContentionProtocol {
     private final Supplier<List<PeerAddress>> members;
     /** Further questions to a peer that hangs would each take a connection. */
     private final Set<OpenQuestion> open = ConcurrentHashMap.newKeySet();
+    /** By peer. This URL is tried first, because an answer that comes after the timeouts of others is too late to extend the contention. */
+    private final Map<Long, URI> lastAnswered = new ConcurrentHashMap<>();
 
     private record OpenQuestion(long peer, Lane lane) {
     }
@@ -59,7 +62,8 @@ final class ContentionProtocol {
         for (PeerAddress peer : members.get()) {
             OpenQuestion asked = new OpenQuestion(peer.id(), flood.lane());
             if (peer.id() != self.memberId() && open.add(asked)) {
-                call(asked, peer.urls(), question, onContended);
+                URI last = lastAnswered.get(peer.id());
+                call(asked, peer.urls().stream().sorted(Comparator.comparing(url -> !url.equals(last))).toList(), question, onContended);
             }
         }
     }
@@ -71,6 +75,7 @@ final class ContentionProtocol {
             return;
         }
         calls.call(urls.getFirst(), question, ANSWER_TIMEOUT, Reply.of(answer -> {
+            lastAnswered.put(asked.peer, urls.getFirst());
             open.remove(asked);
             if (answer.status() == CONTENDED.status() && answer.body().equals(CONTENDED.body())) {
                 onContended.run();

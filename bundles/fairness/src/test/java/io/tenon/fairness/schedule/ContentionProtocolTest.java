@@ -127,6 +127,19 @@ class ContentionProtocolTest {
     }
 
     @Test
+    void urlThatHasAnsweredIsTriedFirst() {
+        List<String> hosts = new ArrayList<>();
+        var protocol = new ContentionProtocol(new LocalMember(1, CLUSTER), (base, request, _, reply) -> {
+            hosts.add(base.getHost());
+            deliver(base, request, reply);
+        }, () -> MEMBERS.subList(0, 2));
+        Flood flood = new Flood(Lane.WRITE, 1, 1, Flood.MIN_DEMAND);
+        protocol.ask(flood, () -> { });
+        protocol.ask(flood, () -> { });
+        assertEquals(List.of("dead", "m2", "m2"), hosts);
+    }
+
+    @Test
     void hangingPeerHasOneOpenQuestion() {
         List<Reply<PeerAnswer>> asked = new ArrayList<>();
         var protocol = new ContentionProtocol(new LocalMember(1, CLUSTER), (_, _, _, reply) -> asked.add(reply),
