@@ -16,6 +16,7 @@ import io.tenon.tls.Tls;
 import io.tenon.tls.TlsFlags;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
@@ -142,7 +143,7 @@ public final class HttpCalls implements PeerCalls, AutoCloseable {
                         fail(failure);
                     }
                 });
-            } catch (IOException | IllegalArgumentException | IllegalStateException no) {
+            } catch (IOException | UncheckedIOException | IllegalArgumentException | IllegalStateException no) {
                 fail(no);
             }
         }
