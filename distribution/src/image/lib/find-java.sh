@@ -21,7 +21,7 @@ read_version() {
 usable() {
     [ -n "$1" ] && [ -x "$1/bin/java" ] || return 1
     read_version "$1"
-    [ -n "$version" ] || version=$("$1/bin/java" -version 2>&1 | sed -n '1s/.*"\([0-9]*\).*/\1/p')
+    [ -n "$version" ] || version=$("$1/bin/java" -version 2>&1 | sed -n 's/.* version "\([0-9]*\).*/\1/p')
     [ "${version:-0}" -ge "$JAVA_MIN" ]
 }
 
