@@ -2,6 +2,8 @@
 # Sourced by bin/tenon: runs a cluster for a moment. The JVM of the member that joins last, follows and then leads keeps the classes it has loaded.
 PREPARE_SECONDS=120
 PREPARE_REQUESTS=60000
+# "tenon-bench train" refuses members with other names.
+PREPARE_NAME=tenon-prepare-
 PREPARE_SHORT_RUN=-XX:TieredStopAtLevel=1
 PREPARE_SERVES='ready to serve client requests'
 
@@ -23,9 +25,9 @@ prepare_member() {
     short_log='--snapshot-count 3 --experimental-snapshot-catchup-entries 1'
     [ -z "$full" ] || short_log='--snapshot-count 5000 --experimental-snapshot-catchup-entries 1000'
     # shellcheck disable=SC2086 # flags are words
-    "$self" --data-dir "$1/$2" --name "$2" --listen-client-urls "$client" --advertise-client-urls "$client" --listen-peer-urls "$peer" \
+    "$self" --data-dir "$1/$2" --name "$PREPARE_NAME$2" --listen-client-urls "$client" --advertise-client-urls "$client" --listen-peer-urls "$peer" \
         --initial-advertise-peer-urls "$peer" --initial-cluster-state "$3" \
-        --initial-cluster "1=$(prepare_url 1 2380),2=$(prepare_url 2 2380),3=$(prepare_url 3 2380)" \
+        --initial-cluster "${PREPARE_NAME}1=$(prepare_url 1 2380),${PREPARE_NAME}2=$(prepare_url 2 2380),${PREPARE_NAME}3=$(prepare_url 3 2380)" \
         --listen-metrics-urls "$(prepare_metrics_url "$2")" --auto-tls --peer-auto-tls $short_log >"$1/$2.log" 2>&1 &
     members="$members $!"
     member=$!

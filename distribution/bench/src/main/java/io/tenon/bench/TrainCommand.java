@@ -10,6 +10,8 @@ import io.tenon.wire.etcdserverpb.AuthUserAddRequest;
 import io.tenon.wire.etcdserverpb.AuthUserDeleteRequest;
 import io.tenon.wire.etcdserverpb.AuthUserGrantRoleRequest;
 import io.tenon.wire.etcdserverpb.DeleteRangeRequest;
+import io.tenon.wire.etcdserverpb.MemberListRequest;
+import io.tenon.wire.etcdserverpb.MemberListResponse;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,6 +24,10 @@ import picocli.CommandLine.Mixin;
 @Command(name = "train", hidden = true, description = "Sends --total requests of a control plane to a scratch cluster. It adds a user, and deletes keys.")
 final class TrainCommand implements Callable<Integer> {
 
+    /** Of the names that {@code lib/prepare.sh} gives its members. */
+    private static final String MEMBER_PREFIX = "tenon-prepare-";
+    /** A busy machine may cause an election or a timeout. */
+    private static final double MAX_FAILED_SHARE = 0.01;
     private static final String ROOT = "root";
     /** A member under an ordinary load has one request at a time, and a busy one has batches. The profiles need both. */
     private static final List<Integer> OPEN_REQUESTS = List.of(32, 4, 1);
@@ -33,6 +39,7 @@ final class TrainCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         try (Connections anonymous = new Connections(access)) {
+            requireScratchCluster(anonymous);
             load(anonymous, access.total * 3 / 4);
             ask(anonymous, "Auth/UserAdd", AuthUserAddRequest.newBuilder().setName(ROOT).setPassword(ROOT).build());
             ask(anonymous, "Auth/UserGrantRole", AuthUserGrantRoleRequest.newBuilder().setUser(ROOT).setRole(ROOT).build());
@@ -47,6 +54,14 @@ final class TrainCommand implements Callable<Integer> {
         return 0;
     }
 
+    /** The default endpoint may be a cluster of Kubernetes, whose keys this command would delete. */
+    private static void requireScratchCluster(Connections connection) throws Exception {
+        byte[] answer = connection.await(RawMethods.of(MethodType.UNARY, "Cluster/MemberList"), MemberListRequest.getDefaultInstance().toByteArray());
+        if (!MemberListResponse.parseFrom(answer).getMembersList().stream().allMatch(member -> member.getName().startsWith(MEMBER_PREFIX))) {
+            throw new IllegalArgumentException("train deletes keys, so it runs only on the cluster of 'tenon prepare --full'");
+        }
+    }
+
     private void load(Connections connection, long requests) throws Exception {
         ControlPlaneOptions size = CommandLine.populateCommand(new ControlPlaneOptions(), "--pods=1000", "--nodes=500", "--compact-every=2");
         try (ControlPlaneLoad load = new ControlPlaneLoad(size, access)) {
@@ -54,7 +69,7 @@ final class TrainCommand implements Callable<Integer> {
             load.watch();
             for (int open : OPEN_REQUESTS) {
                 Map<String, Long> failures = load.run(requests / OPEN_REQUESTS.size(), open).failures();
-                if (!failures.isEmpty()) {
+                if (failures.values().stream().mapToLong(count -> count).sum() > MAX_FAILED_SHARE * requests) {
                     throw new IllegalStateException("requests have failed: " + failures);
                 }
                 load.listPods();

@@ -119,4 +119,11 @@ class TenonBenchIT {
             assertEquals(4, said.lines().filter(line -> line.matches("\\| " + row + ".*")).count(), said);
         }
     }
+
+    @Test
+    void trainingRefusesAnOrdinaryCluster() {
+        CommandResult refused = CommandResult.of(ServerKind.image().resolve("bin/tenon-bench").toString(), "train", "--endpoints", SHARED.server().endpoint());
+        assertTrue(refused.exitCode() == 1 && refused.err().contains("only on the cluster of 'tenon prepare --full'"), refused.output());
+        assertEquals("", Etcdctl.ok(SHARED.server().endpoint(), "get", "--prefix", "/registry/"));
+    }
 }
