@@ -49,7 +49,7 @@ final class AuditFiles {
     private long sizeBytes;
     private boolean unsynced;
     /** Empty until the files have been seen for the first time, or the previous writer has handed it over. */
-    private volatile Optional<Predecessor> predecessor = Optional.empty();
+    private Optional<Predecessor> predecessor = Optional.empty();
     private boolean startWritten;
 
     /** Writes some of the bytes. Tests put a disk here that becomes full. */
@@ -143,11 +143,9 @@ final class AuditFiles {
         return startWritten ? Optional.of(Predecessor.STOP) : predecessor;
     }
 
-    /** Only the first call has an effect. Thread-safe. */
-    synchronized void notePredecessor(Predecessor found) {
-        if (predecessor.isEmpty()) {
-            predecessor = Optional.of(found);
-        }
+    /** Only the first call has an effect. */
+    void notePredecessor(Predecessor found) {
+        predecessor = Optional.of(predecessor.orElse(found));
     }
 
     /** Two members that share a directory would overwrite each other's lines. */

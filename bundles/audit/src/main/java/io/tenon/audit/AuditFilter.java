@@ -19,7 +19,6 @@ import io.tenon.spi.node.StartCheck;
 import io.tenon.spi.state.Handover;
 import io.tenon.spi.transport.LocalMember;
 import java.nio.channels.FileChannel;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.Set;
@@ -43,8 +42,6 @@ import org.slf4j.LoggerFactory;
 public final class AuditFilter implements CallFilter, StartCheck, MetricSource {
     static final Refusal NO_OUTPUT = Refusal.of(StatusCode.UNAVAILABLE, "etcdserver: the audit log cannot be written");
     private static final CallOutcome UNFINISHED = CallOutcome.refused(Refusal.of(StatusCode.UNAVAILABLE, "the audit log stops before the command"));
-    /** The previous writer may hang on a disk that this one does not use. Its records are still taken if they come later. */
-    private static final Duration HANDOVER_TIMEOUT = Duration.ofSeconds(1);
     private static final Logger LOG = LoggerFactory.getLogger(AuditFilter.class);
 
     private final boolean strict;
@@ -85,7 +82,6 @@ public final class AuditFilter implements CallFilter, StartCheck, MetricSource {
     void deactivate() throws InterruptedException {
         recordRunningCommands();
         queue.beginClose();
-        takenOver.complete(null);
         if (thread.isAlive() && !thread.join(AuditWriter.STALL_TIMEOUT)) {
             LOG.warn("the writer of the audit log still waits for the disk queued-bytes={}", queue.sizeBytes());
         }
@@ -122,7 +118,6 @@ public final class AuditFilter implements CallFilter, StartCheck, MetricSource {
 
     @Override
     public void takeOver(CompletionStage<Optional<Handover>> previous) {
-        var _ = takenOver.completeOnTimeout(null, HANDOVER_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
         var _ = previous.thenAccept(state -> state.ifPresent(writer::takeOver)).whenComplete((_, failure) -> {
             if (failure != null) {
                 LOG.error("the unwritten records of the previous version of the audit log are lost error={}", failure.toString());

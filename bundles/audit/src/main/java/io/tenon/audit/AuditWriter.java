@@ -67,7 +67,7 @@ final class AuditWriter {
         directory = output.folder.path();
         syncedNanos = clockNanos.getAsLong();
         busySinceNanos = OptionalLong.of(syncedNanos);
-        // A writer that hangs outlives its bundle, whose class loader then finds no further classes. It needs these to finish.
+        // A writer that waits for the disk may outlive its bundle, whose class loader then finds no further classes. It needs these for its handover.
         var _ = List.of(Handover.class, Predecessor.class, AuditQueue.Batch.class);
     }
 
@@ -171,7 +171,7 @@ final class AuditWriter {
             last = Optional.empty();
             writeBatch();
             files.sync();
-        } catch (IOException | RuntimeException failure) {
+        } catch (IOException | RuntimeException | LinkageError failure) {
             rest = Optional.of(handoverOf(Stream.concat(batch.map(this::withoutWrittenCounts).stream(), last.stream()).toList(), failure));
         } finally {
             state = State.FAILING;
@@ -188,7 +188,7 @@ final class AuditWriter {
                 counts.size() > linesAfterRefused ? begun.refused() : 0, begun.endsWithStop());
     }
 
-    private Handover handoverOf(List<AuditQueue.Batch> unwritten, Exception failure) {
+    private Handover handoverOf(List<AuditQueue.Batch> unwritten, Throwable failure) {
         byte[][] records = unwritten.stream().flatMap(each -> each.records().stream()).toArray(byte[][]::new);
         long dropped = unwritten.stream().mapToLong(AuditQueue.Batch::dropped).sum();
         long refused = unwritten.stream().mapToLong(AuditQueue.Batch::refused).sum();
@@ -203,15 +203,13 @@ final class AuditWriter {
         return handover;
     }
 
-    /** Queues the rest of the previous writer, within the usual limit. Thread-safe. */
+    /** Queues the rest of the previous writer, within the usual limit. Called before the writer's thread starts. */
     void takeOver(Handover previous) {
         if (previous.format() != HANDOVER_FORMAT || !(previous.content() instanceof Map<?, ?> content)) {
             throw new IllegalArgumentException("the handover has the unknown format " + previous.format());
         }
         for (byte[] record : (byte[][]) content.get("records")) {
-            if (!queue.add(record, AuditQueue.Share.ALL)) {
-                throw new IllegalStateException("its successor has stopped before it");
-            }
+            queue.add(record, AuditQueue.Share.ALL);
         }
         queue.countDropped((Long) content.get("dropped"));
         queue.countRefused((Long) content.get("refused"));

@@ -395,14 +395,16 @@ class AuditFilterTest {
     }
 
     @Test
-    void hangingPredecessorDoesNotStopTheLog() throws Exception {
-        var filter = new AuditFilter(config(Map.of()), new NodeIdentity(1, 2));
-        filter.takeOver(new CompletableFuture<>());
-        record(filter, 1, 2);
-        filter.onStop(System.nanoTime() + TimeUnit.MINUTES.toNanos(1));
-        assertEquals(numbers(1, 2), values("revision"));
-        filter.deactivate();
-        filter.handover().toCompletableFuture().get(1, TimeUnit.MINUTES);
+    void writerThatHasLostItsClassLoaderHandsItsRecordsOver() throws IOException {
+        var old = new AuditFilter(config(Map.of()), Calls.lines(), (_, _) -> {
+            throw new NoClassDefFoundError();
+        }, () -> nowNanos);
+        chain.add(old);
+        record(old, 1, 3);
+        chain.removeForUpdate(old);
+        stop(old);
+        stop(register());
+        assertEquals(numbers(1, 3), values("revision"));
     }
 
     @Test
