@@ -79,11 +79,16 @@ class UndoPagesIT {
     /** Times are recorded to the second, and later on a busy machine. So a span begins in the second after all earlier writes have their time. */
     private static Instant beginSpan() {
         node.put("/clock", "");
-        Await.until("a time for the last put", () -> !JsonParser.parseString(node.shell().run("history /clock --json").ok()).getAsJsonObject()
-                .getAsJsonArray("versions").get(0).getAsJsonObject().get("time").isJsonNull());
+        awaitInHistory("/clock", "time");
         Instant start = Instant.ofEpochSecond(Instant.now().getEpochSecond() + 1);
         Await.until("the start of the span", () -> Instant.now().isAfter(start));
         return start;
+    }
+
+    /** Waits until the newest version of a key has this field, which the node records later. */
+    private static void awaitInHistory(String key, String field) {
+        Await.until("the field " + field + " of " + key, () -> !JsonParser.parseString(node.shell().run("history " + key + " --json").ok()).getAsJsonObject()
+                .getAsJsonArray("versions").get(0).getAsJsonObject().get(field).isJsonNull());
     }
 
     /** The keys that fill such a field depend on the browser's language. */
@@ -137,6 +142,7 @@ class UndoPagesIT {
         node.put("/authors/key", "good");
         Instant start = beginSpan();
         node.put("/authors/key", "bad");
+        awaitInHistory("/authors/key", "by");
         browser.go("key?key=/authors/key");
         browser.awaitText("127.0.0.1 127.0.0.1:");
         browser.go("deleted");

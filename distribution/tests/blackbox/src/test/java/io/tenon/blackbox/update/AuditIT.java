@@ -80,7 +80,7 @@ class AuditIT {
     void strictLogMissesNoWriteInAnUpdateOrAFailure() throws Exception {
         ImageCopy image = ImageCopy.in(folder);
         // A good version must not be rejected because the machine is busy.
-        Files.writeString(image.conf("deploy.conf"), Files.readString(image.conf("deploy.conf")).replace("self-check = 3s", "self-check = 20s"));
+        image.allowSlowStarts();
         Path disk = Files.createDirectory(folder.resolve("disk"));
         Path log = Files.createSymbolicLink(folder.resolve("link"), disk).resolve("audit");
         try (TenonServer server = TenonServer.startFrom(image.home(), folder.resolve("data"), "--tenon-audit-strict", "--tenon-audit-dir=" + log);

@@ -18,7 +18,6 @@ import io.tenon.wire.etcdserverpb.DeleteRangeRequest;
 import io.tenon.wire.etcdserverpb.DeleteRangeResponse;
 import io.tenon.wire.etcdserverpb.RangeRequest;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -50,7 +49,7 @@ class CallFilterIT {
     void install() throws IOException {
         image = ImageCopy.in(folder);
         // A good version must not be rejected because the machine is busy.
-        Files.writeString(image.conf("deploy.conf"), Files.readString(image.conf("deploy.conf")).replace("self-check = 3s", "self-check = 20s"));
+        image.allowSlowStarts();
     }
 
     @AfterEach

@@ -40,7 +40,7 @@ class DeployIT {
     static void start() throws IOException {
         image = ImageCopy.in(folder);
         // A good version must not be rejected because the machine is busy; the broken ones here fail at once.
-        Files.writeString(image.conf("deploy.conf"), Files.readString(image.conf("deploy.conf")).replace("self-check = 3s", "self-check = 20s"));
+        image.allowSlowStarts();
         server = TenonServer.startFrom(image.home(), folder.resolve("node.etcd"));
     }
 

@@ -39,6 +39,7 @@ class FairnessIT {
     @Test
     void noRequestFailsWhileBundleIsUpdatedAndRemoved() throws Exception {
         ImageCopy image = ImageCopy.in(folder);
+        image.allowSlowStarts();
         image.leaveOut("fairness");
         image.deploy("fair.jar", ImageCopy.jar("fairness"));
         try (TenonServer server = TenonServer.startFrom(image.home(), folder.resolve("a.etcd"));

@@ -43,6 +43,11 @@ record ImageCopy(Path home) {
         return home.resolve("conf").resolve(name);
     }
 
+    /** On a busy machine, a bundle may need more than the default time to start. */
+    void allowSlowStarts() throws IOException {
+        Files.writeString(conf("deploy.conf"), Files.readString(conf("deploy.conf")).replace("self-check = 3s", "self-check = 20s"));
+    }
+
     Path deployed(String name) {
         return home.resolve("deploy").resolve(name);
     }

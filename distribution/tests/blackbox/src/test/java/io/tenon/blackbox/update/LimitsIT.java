@@ -31,6 +31,7 @@ class LimitsIT {
     @Test
     void limitsHoldAcrossRestartChangeAndUpdate() throws Exception {
         ImageCopy image = ImageCopy.in(folder);
+        image.allowSlowStarts();
         Path data = folder.resolve("a.etcd");
         try (TenonServer server = TenonServer.startFrom(image.home(), data, QUOTA); EtcdClient client = new EtcdClient(server)) {
             fillConcurrently(client);

@@ -54,7 +54,7 @@ class OutsideBundlesIT {
     void install() throws IOException {
         image = ImageCopy.in(folder);
         // A good version must not be rejected because the machine is busy.
-        Files.writeString(image.conf("deploy.conf"), Files.readString(image.conf("deploy.conf")).replace("self-check = 3s", "self-check = 20s"));
+        image.allowSlowStarts();
     }
 
     @AfterEach
