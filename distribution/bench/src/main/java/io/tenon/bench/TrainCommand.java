@@ -69,7 +69,7 @@ final class TrainCommand implements Callable<Integer> {
             load.watch();
             for (int open : OPEN_REQUESTS) {
                 Map<String, Long> failures = load.run(requests / OPEN_REQUESTS.size(), open).failures();
-                if (failures.values().stream().mapToLong(count -> count).sum() > MAX_FAILED_SHARE * requests) {
+                if (failures.values().stream().mapToLong(count -> count).sum() > MAX_FAILED_SHARE * requests / OPEN_REQUESTS.size()) {
                     throw new IllegalStateException("requests have failed: " + failures);
                 }
                 load.listPods();
