@@ -91,6 +91,7 @@ public final class PeerPort implements AutoCloseable {
     private final RequestMemory memory;
     private final List<PeerPortConnector> connectors = new ArrayList<>();
     private final List<Path> files = new ArrayList<>();
+    private final AcceptedChannels accepted = new AcceptedChannels();
 
     /** Where to listen, and how. */
     public record ListenUrls(List<URI> urls, SocketChoice sockets) {
@@ -150,8 +151,34 @@ public final class PeerPort implements AutoCloseable {
 
     private void add(AbstractConnector connector) {
         connector.setIdleTimeout(IDLE_MILLIS);
+        connector.getBean(SelectorManager.class).addEventListener(accepted);
         tls.admission().ifPresent(admission -> connector.addBean(new HandshakeListener(admission)));
         server.addConnector(connector);
+    }
+
+    /** Jetty leaves a connection open that it accepts while it stops. A member of etcd would wait for its stream on that connection for ever. */
+    private static final class AcceptedChannels implements SelectorManager.AcceptListener {
+
+        private final Set<SelectableChannel> channels = ConcurrentHashMap.newKeySet();
+
+        @Override
+        public void onAccepting(SelectableChannel channel) {
+            channels.add(channel);
+        }
+
+        @Override
+        public void onAcceptFailed(SelectableChannel channel, Throwable cause) {
+            channels.remove(channel);
+        }
+
+        @Override
+        public void onClosed(SelectableChannel channel) {
+            channels.remove(channel);
+        }
+
+        void close() {
+            channels.forEach(IO::close);
+        }
     }
 
     /** Listens at a socket file from its start on, and removes the file when it stops. */
@@ -230,7 +257,7 @@ public final class PeerPort implements AutoCloseable {
         } catch (Exception e) {
             LOG.warn("the peer port did not stop cleanly", e);
         }
-        connectors.forEach(PeerPortConnector::closeAccepted);
+        accepted.close();
         server.destroy();
     }
 
@@ -364,27 +391,10 @@ public final class PeerPort implements AutoCloseable {
     /** A socket of the peer port, whose connections need memory for heads that have not arrived completely. */
     private static final class PeerPortConnector extends ServerConnector {
         private final RequestMemory memory;
-        private final Set<SelectableChannel> accepted = ConcurrentHashMap.newKeySet();
 
         PeerPortConnector(Server server, RequestMemory memory, ConnectionFactory... factories) {
             super(server, 0, 1, factories);
             this.memory = memory;
-            getSelectorManager().addEventListener(new SelectorManager.AcceptListener() {
-                @Override
-                public void onAccepting(SelectableChannel channel) {
-                    accepted.add(channel);
-                }
-
-                @Override
-                public void onAcceptFailed(SelectableChannel channel, Throwable cause) {
-                    accepted.remove(channel);
-                }
-            });
-        }
-
-        /** Jetty leaves a connection open that it accepts while it stops. A member of etcd would wait for its stream on that connection for ever. */
-        void closeAccepted() {
-            accepted.forEach(IO::close);
         }
 
         @Override
@@ -422,7 +432,6 @@ public final class PeerPort implements AutoCloseable {
             @Override
             public void onClose(Throwable failure) {
                 super.onClose(failure);
-                accepted.remove(getChannel());
                 head.release();
             }
         }
