@@ -156,6 +156,7 @@ final class BucketStore implements SealedBatch.Visitor {
         file.beforeCommit();
         store.commit();
         file.afterCommit();
+        file.evictReplaced();
         largeRows.ifPresent(LargeRowMap::evictCommitted);
     }
 

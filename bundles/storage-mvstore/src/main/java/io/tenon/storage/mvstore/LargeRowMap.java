@@ -33,7 +33,7 @@ final class LargeRowMap {
     private final MVMap<byte[], byte[]> largeRows;
     private final MVMap<byte[], byte[]> totals;
     private final BlockFileStore file;
-    /** The keys of the large rows that were put since the last commit. */
+    /** The keys of the large rows that were put or moved since the last commit. */
     private final List<byte[]> uncommitted = new ArrayList<>();
     private final RowCompressor compressor = new RowCompressor();
     /** The lengths of all large rows less their stored lengths: now, and as {@link #totals} has it. */
@@ -47,7 +47,7 @@ final class LargeRowMap {
         this.file = file;
         this.keyspace = keyspace;
         this.tally = tally;
-        largeRows = MovableMap.open(store, "key.large", LargeValue.INSTANCE);
+        largeRows = MovableMap.open(store, "key.large", LargeValue.INSTANCE, uncommitted::add);
         totals = MovableMap.open(store, "key.totals", CheckedValue.INSTANCE);
         byte[] stored = totals.get(SAVED_BYTES);
         savedBytes = stored == null ? 0 : ByteBuffer.wrap(stored).getLong();

@@ -2,6 +2,8 @@ package io.tenon.storage.mvstore;
 
 import io.tenon.storage.mvstore.ByteArrayType.KeyBlock;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
 import org.h2.mvstore.MVMap;
 import org.h2.mvstore.MVStore;
 import org.h2.mvstore.type.DataType;
@@ -12,16 +14,24 @@ import org.h2.mvstore.type.DataType;
  */
 final class MovableMap extends MVMap<byte[], byte[]> {
 
-    private MovableMap(Map<String, Object> config, DataType<byte[]> valueType) {
+    private final Consumer<byte[]> onMove;
+
+    private MovableMap(Map<String, Object> config, DataType<byte[]> valueType, Consumer<byte[]> onMove) {
         super(config, KeyBlock.INSTANCE, valueType);
+        this.onMove = onMove;
     }
 
-    @SuppressWarnings("UndefinedEquals") // The map compares keys with their type, not with equals.
     static MVMap<byte[], byte[]> open(MVStore store, String name, DataType<byte[]> valueType) {
+        return open(store, name, valueType, _ -> { });
+    }
+
+    /** @param onMove gets a key of each leaf that is moved */
+    @SuppressWarnings("UndefinedEquals") // The map compares keys with their type, not with equals.
+    static MVMap<byte[], byte[]> open(MVStore store, String name, DataType<byte[]> valueType, Consumer<byte[]> onMove) {
         return store.openMap(name, new MVMap.Builder<byte[], byte[]>() {
             @Override
             protected MVMap<byte[], byte[]> create(Map<String, Object> config) {
-                return new MovableMap(config, valueType);
+                return new MovableMap(config, valueType, onMove);
             }
         }.keyType(KeyBlock.INSTANCE).valueType(valueType));
     }
@@ -32,7 +42,8 @@ final class MovableMap extends MVMap<byte[], byte[]> {
         if (DecisionMaker.PUT.equals(decisionMaker) || DecisionMaker.REMOVE.equals(decisionMaker)) {
             return super.operate(key, value, decisionMaker);
         }
-        byte[] existingKey = ceilingKey(key);
-        return super.operate(existingKey == null ? key : existingKey, value, decisionMaker);
+        byte[] existingKey = Objects.requireNonNullElse(ceilingKey(key), key);
+        onMove.accept(existingKey);
+        return super.operate(existingKey, value, decisionMaker);
     }
 }

@@ -158,6 +158,29 @@ class LargeRowsTest {
     }
 
     @Test
+    void movedRowsStayOutOfTheCache() throws Exception {
+        try (var session = (MvStoreSession) new MvStoreEngine(FileDisk::open).open(temp.resolve("store"), new EngineOptions(64 << 20, false))) {
+            TestBatch removal = TestBatch.batch();
+            for (int first = 0; first < 300; first += 10) {
+                TestBatch batch = TestBatch.batch();
+                for (int number = first; number < first + 10; number += 2) {
+                    batch.put(Bucket.KEY, key(number), row(50_000, 50_000));
+                    batch.put(Bucket.KEY, key(number + 1), row(50_000, 50_000));
+                    removal.delete(Bucket.KEY, key(number));
+                }
+                commit(session, batch);
+            }
+            commit(session, removal);
+            long before = session.writtenBytes();
+            while (session.reclaim(1_000_000_000)) {
+                assertEquals(0, session.cachedMiB());
+            }
+            assertTrue(session.writtenBytes() - before > 2 << 20, "rows were moved");
+            check(session);
+        }
+    }
+
+    @Test
     void sizeTellsWhatCompressionSaves() throws Exception {
         long savedBytes;
         try (EngineSession session = open("store")) {

@@ -201,6 +201,18 @@ class SpaceTest extends StorageSpaceContract {
         }
     }
 
+    @Test
+    void replacedPagesLeaveTheCache() throws Exception {
+        try (var session = (MvStoreSession) engine().open(folder, new EngineOptions(64 << 20, false))) {
+            for (int index = 1; index <= 1000; index++) {
+                TestBatch batch = TestBatch.batch();
+                put(batch, index % 40);
+                session.commit(batch, new LogMark(index, 1));
+            }
+            assertEquals(0, session.cachedMiB());
+        }
+    }
+
     private void fillNewStore(EngineSession session) throws EngineException {
         for (int first = 0; first < 8 * ROWS; first += ROWS) {
             TestBatch batch = TestBatch.batch();

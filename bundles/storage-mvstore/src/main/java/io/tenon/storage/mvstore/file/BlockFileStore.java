@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.LongStream;
 import java.util.zip.CRC32C;
 import java.util.zip.ZipOutputStream;
 import org.h2.mvstore.Chunk;
@@ -51,6 +52,8 @@ public final class BlockFileStore extends RandomAccessStore {
     private long durableVersion;
     /** True until a commit of this session is durable, which lets a later search recognize abandoned chunks ({@link OpenPlan}). */
     private boolean syncsNextCommit = true;
+    /** Positions of the saved pages that the next commit replaces or removes. */
+    private LongStream.Builder replaced = LongStream.builder();
     private List<SFChunk> cleaned = List.of();
     /** Chunks of the file that were chosen for cleaning. One that is still live has a page of MVStore's own tables that cannot be moved. */
     private final Set<SFChunk> tried = new HashSet<>();
@@ -193,6 +196,19 @@ public final class BlockFileStore extends RandomAccessStore {
     /** Removes a saved page from MVStore's cache, which takes every page that is written or removed. Called between two commits. */
     public void evict(long page) {
         ((CacheLongKeyLIRS<?>) CACHE.get(this)).remove(page);
+    }
+
+    /** Called by MVStore on the thread that changes a map. */
+    @Override
+    public void accountForRemovedPage(long position, long version, boolean pinned, int pageNumber) {
+        super.accountForRemovedPage(position, version, pinned, pageNumber);
+        replaced.add(position);
+    }
+
+    /** MVStore keeps replaced pages in its cache until others displace them, and the collector would copy them meanwhile. Called after each commit. */
+    public void evictReplaced() {
+        replaced.build().forEach(this::evict);
+        replaced = LongStream.builder();
     }
 
     private static VarHandle field(String name, Class<?> type) {
