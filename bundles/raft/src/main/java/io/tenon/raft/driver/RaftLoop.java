@@ -117,7 +117,7 @@ final class RaftLoop implements Loop {
         forwarded = new ForwardedProposals(core, start.electionTicks());
         proposals = new ProposalBatcher(core, inboxes, peers);
         reads = new ReadIndexRounds(core, id, start.random().nextLong(), start.electionTicks());
-        receiveMessage = forwarded::receive;
+        receiveMessage = this::receive;
         gatherRead = reads::gather;
         ticker = new Ticker(start.loops(), start.heartbeatMillis());
         stall = new StallMonitor(core, writer, start);
@@ -233,10 +233,16 @@ final class RaftLoop implements Loop {
         }
     }
 
+    private void receive(Message message) {
+        forwarded.receive(message);
+        reads.heard(message.from());
+    }
+
     private int reportUnreachable() {
         int reports = 0;
         for (Long peer = inboxes.unreachable.pollFirst(); peer != null; peer = inboxes.unreachable.pollFirst()) {
             core.step(new Input.ReportUnreachable(peer));
+            reads.unreachable(peer);
             reports++;
         }
         return reports;

@@ -37,6 +37,9 @@ final class ReadIndexRounds {
     /** Contexts of different members must differ: the leader knows its rounds by them. */
     private long nextId;
     private long tick;
+    /** The leader that a transport could not reach while rounds waited for it, or 0. */
+    private long unreachableLeader;
+    private long repeatedTick = -1;
 
     /** @param patienceTicks after which a round is given up: the leader it went to may be gone */
     ReadIndexRounds(RaftCore core, long memberId, long seed, int patienceTicks) {
@@ -92,6 +95,26 @@ final class ReadIndexRounds {
             } else if (round.leader() != self && age % REPEAT_TICKS == 0) {
                 core.step(new Input.ReadIndex(entry.getKey()));
             }
+        }
+    }
+
+    /** A transport may have lost messages to this member. */
+    void unreachable(long peer) {
+        if (rounds.values().stream().anyMatch(round -> round.leader() == peer)) {
+            unreachableLeader = peer;
+        }
+    }
+
+    /** Repeats lost requests as soon as their leader is heard again, at most once in a tick: all later reads wait behind them. */
+    void heard(long peer) {
+        if (peer == unreachableLeader && repeatedTick != tick) {
+            unreachableLeader = 0;
+            repeatedTick = tick;
+            rounds.forEach((context, round) -> {
+                if (round.leader() == peer) {
+                    core.step(new Input.ReadIndex(context));
+                }
+            });
         }
     }
 

@@ -251,6 +251,24 @@ class ThreeMemberDriverTest {
     }
 
     @Test
+    void lostReadIsRepeatedOnceWhenTheLeaderIsHeardAgain() {
+        var driver = driverHarness.start(three, LogMark.ZERO);
+        driver.receive(append(1, LogMark.ZERO, 0));
+        driverHarness.settle();
+        driver.readIndex(new RecordedRead());
+        driverHarness.steps();
+        List<Entry> first = driverHarness.sent(MessageType.READ_INDEX).getFirst().entries();
+
+        for (int loss = 0; loss < 2; loss++) {
+            driver.peerUnreachable(2);
+            driver.receive(append(1, LogMark.ZERO, 0));
+            driverHarness.steps();
+        }
+
+        assertEquals(List.of(first), driverHarness.sent(MessageType.READ_INDEX).stream().map(Message::entries).toList());
+    }
+
+    @Test
     void forwardedProposalIsAcceptedWithoutIndex() {
         var driver = driverHarness.start(three, LogMark.ZERO);
         driver.receive(append(1, LogMark.ZERO, 0));
