@@ -99,4 +99,25 @@ class ReadsTest {
         assertTrue(found.getMessage().contains("'a'") && found.getMessage().contains("2/0"), found.getMessage());
         assertEquals(Refusals.CORRUPT_CLUSTER, reply.refusal());
     }
+
+    @Test
+    void shortReadsLeaveTheCallersThreadWhileTheDiskIsSlow() {
+        node.put("a", "1");
+        node.workers.slowDisk(true);
+        List<RecordedReply<RangeResult>> replies = List.of(node.range(ONE), node.range(ONE.toBuilder().setSerializable(true).build()));
+        assertEquals(2, node.workers.waiting());
+
+        node.workers.runAll();
+
+        replies.forEach(reply -> assertEquals(1, reply.answer().count()));
+    }
+
+    @Test
+    void shortReadIsNotRefusedWhenTheQueueOfTheDiskIsFull() {
+        node.put("a", "1");
+        node.workers.slowDisk(true);
+        node.workers.full(true);
+
+        assertEquals(1, node.range(ONE).answer().count());
+    }
 }

@@ -3,8 +3,10 @@ package io.tenon.watch;
 import io.tenon.api.RefusedException;
 import io.tenon.api.loop.Inbox;
 import io.tenon.api.loop.Loop;
+import io.tenon.api.loop.ShortReads;
 import io.tenon.api.loop.WorkerPool;
 import io.tenon.spi.storage.EngineClosedException;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -39,6 +41,10 @@ final class BlockingTasks {
      * @return false when nothing was started; ask again at a later step
      */
     boolean start(Supplier<Runnable> work, Runnable again) {
+        return start(workers::execute, work, again);
+    }
+
+    private boolean start(Predicate<Runnable> threads, Supplier<Runnable> work, Runnable again) {
         if (resting) {
             return false;
         }
@@ -46,11 +52,27 @@ final class BlockingTasks {
             rest();
             again.run();
         };
-        boolean taken = workers.execute(() -> finish(outcome(work, rest)));
+        boolean taken = threads.test(() -> finish(outcome(work, rest)));
         if (!taken) {
             rest();
         }
         return taken;
+    }
+
+    ShortReads shortReads() {
+        return workers.shortReads();
+    }
+
+    /** As {@link #start(Supplier, Runnable)}, for a task of short reads. */
+    boolean startOnDisk(Supplier<Runnable> work, Runnable again) {
+        return start(shortReads()::execute, work, again);
+    }
+
+    /** Runs a task of a few fast reads on the loop, and then its result. If history is unavailable, ask again at a later step. */
+    void runHere(Supplier<Runnable> work) {
+        if (!resting) {
+            outcome(work, this::rest).run();
+        }
     }
 
     /** Runs the results. Called on the loop. */

@@ -2,7 +2,9 @@ package io.tenon.watch;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.kv.KeyHistory;
+import io.tenon.api.loop.ShortReads;
 import io.tenon.spi.state.Change;
+import io.tenon.watch.PrevKvLookup.UnreadValue;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
@@ -10,10 +12,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
- * The watchers that want previous values. It reads ahead of the revisions that it delivers: recent values are in memory, the others are
- * read by a worker, many changes at a time, once per change for all watchers. Delivery waits meanwhile, which keeps the order.
+ * The watchers that want previous values. It reads ahead of the revisions that it delivers: recent small values are in memory, and the others are
+ * read from the store, once per change for all watchers. The loop itself reads a few cached rows; other threads read many, or those on the disk. Delivery
+ * waits meanwhile, which keeps the order.
  */
 final class PrevKvWatchers extends SyncedWatchers {
     private final KeyHistory history;
@@ -22,7 +26,9 @@ final class PrevKvWatchers extends SyncedWatchers {
     private final PrevKvEvents events = new PrevKvEvents();
     /** Revisions up to here passed through {@link #values}. */
     private long seen;
-    private boolean reading;
+    /** Threads that work on the current lookup. */
+    private int readers;
+    private boolean lookupFailed;
 
     PrevKvWatchers(EventLog log, WatchReplies replies, Consumer<Watcher> onLate, HistoryAccess past) {
         super(log, replies, onLate);
@@ -41,10 +47,11 @@ final class PrevKvWatchers extends SyncedWatchers {
         if (unknown(revision).isEmpty()) {
             return true;
         }
-        if (!reading) {
-            read(unknownUpTo(seen));
+        if (readers > 0) {
+            return false;
         }
-        return false;
+        read(unknownUpTo(seen));
+        return readers == 0 && unknown(revision).isEmpty();
     }
 
     @Override
@@ -106,33 +113,49 @@ final class PrevKvWatchers extends SyncedWatchers {
     }
 
     private void read(List<UnreadValue> unknown) {
-        reading = blockingTasks.start(() -> {
-            List<Optional<ByteString>> before = new ArrayList<>(unknown.size());
-            long readBytes = 0;
-            for (int i = 0; i < unknown.size(); i++) {
-                boolean begins = i > 0 && unknown.get(i).revision != unknown.get(i - 1).revision;
-                if (begins && readBytes >= WatchLimits.MOST_AHEAD_BYTES) {
-                    break;
+        ShortReads reads = blockingTasks.shortReads();
+        PrevKvLookup lookup = new PrevKvLookup(unknown, history, reads);
+        if (unknown.size() > WatchLimits.MAX_READS_ON_LOOP) {
+            startReaders(lookup, reads.areFast() ? 1 : WatchLimits.MAX_DISK_READERS);
+            return;
+        }
+        blockingTasks.runHere(() -> {
+            for (int left = unknown.size(); left > 0; left--) {
+                if (!reads.areFast()) {
+                    int count = Math.min(left, WatchLimits.MAX_DISK_READERS);
+                    return () -> startReaders(lookup, count);
                 }
-                Optional<ByteString> value = history.valueBefore(unknown.get(i).change.key(), unknown.get(i).revision);
-                readBytes += value.map(ByteString::size).orElse(0);
-                before.add(value);
+                lookup.readNext();
             }
-            return () -> learn(unknown, before);
-        }, () -> reading = false);
+            return () -> learn(lookup);
+        });
     }
 
-    /** @param before of the first of them, in whole revisions: the others are read when these are delivered */
-    private void learn(List<UnreadValue> unknown, List<Optional<ByteString>> before) {
-        reading = false;
-        for (int i = 0; i < before.size(); i++) {
-            if (unknown.get(i).revision > delivered()) {
-                events.add(unknown.get(i).change, before.get(i));
-            }
+    private void startReaders(PrevKvLookup lookup, int count) {
+        lookupFailed = false;
+        Supplier<Runnable> work = () -> {
+            lookup.readRest();
+            return () -> readerEnded(lookup, false);
+        };
+        while (readers < count && blockingTasks.startOnDisk(work, () -> readerEnded(lookup, true))) {
+            readers++;
         }
     }
 
-    private record UnreadValue(EncodedChange change, long revision) {
+    private void readerEnded(PrevKvLookup lookup, boolean failed) {
+        lookupFailed |= failed;
+        if (--readers == 0 && !lookupFailed) {
+            learn(lookup);
+        }
+    }
+
+    /** What the lookup has left out is read when these are delivered. */
+    private void learn(PrevKvLookup lookup) {
+        lookup.forEach((unread, before) -> {
+            if (unread.revision() > delivered()) {
+                events.add(unread.change(), before);
+            }
+        });
     }
 
     /**
@@ -173,6 +196,9 @@ final class PrevKvWatchers extends SyncedWatchers {
         }
 
         private void put(Change change) {
+            if (change.kv().size() > WatchLimits.MAX_CACHED_VALUE_BYTES) {
+                return;
+            }
             values.put(change.key(), change.kv());
             keptBytes += size(change.key(), change.kv());
             while (values.size() > WatchLimits.MOST_CACHED_VALUES || keptBytes > WatchLimits.MOST_CACHED_BYTES) {

@@ -37,7 +37,7 @@ final class WatchLimits {
     static final int MOST_PASS_EVENTS = 1 << 14;
     /** Passes that read history at once; the other workers are for range reads. */
     static final int MOST_PASSES_ON_WORKERS = 2;
-    /** Outcomes of workers that can be pending: passes, a lookup of previous values, the first revision. */
+    /** Outcomes of workers that can be pending: passes, the readers of previous values, the first revision. */
     static final int MOST_BACKGROUND_ANSWERS = 16;
     /** How long to wait when the workers are full or history is unavailable. */
     static final long RETRY_NANOS = 20_000_000;
@@ -49,6 +49,12 @@ final class WatchLimits {
     /** Newest values kept so that the next change of a key finds its previous value in memory. */
     static final int MOST_CACHED_VALUES = 8192;
     static final long MOST_CACHED_BYTES = 4L << 20;
+    /** Larger values would displace the small ones within a second, and each pause of the collector would have to copy the whole cache. */
+    static final int MAX_CACHED_VALUE_BYTES = 2 << 10;
+    /** Previous values that the loop reads by itself, while the store is cached. */
+    static final int MAX_READS_ON_LOOP = 16;
+    /** Threads that read previous values from a disk at once. */
+    static final int MAX_DISK_READERS = 8;
 
     /** Up to this size an event is one flat array; above it the stored bytes are referred to, not copied. */
     static final int MOST_COPIED_EVENT_BYTES = 4096;

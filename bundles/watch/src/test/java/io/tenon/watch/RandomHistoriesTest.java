@@ -111,6 +111,7 @@ class RandomHistoriesTest {
                 case 90 -> world.workers.full(random.nextBoolean());
                 case 91 -> world.settle();
                 case 92 -> world.keyspace.away(random.nextBoolean());
+                case 93 -> world.workers.slowDisk(random.nextBoolean());
                 default -> onStream(this::writable);
             }
             if (dice != 90 && dice != 92) {

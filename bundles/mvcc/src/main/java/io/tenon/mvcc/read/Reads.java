@@ -7,6 +7,7 @@ import io.tenon.api.RefusedException;
 import io.tenon.api.Reply;
 import io.tenon.api.StatusCode;
 import io.tenon.api.loop.Inbox;
+import io.tenon.api.loop.ShortReads;
 import io.tenon.api.loop.WorkerPool;
 import io.tenon.mvcc.index.IndexView;
 import io.tenon.spi.state.Rows;
@@ -38,6 +39,7 @@ public final class Reads {
     /** How often a read takes newer rows because those it had were out of date, before it is parked. */
     private static final int MOST_TURNS = 8;
     private final WorkerPool workers;
+    private final ShortReads shortReads;
     private final Consumer<String> onCorruption;
     private final Inbox<Attempt<?>> parked = new Inbox<>(MOST_PARKED);
     /** The pins of the responses that clients are receiving. */
@@ -48,6 +50,7 @@ public final class Reads {
     /** @param onCorruption gets the finding, and stops the node */
     public Reads(WorkerPool workers, Consumer<String> onCorruption) {
         this.workers = workers;
+        shortReads = workers.shortReads();
         this.onCorruption = onCorruption;
     }
 
@@ -105,13 +108,28 @@ public final class Reads {
         return newest;
     }
 
-    /** Runs a read that touches a few keys, on this thread. */
+    /** Runs a read that touches a few keys on this thread, unless it is likely to wait for the disk. */
     public <T> void runHere(Request<T> request) {
-        attempt(new Attempt<>(request, Optional.empty(), System.nanoTime() + PATIENCE.toNanos()));
+        if (!queueForDisk(request)) {
+            runShort(request);
+        }
     }
 
-    /** Runs a read that touches a few keys on the caller's own thread. */
+    /** False also if the queue is full. The caller's thread then waits for the disk, and takes no further requests meanwhile. */
+    private boolean queueForDisk(Request<?> request) {
+        return !shortReads.areFast() && shortReads.execute(() -> runShort(request));
+    }
+
+    private <T> void runShort(Request<T> request) {
+        Request<T> timed = new Request<>(view -> shortReads.timed(() -> request.read.apply(view)), request.reply, request.elsewhere);
+        attempt(new Attempt<>(timed, Optional.empty(), System.nanoTime() + PATIENCE.toNanos()));
+    }
+
+    /** As {@link #runHere} on the caller's own thread. */
     public <T> void runAtHome(CallContext context, Request<T> request) {
+        if (queueForDisk(request)) {
+            return;
+        }
         try {
             context.home().execute(() -> runHere(request));
         } catch (RejectedExecutionException e) {

@@ -28,6 +28,16 @@ public interface KeyHistory {
     /** The encoded KeyValue of a key as it was before a revision, if there was one and it is not compacted. */
     Optional<ByteString> valueBefore(ByteString key, long revision);
 
+    /**
+     * As {@link #valueBefore}, but it does not wait for a keyspace that is being replaced. A loop may call it while {@link io.tenon.api.loop.ShortReads} are
+     * fast.
+     *
+     * @throws io.tenon.api.RefusedException there is no keyspace at the moment
+     */
+    default Optional<ByteString> valueBeforeNow(ByteString key, long revision) {
+        return valueBefore(key, revision);
+    }
+
     /** As {@link #valueBefore}, but also reads what a compaction is about to remove, and what it has kept. The revision may be in the future. */
     default Optional<ByteString> retainedBefore(ByteString key, long revision) {
         return valueBefore(key, Math.min(revision, revision() + 1));

@@ -5,4 +5,9 @@ public interface WorkerPool {
 
     /** Queues the work. False when the queue is full: refuse the call as overloaded. */
     boolean execute(Runnable work);
+
+    /** For reads of a few rows. By default the store counts as cached. */
+    default ShortReads shortReads() {
+        return this::execute;
+    }
 }

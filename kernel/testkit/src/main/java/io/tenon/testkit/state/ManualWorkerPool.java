@@ -1,5 +1,6 @@
 package io.tenon.testkit.state;
 
+import io.tenon.api.loop.ShortReads;
 import io.tenon.api.loop.WorkerPool;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -8,6 +9,7 @@ import java.util.Queue;
 public final class ManualWorkerPool implements WorkerPool {
     private final Queue<Runnable> waiting = new ArrayDeque<>();
     private boolean full;
+    private boolean slowDisk;
 
     /** When set, every further work is refused. */
     public void full(boolean full) {
@@ -17,6 +19,26 @@ public final class ManualWorkerPool implements WorkerPool {
     @Override
     public boolean execute(Runnable work) {
         return !full && waiting.add(work);
+    }
+
+    /** When set, short reads wait for {@link #runAll}, too. */
+    public void slowDisk(boolean slowDisk) {
+        this.slowDisk = slowDisk;
+    }
+
+    @Override
+    public ShortReads shortReads() {
+        return new ShortReads() {
+            @Override
+            public boolean execute(Runnable work) {
+                return ManualWorkerPool.this.execute(work);
+            }
+
+            @Override
+            public boolean areFast() {
+                return !slowDisk;
+            }
+        };
     }
 
     public int waiting() {

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.tenon.api.CallContext;
 import io.tenon.api.Refusal;
+import io.tenon.api.Refusals;
 import io.tenon.api.Reply;
 import io.tenon.api.auth.Admission;
 import io.tenon.api.auth.Auth;
@@ -241,6 +242,11 @@ public final class Slots {
         @Override
         public Optional<ByteString> valueBefore(ByteString key, long revision) {
             return slotQueue.await().valueBefore(key, revision);
+        }
+
+        @Override
+        public Optional<ByteString> valueBeforeNow(ByteString key, long revision) {
+            return slotQueue.provider().orElseThrow(Refusals.SERVER_STOPPED::asException).valueBefore(key, revision);
         }
 
         @Override

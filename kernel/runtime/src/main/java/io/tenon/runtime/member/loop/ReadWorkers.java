@@ -1,25 +1,37 @@
 package io.tenon.runtime.member.loop;
 
+import io.tenon.api.loop.ShortReads;
 import io.tenon.api.loop.WorkerPool;
 import io.tenon.api.metrics.MetricSink;
 import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The bounded pool for reads that do not belong on an event loop. */
+/** The bounded pools for reads that do not belong on an event loop. */
 public final class ReadWorkers implements WorkerPool, AutoCloseable {
     /** Reads that may wait; more are refused as too many requests. */
     public static final int MOST_WAITING = 4096;
     private static final Logger LOG = LoggerFactory.getLogger(ReadWorkers.class);
+    /** They mostly wait, so their number does not follow the cores. At 2 ms for a page and two pages for a row, they read 4,000 rows a second. */
+    private static final int DISK_THREADS = 16;
+
     private final ThreadPoolExecutor executor;
+    private final ThreadPoolExecutor diskExecutor = newPool("tenon-disk-", DISK_THREADS);
+    private final ShortReads shortReads = new TimedShortReads(work -> offer(diskExecutor, work), System::nanoTime);
 
     public ReadWorkers(int threads) {
-        executor = new ThreadPoolExecutor(threads, threads, 10, TimeUnit.SECONDS, new ArrayBlockingQueue<>(MOST_WAITING),
-                Thread.ofPlatform().name("tenon-read-", 0).uncaughtExceptionHandler(ReadWorkers::onUncaught).factory());
-        executor.allowCoreThreadTimeOut(true);
+        executor = newPool("tenon-read-", threads);
+    }
+
+    private static ThreadPoolExecutor newPool(String name, int threads) {
+        var pool = new ThreadPoolExecutor(threads, threads, 10, TimeUnit.SECONDS, new ArrayBlockingQueue<>(MOST_WAITING),
+                Thread.ofPlatform().name(name, 0).uncaughtExceptionHandler(ReadWorkers::onUncaught).factory());
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
     }
 
     private static void onUncaught(Thread thread, Throwable failure) {
@@ -30,12 +42,23 @@ public final class ReadWorkers implements WorkerPool, AutoCloseable {
     public void report(MetricSink sink) {
         sink.gauge("tenon_read_workers_waiting", "Long reads that wait for a thread.", executor.getQueue().size());
         sink.gauge("tenon_read_workers_waiting_limit", "Long reads that may wait; more are refused.", MOST_WAITING);
+        sink.gauge("tenon_disk_reads_waiting", "Short reads that wait for a thread, because the store is not cached.", diskExecutor.getQueue().size());
+        sink.counter("tenon_disk_reads_total", "Short reads that left their loop, because recent ones were slow.", diskExecutor.getCompletedTaskCount());
+    }
+
+    @Override
+    public ShortReads shortReads() {
+        return shortReads;
     }
 
     @Override
     public boolean execute(Runnable work) {
+        return offer(executor, work);
+    }
+
+    private static boolean offer(Executor pool, Runnable work) {
         try {
-            executor.execute(work);
+            pool.execute(work);
             return true;
         } catch (RejectedExecutionException rejected) {
             return false;
@@ -46,8 +69,11 @@ public final class ReadWorkers implements WorkerPool, AutoCloseable {
     @Override
     public void close() {
         executor.shutdownNow();
+        diskExecutor.shutdownNow();
         try {
-            executor.awaitTermination(1, TimeUnit.SECONDS);
+            if (executor.awaitTermination(1, TimeUnit.SECONDS)) {
+                diskExecutor.awaitTermination(1, TimeUnit.SECONDS);
+            }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
