@@ -10,6 +10,7 @@ import io.tenon.cli.profile.MissingPackages;
 import io.tenon.launcher.framework.NodeFramework;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -227,6 +228,7 @@ final class FrameworkLauncher {
     /** Completes when the node has begun to serve clients. */
     CompletableFuture<Void> serving() {
         var serving = new CompletableFuture<Void>();
+        serving.thenRun(watchdog::served);
         BundleContext context = framework.getBundleContext();
         try {
             // Listens to all services: by default the framework hides a service whose class is not that of the class path.
@@ -261,6 +263,11 @@ final class FrameworkLauncher {
     /** Ends the process even if the framework cannot begin its stop. A platform that allows days for the guard would not kill it. */
     void limitStop() {
         watchdog.start();
+    }
+
+    /** The process ends before the stop that began at this time has finished. */
+    void abandonStop(Instant begun) {
+        watchdog.removeSocketFiles(begun);
     }
 
     /** Waits until the framework has stopped, for any reason. */

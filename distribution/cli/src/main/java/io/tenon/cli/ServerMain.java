@@ -27,6 +27,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -289,11 +290,13 @@ public final class ServerMain {
         if (DONE.getCount() == 0) {
             return;
         }
+        Instant begun = Instant.now();
         framework.limitStop();
         delay.end();
         try {
-            if (framework.stop(SIGNAL_STOP_MAX)) {
-                DONE.await(CLEANUP_MAX.toMillis(), TimeUnit.MILLISECONDS);
+            if (!framework.stop(SIGNAL_STOP_MAX) || !DONE.await(CLEANUP_MAX.toMillis(), TimeUnit.MILLISECONDS)) {
+                framework.abandonStop(begun);
+                log(new LogLine(Severity.INFO, "the process ends before all bundles have stopped; no data is lost"));
             }
         } catch (BundleException | InterruptedException e) {
             LoggerFactory.getLogger(ServerMain.class).error("cannot stop the framework", e);

@@ -1,9 +1,17 @@
 package io.tenon.cli;
 
 import io.tenon.api.config.NodeConfig;
+import io.tenon.api.config.SocketFile;
 import io.tenon.cli.process.Signals;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,21 +24,28 @@ final class StopWatchdog {
 
     private final StopTimer timer;
     private final NodeConfig config;
+    private volatile boolean served;
 
     StopWatchdog(StopTimer timer, NodeConfig config) {
         this.timer = timer;
         this.config = config;
     }
 
+    /** The node has opened its ports, so the socket files of its URLs are its own. */
+    void served() {
+        served = true;
+    }
+
     /** A stop begins now. */
     void start() {
         long begunNanos = System.nanoTime();
+        Instant begun = Instant.now();
         Thread.ofPlatform().daemon().name("tenon-watchdog").start(() -> {
             try {
                 while (!timer.isExpired(begunNanos, ServerMain.STOP_MAX)) {
                     Thread.sleep(POLL);
                 }
-                Thread.ofPlatform().daemon().name("tenon-last-steps").start(this::takeLastSteps).join(LAST_STEPS_TIMEOUT);
+                Thread.ofPlatform().daemon().name("tenon-last-steps").start(() -> takeLastSteps(begun)).join(LAST_STEPS_TIMEOUT);
                 // The process cannot restart itself any more, so the exit code asks a service manager for that.
                 Signals.halt(Integer.getInteger(ServerMain.EXIT_CODE, ServerMain.isRestarting() ? 1 : 0));
             } catch (InterruptedException e) {
@@ -39,12 +54,38 @@ final class StopWatchdog {
         });
     }
 
-    private void takeLastSteps() {
+    private void takeLastSteps(Instant begun) {
         LOG.warn("the stop has timed out, so the process ends at once timeout={}s", ServerMain.STOP_MAX.toSeconds());
+        removeSocketFiles(begun);
         try {
             RemovedMember.setAside(config);
         } catch (IOException failure) {
             LOG.error("the next start finds the removed member again reason=\"{}\"", failure.getMessage());
+        }
+    }
+
+    /**
+     * Removes the socket files of ports that an unfinished stop has not closed.
+     *
+     * @param begun of the stop; a newer file is of another process
+     */
+    void removeSocketFiles(Instant begun) {
+        if (served) {
+            Stream.concat(config.urls().listenClient().stream(), config.urls().listenPeer().stream()).flatMap(url -> SocketFile.of(url).stream())
+                    .forEach(file -> removeIfOlder(file.path(), begun));
+        }
+    }
+
+    private static void removeIfOlder(Path file, Instant limit) {
+        try {
+            BasicFileAttributes found = Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+            if (found.isOther() && found.lastModifiedTime().toInstant().isBefore(limit)) {
+                Files.delete(file);
+            }
+        } catch (NoSuchFileException closed) {
+            // Its port has removed it.
+        } catch (IOException failure) {
+            LOG.warn("cannot remove a socket file file={} reason=\"{}\"", file, failure.getMessage());
         }
     }
 }

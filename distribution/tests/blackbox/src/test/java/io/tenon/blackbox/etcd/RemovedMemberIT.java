@@ -10,20 +10,12 @@ import io.tenon.blackbox.TenonServer;
 import io.tenon.servers.Await;
 import io.tenon.servers.FreePorts;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.Semaphore;
-import java.util.jar.Attributes;
-import java.util.jar.JarEntry;
-import java.util.jar.JarOutputStream;
-import java.util.jar.Manifest;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.osgi.framework.BundleActivator;
-import org.osgi.framework.BundleContext;
 
 /** A managed member that was removed gives up its data, also if its stop is too slow for the launcher. */
 class RemovedMemberIT {
@@ -31,26 +23,13 @@ class RemovedMemberIT {
     @TempDir
     private Path folder;
 
-    /** Delays the stop as a slow disk or a starved process does. */
-    public static final class NeverStops implements BundleActivator {
-        @Override
-        public void start(BundleContext context) {
-            // Only the stop matters.
-        }
-
-        @Override
-        public void stop(BundleContext context) {
-            new Semaphore(0).acquireUninterruptibly();
-        }
-    }
-
     @Test
     void memberJoinsAgainAfterItsStopHasTimedOut() throws IOException {
         try (TenonServer staying = launch(0); TenonServer removed = launch(1)) {
             staying.awaitReady();
             removed.awaitReady();
             String id = idOf(removed);
-            removed.shell().run("felix:start " + bundleThatNeverStops().toUri()).ok();
+            removed.shell().run("felix:start " + NeverStops.writeJar(folder).toUri()).ok();
             Await.until("the member is removed", () -> new Etcdctl(staying).run("member", "remove", id).exitCode() == 0);
 
             int exitCode = removed.awaitExit();
@@ -69,23 +48,5 @@ class RemovedMemberIT {
 
     private static String idOf(TenonServer member) {
         return Await.value("the status", () -> new Etcdctl(member).run("endpoint", "status"), status -> status.exitCode() == 0).ok().split(", ", -1)[1];
-    }
-
-    private Path bundleThatNeverStops() throws IOException {
-        Manifest manifest = new Manifest();
-        Attributes headers = manifest.getMainAttributes();
-        headers.putValue("Manifest-Version", "1.0");
-        headers.putValue("Bundle-ManifestVersion", "2");
-        headers.putValue("Bundle-SymbolicName", "example.never.stops");
-        headers.putValue("Bundle-Activator", NeverStops.class.getName());
-        headers.putValue("Import-Package", "org.osgi.framework");
-        Path jar = folder.resolve("never-stops.jar");
-        String entry = NeverStops.class.getName().replace('.', '/') + ".class";
-        try (JarOutputStream out = new JarOutputStream(Files.newOutputStream(jar), manifest);
-                InputStream in = NeverStops.class.getResourceAsStream("/" + entry)) {
-            out.putNextEntry(new JarEntry(entry));
-            in.transferTo(out);
-        }
-        return jar;
     }
 }

@@ -1,11 +1,13 @@
 package io.tenon.blackbox.etcd;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.blackbox.EtcdPrograms;
 import io.tenon.blackbox.Etcdctl;
 import io.tenon.blackbox.InitialCluster;
+import io.tenon.blackbox.TenonServer;
 import io.tenon.harness.ServerKind;
 import io.tenon.servers.ServerProcess;
 import java.io.IOException;
@@ -96,6 +98,22 @@ class SocketFilesIT {
             client.write(ByteBuffer.wrap("GET /health HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n".getBytes(StandardCharsets.US_ASCII)));
             String answer = new String(Channels.newInputStream(client).readAllBytes(), StandardCharsets.US_ASCII);
             assertTrue(answer.startsWith("HTTP/1.1 200 ") && answer.contains("\"health\":\"true\""), answer);
+        }
+    }
+
+    @Test
+    void socketFilesAreRemovedIfTheStopTimesOut() throws Exception {
+        try (TenonServer server = TenonServer.launch(folder.resolve("m1"), "--listen-peer-urls=unix://" + folder.resolve("localhost:1001"))) {
+            server.awaitReady();
+            // Bundles stop by descending levels, so this one stops before the transport.
+            server.shell().run("felix:bundlelevel -i 4").ok();
+            server.shell().run("felix:start " + NeverStops.writeJar(folder).toUri()).ok();
+            assertEquals(List.of("localhost:1001"), socketFiles());
+
+            server.stop();
+
+            assertFalse(server.log().contains("stopped serving peer traffic"), server.log());
+            assertEquals(List.of(), socketFiles());
         }
     }
 }
