@@ -109,6 +109,33 @@ choose_heap() {
     heap=${TENON_HEAP:-${heap}m}
 }
 
+# Sets heap_mib to heap in MiB.
+convert_heap() {
+    case $heap in
+        *[tT]) heap_mib=$((${heap%?} * 1048576)) ;;
+        *[gG]) heap_mib=$((${heap%?} * 1024)) ;;
+        *[mM]) heap_mib=${heap%?} ;;
+        *[kK]) heap_mib=$((${heap%?} / 1024)) ;;
+        *) heap_mib=$((heap / 1048576)) ;;
+    esac
+}
+
+# Sets young_options. From a heap of 512 MiB on, a busy node may use a quarter of it for new objects, up to 512 MiB, and then pauses less often (ADR 75).
+# An operator's own options for the collector or its sizes turn this off. So does an unusual size, which the JVM explains better.
+choose_young() {
+    young_options=
+    case ${heap%[kKmMgGtT]} in
+        '' | 0* | *[!0-9]*) return ;;
+    esac
+    case "$TENON_TUNING $TENON_JAVA_OPTS" in
+        small* | *-Xm[nx]* | *NewSize* | *NewRatio* | *MaxHeapSize* | *HeapFreeRatio* | *-UseG1GC*) return ;;
+    esac
+    convert_heap
+    [ "$heap_mib" -ge 512 ] || return 0
+    young_mib=$((heap_mib < 2048 ? heap_mib / 4 : 512))
+    young_options="-XX:MaxNewSize=${young_mib}m -Dtenon.young.mib=$young_mib"
+}
+
 # Ends the script if the kernel would kill a node soon after it is ready.
 require_node_memory() {
     [ "$((hard_limit / 1024))" -ge "$MIN_NODE_MIB" ] || [ "$TENON_MEMORY_CHECK" = off ] && return
@@ -129,13 +156,7 @@ fit_tool() {
             "of its own, or raise the limit. TENON_MEMORY_CHECK=off runs it anyway, and the kernel may then kill a node under the same limit." >&2
         exit 1
     fi
-    case $heap in
-        *[tT]) heap_mib=$((${heap%?} * 1048576)) ;;
-        *[gG]) heap_mib=$((${heap%?} * 1024)) ;;
-        *[mM]) heap_mib=${heap%?} ;;
-        *[kK]) heap_mib=$((${heap%?} / 1024)) ;;
-        *) heap_mib=$((heap / 1048576)) ;;
-    esac
+    convert_heap
     fitting_mib=$((MIN_TOOL_HEAP_MIB + (left / 1024 - $2) / 2))
     if [ "$heap_mib" -gt "$fitting_mib" ]; then
         [ -z "$TENON_HEAP" ] || echo "tenon: $1 gets a heap of $fitting_mib MiB in the place of TENON_HEAP=$TENON_HEAP, because no more memory is free." >&2

@@ -35,6 +35,20 @@ class HeapTest {
     }
 
     @Test
+    void youngGenerationFollowsTheHeap() throws IOException {
+        assertEquals("-XX:MaxNewSize=512m -Dtenon.young.mib=512", youngOptions(":"));
+        assertEquals("-XX:MaxNewSize=256m -Dtenon.young.mib=256", youngOptions("heap=1g"));
+        assertEquals("", youngOptions("heap=256m"));
+        assertEquals("", youngOptions("heap=1.5g"));
+        assertEquals("", youngOptions("TENON_TUNING=small"));
+        assertEquals("", youngOptions("TENON_JAVA_OPTS='-ea -Xmx200m'"));
+    }
+
+    private String youngOptions(String setting) throws IOException {
+        return run("unset TENON_TUNING TENON_JAVA_OPTS; " + setting + "; choose_young; heap=$young_options", Map.of("proc/meminfo", GIB_16)).ok();
+    }
+
+    @Test
     void limitOfOwnCgroupApplies() throws IOException {
         assertHeap("400m", Map.of("proc/meminfo", GIB_16, "proc/self/mountinfo", V2, "proc/self/cgroup", "0::/system.slice/tenon.service\n",
                 "sys/fs/cgroup/system.slice/tenon.service/memory.max", "1677721600\n",

@@ -1,0 +1,109 @@
+package io.tenon.cli.process;
+
+import com.sun.management.HotSpotDiagnosticMXBean;
+import java.lang.management.GarbageCollectorMXBean;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryPoolMXBean;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps room for a large young generation while the node is busy, and gives it back when the node is idle. G1 takes the young generation from the free part of
+ * the heap, which it sizes by two ratios after each marking. Fixed ratios would be too low for a small store or too high for a large one (ADR 75).
+ */
+public final class HeapHeadroom {
+
+    private static final Logger LOG = LoggerFactory.getLogger(HeapHeadroom.class);
+    private static final Duration INTERVAL = Duration.ofSeconds(5);
+    /** Less than {@code G1PeriodicGCInterval}, so that the first periodic marking shrinks the heap. */
+    private static final int IDLE_INTERVALS = 20;
+    /** G1 counts new objects as used, so a higher ratio would make the size erratic. */
+    private static final int MAX_FREE_PERCENT = 88;
+    private static final String MIN_RATIO = "MinHeapFreeRatio";
+    private static final String MAX_RATIO = "MaxHeapFreeRatio";
+
+    private final long youngBytes;
+    private final LongSupplier oldBytes;
+    private long collections;
+    private int quietIntervals = IDLE_INTERVALS;
+    /** The ratios of the command line, while they are raised. */
+    private Optional<Ratios> configured = Optional.empty();
+
+    /** The limits of the free part of the heap, in percent. */
+    record Ratios(int min, int max) {
+
+        static Ratios current() {
+            return new Ratios(Integer.parseInt(jvm().getVMOption(MIN_RATIO).getValue()), Integer.parseInt(jvm().getVMOption(MAX_RATIO).getValue()));
+        }
+
+        /** The JVM refuses a minimum above the maximum, also in between. */
+        void apply() {
+            jvm().setVMOption(MAX_RATIO, "100");
+            jvm().setVMOption(MIN_RATIO, Integer.toString(min));
+            jvm().setVMOption(MAX_RATIO, Integer.toString(max));
+        }
+
+        private static HotSpotDiagnosticMXBean jvm() {
+            return ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+        }
+    }
+
+    /** @param collections so far */
+    HeapHeadroom(long youngBytes, LongSupplier oldBytes, long collections) {
+        this.youngBytes = youngBytes;
+        this.oldBytes = oldBytes;
+        this.collections = collections;
+    }
+
+    /** Starts a thread for the life of the process, if {@code bin/tenon} has chosen a size. */
+    public static void start() {
+        long youngBytes = Long.getLong("tenon.young.mib", 0) << 20;
+        if (youngBytes > 0) {
+            Thread.ofPlatform().daemon().name("tenon-heap").start(() -> run(youngBytes));
+        }
+    }
+
+    private static void run(long youngBytes) {
+        try {
+            // The collections of the start are no sign of load.
+            Thread.sleep(INTERVAL);
+            MemoryPoolMXBean old = ManagementFactory.getMemoryPoolMXBeans().stream()
+                    .filter(pool -> pool.getName().equals("G1 Old Gen")).findAny().orElseThrow();
+            GarbageCollectorMXBean young = ManagementFactory.getGarbageCollectorMXBeans().stream()
+                    .filter(collector -> collector.getName().equals("G1 Young Generation")).findAny().orElseThrow();
+            var headroom = new HeapHeadroom(youngBytes, () -> old.getUsage().getUsed(), young.getCollectionCount());
+            while (true) {
+                Thread.sleep(INTERVAL);
+                headroom.adjust(young.getCollectionCount());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (RuntimeException otherCollector) {
+            LOG.info("the size of the heap does not follow the load reason=\"{}\"", otherCollector.toString());
+        }
+    }
+
+    /** Called after each interval. A node is busy if two collections are less than {@link #IDLE_INTERVALS} apart. */
+    void adjust(long collectionsNow) {
+        long added = collectionsNow - collections;
+        collections = collectionsNow;
+        if (added > 1 || (added == 1 && quietIntervals < IDLE_INTERVALS)) {
+            Ratios least = configured.orElseGet(Ratios::current);
+            configured = Optional.of(least);
+            long used = oldBytes.getAsLong();
+            new Ratios(Math.max(least.min, freePercent(youngBytes, used)), Math.max(least.max, freePercent(youngBytes * 3 / 2, used))).apply();
+        }
+        quietIntervals = added > 0 ? 0 : Math.min(quietIntervals + 1, IDLE_INTERVALS);
+        if (quietIntervals == IDLE_INTERVALS) {
+            configured.ifPresent(Ratios::apply);
+            configured = Optional.empty();
+        }
+    }
+
+    private static int freePercent(long freeBytes, long usedBytes) {
+        return (int) Math.min(MAX_FREE_PERCENT, 100 * freeBytes / (freeBytes + usedBytes));
+    }
+}

@@ -1,0 +1,52 @@
+package io.tenon.cli.process;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.tenon.cli.process.HeapHeadroom.Ratios;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class HeapHeadroomTest {
+
+    private static final Ratios CONFIGURED = new Ratios(25, 45);
+
+    private final Ratios ofThisJvm = Ratios.current();
+    private long oldMiB = 128;
+    private final HeapHeadroom headroom = new HeapHeadroom(512L << 20, () -> oldMiB << 20, 0);
+
+    @BeforeEach
+    void configure() {
+        CONFIGURED.apply();
+    }
+
+    @AfterEach
+    void restore() {
+        ofThisJvm.apply();
+    }
+
+    @Test
+    void busyNodeGetsTheSameRoomBesideAnyStore() {
+        headroom.adjust(2);
+        assertEquals(new Ratios(80, 85), Ratios.current());
+        oldMiB = 512;
+        headroom.adjust(3);
+        assertEquals(new Ratios(50, 60), Ratios.current());
+        oldMiB = 8192;
+        headroom.adjust(4);
+        assertEquals(CONFIGURED, Ratios.current());
+    }
+
+    @Test
+    void periodicCollectionsOfAnIdleNodeFindTheConfiguredRatios() {
+        headroom.adjust(2);
+        for (int collections = 2; collections < 5; collections++) {
+            for (int seconds = 5; seconds < 115; seconds += 5) {
+                headroom.adjust(collections);
+            }
+            assertEquals(CONFIGURED, Ratios.current());
+            headroom.adjust(collections + 1);
+            assertEquals(CONFIGURED, Ratios.current());
+        }
+    }
+}
