@@ -447,7 +447,7 @@ final class Leader implements Role {
             answer(request, log.commit());
         } else {
             reads.begin(request, log.commit(), member.id());
-            heartbeat(request.context());
+            heartbeat(reads.newestContext());
         }
     }
 

@@ -3,6 +3,7 @@ package io.tenon.raft.core;
 import com.google.protobuf.ByteString;
 import io.tenon.raft.core.JointConfig.Vote;
 import io.tenon.raft.core.JointConfig.VoteResult;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -26,7 +27,11 @@ final class PendingReads {
     record Answer(Request request, long index) {
     }
 
-    private record Round(Request request, long commit, Set<Long> acks) {
+    /**
+     * @param context of its heartbeats, unique in this term. That of the request would not do: a request may arrive again after it was answered, and late
+     *                answers to its first heartbeats would then confirm the reads that came in between
+     */
+    private record Round(Request request, ByteString context, long commit, Set<Long> acks) {
     }
 
     /**
@@ -35,6 +40,7 @@ final class PendingReads {
      */
     private final Set<Request> early = new LinkedHashSet<>();
     private final ArrayDeque<Round> rounds = new ArrayDeque<>();
+    private long begunRounds;
 
     void postpone(Request request) {
         early.add(request);
@@ -52,18 +58,18 @@ final class PendingReads {
     /** Begins a round; the leader itself agrees. */
     void begin(Request request, long commit, long self) {
         for (Round round : rounds) {
-            if (round.request().context().equals(request.context())) {
+            if (round.request().equals(request)) {
                 return;
             }
         }
         var acks = new HashSet<Long>();
         acks.add(self);
-        rounds.add(new Round(request, commit, acks));
+        rounds.add(new Round(request, ByteString.copyFrom(ByteBuffer.allocate(Long.BYTES).putLong(0, ++begunRounds)), commit, acks));
     }
 
-    /** The context for heartbeats: that of the newest request, whose answer answers all. */
+    /** The context for heartbeats: that of the newest round, whose answer answers all. */
     ByteString newestContext() {
-        return rounds.isEmpty() ? ByteString.EMPTY : rounds.getLast().request().context();
+        return rounds.isEmpty() ? ByteString.EMPTY : rounds.getLast().context();
     }
 
     /** Notes that a peer still follows, and returns the requests that this answers. */
@@ -83,7 +89,7 @@ final class PendingReads {
     private Optional<Round> find(ByteString context) {
         for (Iterator<Round> newestFirst = rounds.descendingIterator(); newestFirst.hasNext(); ) {
             Round round = newestFirst.next();
-            if (round.request().context().equals(context)) {
+            if (round.context().equals(context)) {
                 return Optional.of(round);
             }
         }

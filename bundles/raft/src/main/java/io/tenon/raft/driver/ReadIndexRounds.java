@@ -10,29 +10,28 @@ import io.tenon.raft.core.StepResult;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 
 /** Batches linearizable reads: all that wait together are one ReadIndex request to the core. Owned by the raft loop. */
 final class ReadIndexRounds {
     /** Rounds that may wait for their answer: each costs the leader a heartbeat to every member. With two, one is always under way. */
     static final int MOST_ROUNDS = 2;
     /**
-     * After this many ticks without an answer, a request to another member is sent again with the same context: the request or its answer may be lost,
-     * for example when a transport is replaced. A leader that gets both answers once.
+     * After this many ticks without an answer, a request to another member is sent again: the request or its answer may be lost, for example when a
+     * transport is replaced. Each attempt has a new context, because a leader of etcd may confirm a repeated one by answers to old heartbeats.
      */
     private static final int REPEAT_TICKS = 2;
     private static final int ID_BITS = 48;
 
-    private record Round(List<ReadIndexReply> replies, long startedTick, long term, long leader) {
+    /** @param contexts of its attempts; an answer to any of them counts */
+    private record Round(List<ReadIndexReply> replies, List<ByteString> contexts, long startedTick, long term, long leader) {
     }
 
     private final RaftCore core;
     private final long self;
     private final int patienceTicks;
-    /** Oldest first; the key is the request's context. */
-    private final Map<ByteString, Round> rounds = new LinkedHashMap<>();
+    /** Oldest first. */
+    private final List<Round> rounds = new ArrayList<>();
     private List<ReadIndexReply> gathered = new ArrayList<>();
     /** Contexts of different members must differ: the leader knows its rounds by them. */
     private long nextId;
@@ -65,42 +64,50 @@ final class ReadIndexRounds {
         }
         List<ReadIndexReply> replies = gathered;
         gathered = new ArrayList<>();
-        ByteString context = ByteString.copyFrom(ByteBuffer.allocate(Long.BYTES).putLong(0, nextId++));
+        ByteString context = newContext();
         if (core.step(new Input.ReadIndex(context)) == StepResult.TAKEN) {
             ConsensusStatus now = core.status();
-            rounds.put(context, new Round(replies, tick, now.term(), now.leader()));
+            rounds.add(new Round(replies, new ArrayList<>(List.of(context)), tick, now.term(), now.leader()));
         } else {
             replies.forEach(ReadIndexReply::failed);
         }
     }
 
+    private ByteString newContext() {
+        return ByteString.copyFrom(ByteBuffer.allocate(Long.BYTES).putLong(0, nextId++));
+    }
+
+    private void repeat(Round round) {
+        round.contexts().add(newContext());
+        core.step(new Input.ReadIndex(round.contexts().getLast()));
+    }
+
     void answered(ReadState state) {
-        Round round = rounds.remove(state.context());
-        if (round != null) {
-            for (ReadIndexReply reply : round.replies()) {
-                reply.confirmed(state.index());
+        for (int place = 0; place < rounds.size(); place++) {
+            if (rounds.get(place).contexts().contains(state.context())) {
+                rounds.remove(place).replies().forEach(reply -> reply.confirmed(state.index()));
+                return;
             }
         }
     }
 
     void tick() {
         tick++;
-        for (Iterator<Map.Entry<ByteString, Round>> each = rounds.entrySet().iterator(); each.hasNext(); ) {
-            Map.Entry<ByteString, Round> entry = each.next();
-            Round round = entry.getValue();
+        for (Iterator<Round> each = rounds.iterator(); each.hasNext(); ) {
+            Round round = each.next();
             long age = tick - round.startedTick();
             if (age >= patienceTicks) {
                 each.remove();
                 round.replies().forEach(ReadIndexReply::failed);
             } else if (round.leader() != self && age % REPEAT_TICKS == 0) {
-                core.step(new Input.ReadIndex(entry.getKey()));
+                repeat(round);
             }
         }
     }
 
     /** A transport may have lost messages to this member. */
     void unreachable(long peer) {
-        if (rounds.values().stream().anyMatch(round -> round.leader() == peer)) {
+        if (rounds.stream().anyMatch(round -> round.leader() == peer)) {
             unreachableLeader = peer;
         }
     }
@@ -110,17 +117,13 @@ final class ReadIndexRounds {
         if (peer == unreachableLeader && repeatedTick != tick) {
             unreachableLeader = 0;
             repeatedTick = tick;
-            rounds.forEach((context, round) -> {
-                if (round.leader() == peer) {
-                    core.step(new Input.ReadIndex(context));
-                }
-            });
+            rounds.stream().filter(round -> round.leader() == peer).forEach(this::repeat);
         }
     }
 
     /** Fails the rounds of another term or leader: they will get no answer. */
     void follow(ConsensusStatus now) {
-        for (Iterator<Round> each = rounds.values().iterator(); each.hasNext(); ) {
+        for (Iterator<Round> each = rounds.iterator(); each.hasNext(); ) {
             Round round = each.next();
             if (round.term() != now.term() || round.leader() != now.leader()) {
                 each.remove();
@@ -130,7 +133,7 @@ final class ReadIndexRounds {
     }
 
     void failAll() {
-        rounds.values().forEach(round -> round.replies().forEach(ReadIndexReply::failed));
+        rounds.forEach(round -> round.replies().forEach(ReadIndexReply::failed));
         rounds.clear();
     }
 }

@@ -150,8 +150,33 @@ class RaftCoreTest {
         core.step(new Input.ReadIndex(first));
         core.step(new Input.ReadIndex(second));
         assertEquals(4, take().messages().stream().filter(message -> message.type() == MessageType.HEARTBEAT).count());
-        receive(heartbeatAnswer(3, 2, second));
+        receive(heartbeatAnswer(3, 2, lastHeartbeatContext()));
         assertEquals(List.of(new Outbox.ReadState(11, first), new Outbox.ReadState(11, second)), take().readStates());
+    }
+
+    private ByteString lastHeartbeatContext() {
+        return last.messages().stream().filter(message -> message.type() == MessageType.HEARTBEAT).toList().getLast().context();
+    }
+
+    /** Another leader may have been elected since the late answer was sent. */
+    @Test
+    void lateAnswerForARepeatedReadConfirmsNoNewerRead() {
+        start(1, 2, 3);
+        lead();
+        store(take());
+        receive(accepted(2, 2, 11));
+        var repeated = new Input.ReadIndex(ByteString.copyFromUtf8("repeated"));
+        core.step(repeated);
+        take();
+        Message late = heartbeatAnswer(3, 2, lastHeartbeatContext());
+        receive(heartbeatAnswer(2, 2, lastHeartbeatContext()));
+        assertEquals(1, take().readStates().size());
+
+        core.step(new Input.ReadIndex(ByteString.copyFromUtf8("newer")));
+        core.step(repeated);
+        receive(late);
+
+        assertEquals(List.of(), take().readStates());
     }
 
     @Test
@@ -165,7 +190,7 @@ class RaftCoreTest {
         assertEquals(List.of(), take().messages());
         receive(accepted(2, 2, 11));
         assertEquals(2, take().messages().stream().filter(message -> message.type() == MessageType.HEARTBEAT).count());
-        receive(heartbeatAnswer(3, 2, context));
+        receive(heartbeatAnswer(3, 2, lastHeartbeatContext()));
         assertEquals(List.of(new Outbox.ReadState(11, context)), take().readStates());
     }
 

@@ -2,6 +2,7 @@ package io.tenon.raft.driver;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
@@ -247,7 +248,13 @@ class ThreeMemberDriverTest {
         driverHarness.tick();
         assertEquals(List.of(), driverHarness.sent(MessageType.READ_INDEX), "the answer may be on its way");
         driverHarness.tick();
-        assertEquals(List.of(first), driverHarness.sent(MessageType.READ_INDEX).stream().map(Message::entries).toList());
+        assertRepeatedWithNewContext(first);
+    }
+
+    private void assertRepeatedWithNewContext(List<Entry> first) {
+        List<Message> repeated = driverHarness.sent(MessageType.READ_INDEX);
+        assertEquals(1, repeated.size());
+        assertNotEquals(first, repeated.getFirst().entries());
     }
 
     @Test
@@ -265,7 +272,7 @@ class ThreeMemberDriverTest {
             driverHarness.steps();
         }
 
-        assertEquals(List.of(first), driverHarness.sent(MessageType.READ_INDEX).stream().map(Message::entries).toList());
+        assertRepeatedWithNewContext(first);
     }
 
     @Test
