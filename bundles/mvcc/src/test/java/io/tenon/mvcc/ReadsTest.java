@@ -104,7 +104,7 @@ class ReadsTest {
     void shortReadsLeaveTheCallersThreadWhileTheDiskIsSlow() {
         node.put("a", "1");
         node.workers.slowDisk(true);
-        List<RecordedReply<RangeResult>> replies = List.of(node.range(ONE), node.range(ONE.toBuilder().setSerializable(true).build()));
+        List<RecordedReply<RangeResult>> replies = List.of(begin(ONE), begin(ONE.toBuilder().setSerializable(true).build()));
         assertEquals(2, node.workers.waiting());
 
         node.workers.runAll();
@@ -119,5 +119,31 @@ class ReadsTest {
         node.workers.full(true);
 
         assertEquals(1, node.range(ONE).answer().count());
+    }
+
+    @Test
+    void getOfMissingKeyDoesNotWaitForTheDisk() {
+        node.workers.slowDisk(true);
+
+        assertEquals(0, begin(ONE).answer().count());
+    }
+
+    @Test
+    void cancelledReadSparesTheDisk() {
+        node.put("a", "1");
+        node.workers.slowDisk(true);
+        RecordedReply<RangeResult> reply = begin(ONE);
+
+        reply.cancel();
+        node.workers.runAll();
+
+        assertEquals(Refusals.REQUEST_CANCELED, reply.refusal());
+    }
+
+    /** The workers do not run. */
+    private RecordedReply<RangeResult> begin(RangeRequest request) {
+        RecordedReply<RangeResult> reply = new RecordedReply<>();
+        node.mvcc.range(request, MvccNode.CALLER, reply);
+        return reply;
     }
 }

@@ -65,14 +65,12 @@ final class BlockingTasks {
 
     /** As {@link #start(Supplier, Runnable)}, for a task of short reads. */
     boolean startOnDisk(Supplier<Runnable> work, Runnable again) {
-        return start(shortReads()::execute, work, again);
+        return start(shortReads()::executeUrgent, work, again);
     }
 
     /** Runs a task of a few fast reads on the loop, and then its result. If history is unavailable, ask again at a later step. */
     void runHere(Supplier<Runnable> work) {
-        if (!resting) {
-            outcome(work, this::rest).run();
-        }
+        outcome(work, this::rest).run();
     }
 
     /** Runs the results. Called on the loop. */

@@ -4,10 +4,14 @@ import com.google.protobuf.ByteString;
 import io.tenon.api.Refusals;
 import io.tenon.api.RefusedException;
 import io.tenon.api.kv.KeyHistory;
+import io.tenon.watch.PrevKvLookup.UnreadValue;
 import io.tenon.watch.WatcherSpec.Trait;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
  * Reads some past revisions for many watchers at once. Runs on a worker, or on the loop if all is in memory: it only reads the immutable parts of a
@@ -17,6 +21,7 @@ final class HistoryPass {
     private final HistoryAccess past;
     private final List<LateWatcher> members;
     private final WatcherIndex<LateWatcher> index = new WatcherIndex<>();
+    private final IdentityHashMap<EncodedChange, Optional<ByteString>> readAhead = new IdentityHashMap<>();
     private long compactRevision = -1;
     private int collected;
     /** Bytes of previous values, whose size is not known before they are read. */
@@ -47,6 +52,10 @@ final class HistoryPass {
             return events;
         }
 
+        private boolean wantsPrevious() {
+            return watcher.spec().has(Trait.PREVIOUS);
+        }
+
         private boolean wants(EncodedChange change, long revision) {
             return revision >= cursor && watcher.wants(change.change().type());
         }
@@ -70,6 +79,7 @@ final class HistoryPass {
         members.forEach(index::add);
         long revision = firstCursor();
         long end = Math.min(toExclusive, revision + WatchLimits.MOST_PASS_REVISIONS);
+        readAhead(LongStream.range(revision, end).mapToObj(past.log()::find).takeWhile(Optional::isPresent).map(Optional::get));
         long sizeBytes = 0;
         while (revision < end && sizeBytes + previousBytes < WatchLimits.MOST_PASS_BYTES && collected < WatchLimits.MOST_PASS_EVENTS) {
             Optional<LoggedRevision> logged = past.log().find(revision);
@@ -109,13 +119,36 @@ final class HistoryPass {
             throw Refusals.FUTURE_REVISION.asException();
         }
         members.stream().filter(this::live).forEach(index::add);
-        for (KeyHistory.Revision revision : page.revisions()) {
-            match(new LoggedRevision(revision.revision(), revision.changes()));
+        List<LoggedRevision> revisions = page.revisions().stream().map(one -> new LoggedRevision(one.revision(), one.changes())).toList();
+        readAhead(revisions.stream());
+        for (LoggedRevision revision : revisions) {
+            match(revision);
             if (previousBytes >= WatchLimits.MOST_PASS_BYTES) {
                 return new Outcome(members, revision.revision() + 1, page.current(), compactRevision);
             }
         }
         return new Outcome(members, page.nextRevision(), page.current(), compactRevision);
+    }
+
+    /** One at a time, previous values may come from a disk more slowly than clients change keys, and a watcher would never catch up. */
+    private void readAhead(Stream<LoggedRevision> revisions) {
+        if (past.blockingTasks().shortReads().areFast() || members.stream().noneMatch(LateWatcher::wantsPrevious)) {
+            return;
+        }
+        List<UnreadValue> unread = new ArrayList<>();
+        revisions.forEach(revision -> revision.forEach(change -> {
+            boolean[] wanted = new boolean[1];
+            index.match(change.key(), member -> wanted[0] |= member.wantsPrevious() && member.wants(change, revision.revision()));
+            if (wanted[0] && !change.change().created()) {
+                unread.add(new UnreadValue(change, revision.revision()));
+            }
+        }));
+        PrevKvLookup lookup = new PrevKvLookup(unread, past, WatchLimits.MOST_PASS_BYTES);
+        lookup.share();
+        List<Optional<ByteString>> before = lookup.finish();
+        for (int i = 0; i < before.size(); i++) {
+            readAhead.put(unread.get(i).change(), before.get(i));
+        }
     }
 
     private boolean live(LateWatcher lateWatcher) {
@@ -147,13 +180,14 @@ final class HistoryPass {
         void collect(LateWatcher lateWatcher) {
             if (lateWatcher.wants(change, revision)) {
                 collected++;
-                lateWatcher.events.addAll(lateWatcher.watcher.spec().has(Trait.PREVIOUS) ? withPrevious() : change.plain());
+                lateWatcher.events.addAll(lateWatcher.wantsPrevious() ? withPrevious() : change.plain());
             }
         }
 
         private List<ByteString> withPrevious() {
             if (withPrevious.isEmpty()) {
-                Optional<ByteString> before = change.change().created() ? Optional.empty() : past.history().valueBefore(change.key(), revision);
+                Optional<ByteString> before = change.change().created() ? Optional.empty() : readAhead.computeIfAbsent(change,
+                        _ -> past.blockingTasks().shortReads().timed(() -> past.history().valueBefore(change.key(), revision)));
                 previousBytes += before.map(ByteString::size).orElse(0);
                 withPrevious = Optional.of(change.withPrevious(before));
             }

@@ -1,72 +1,96 @@
 package io.tenon.watch;
 
 import com.google.protobuf.ByteString;
-import io.tenon.api.kv.KeyHistory;
 import io.tenon.api.loop.ShortReads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
-import java.util.function.BiConsumer;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Reads the previous values of some changes from the store, on any number of threads at once. It reads whole revisions in their order, until it has
- * {@link WatchLimits#MOST_AHEAD_BYTES}. Thread-safe.
+ * Reads the previous values of some changes from the store, on any number of threads at once. It reads whole revisions in their order, until it has enough
+ * bytes or a read has failed. Thread-safe.
  */
 final class PrevKvLookup {
 
     private final List<UnreadValue> unread;
-    private final KeyHistory history;
-    private final ShortReads reads;
+    private final HistoryAccess past;
+    private final long maxBytes;
     /** One for each change that a thread has taken. */
-    private final List<Optional<ByteString>> values = new ArrayList<>();
-    private long readBytes;
+    private final List<CompletableFuture<Optional<ByteString>>> values = new ArrayList<>();
+    private final AtomicLong readBytes = new AtomicLong();
+    private volatile boolean failed;
 
     record UnreadValue(EncodedChange change, long revision) {
     }
 
     /** @param unread by revision */
-    PrevKvLookup(List<UnreadValue> unread, KeyHistory history, ShortReads reads) {
+    PrevKvLookup(List<UnreadValue> unread, HistoryAccess past, long maxBytes) {
         this.unread = unread;
-        this.history = history;
-        this.reads = reads;
+        this.past = past;
+        this.maxBytes = maxBytes;
     }
 
-    /** Reads one value. False if none is left. */
+    /** Reads one value. False if none is left. {@link #finish} reports a failure. */
     boolean readNext() {
-        OptionalInt taken = take();
-        taken.ifPresent(place -> {
-            UnreadValue next = unread.get(place);
-            found(place, reads.timed(() -> history.valueBeforeNow(next.change.key(), next.revision)));
+        CompletableFuture<Optional<ByteString>> result = new CompletableFuture<>();
+        Optional<UnreadValue> taken = take(result);
+        taken.ifPresent(next -> {
+            try {
+                Optional<ByteString> value = past.blockingTasks().shortReads().timed(() -> past.history().valueBeforeNow(next.change.key(), next.revision));
+                readBytes.addAndGet(value.map(ByteString::size).orElse(0));
+                result.complete(value);
+            } catch (RuntimeException | Error failure) {
+                failed = true;
+                result.completeExceptionally(failure);
+            }
         });
         return taken.isPresent();
     }
 
-    void readRest() {
+    private void readRest() {
         boolean more;
         do {
             more = readNext();
         } while (more);
     }
 
-    private synchronized OptionalInt take() {
+    private synchronized Optional<UnreadValue> take(CompletableFuture<Optional<ByteString>> result) {
         int place = values.size();
-        if (place == unread.size() || (readBytes >= WatchLimits.MOST_AHEAD_BYTES && unread.get(place).revision != unread.get(place - 1).revision)) {
-            return OptionalInt.empty();
+        if (failed || place == unread.size() || (readBytes.get() >= maxBytes && unread.get(place).revision != unread.get(place - 1).revision)) {
+            return Optional.empty();
         }
-        values.add(Optional.empty());
-        return OptionalInt.of(place);
+        values.add(result);
+        return Optional.of(unread.get(place));
     }
 
-    private synchronized void found(int place, Optional<ByteString> value) {
-        values.set(place, value);
-        readBytes += value.map(ByteString::size).orElse(0);
+    private synchronized int untaken() {
+        return unread.size() - values.size();
     }
 
-    /** Call this only if all reads have ended, and none has failed. A value is empty if it is compacted. */
-    synchronized void forEach(BiConsumer<UnreadValue, Optional<ByteString>> visitor) {
-        for (int place = 0; place < values.size(); place++) {
-            visitor.accept(unread.get(place), values.get(place));
+    /** Lets other threads share the remaining reads, if these wait for the disk. A thread that starts late, or not at all, delays nothing. */
+    void share() {
+        ShortReads reads = past.blockingTasks().shortReads();
+        int others = reads.areFast() ? 0 : Math.min(untaken(), WatchLimits.MAX_DISK_READERS) - 1;
+        while (others > 0 && reads.executeUrgent(this::readRest)) {
+            others--;
+        }
+    }
+
+    /**
+     * Reads the rest, and waits for the reads that other threads have begun. Throws what a read has thrown.
+     *
+     * @return the values of the first changes; one is empty if it is compacted
+     */
+    List<Optional<ByteString>> finish() {
+        readRest();
+        try {
+            // No thread adds to the list any more.
+            return values.stream().map(CompletableFuture::join).toList();
+        } catch (CompletionException wrapped) {
+            throw wrapped.getCause() instanceof RuntimeException failure ? failure : wrapped;
         }
     }
 }

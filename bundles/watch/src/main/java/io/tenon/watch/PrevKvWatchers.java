@@ -1,8 +1,6 @@
 package io.tenon.watch;
 
 import com.google.protobuf.ByteString;
-import io.tenon.api.kv.KeyHistory;
-import io.tenon.api.loop.ShortReads;
 import io.tenon.spi.state.Change;
 import io.tenon.watch.PrevKvLookup.UnreadValue;
 import java.util.ArrayList;
@@ -20,19 +18,17 @@ import java.util.function.Supplier;
  * waits meanwhile, which keeps the order.
  */
 final class PrevKvWatchers extends SyncedWatchers {
-    private final KeyHistory history;
+    private final HistoryAccess past;
     private final BlockingTasks blockingTasks;
     private final PrevKvCache values = new PrevKvCache();
     private final PrevKvEvents events = new PrevKvEvents();
     /** Revisions up to here passed through {@link #values}. */
     private long seen;
-    /** Threads that work on the current lookup. */
-    private int readers;
-    private boolean lookupFailed;
+    private boolean reading;
 
     PrevKvWatchers(EventLog log, WatchReplies replies, Consumer<Watcher> onLate, HistoryAccess past) {
         super(log, replies, onLate);
-        history = past.history();
+        this.past = past;
         blockingTasks = past.blockingTasks();
     }
 
@@ -47,11 +43,11 @@ final class PrevKvWatchers extends SyncedWatchers {
         if (unknown(revision).isEmpty()) {
             return true;
         }
-        if (readers > 0) {
+        if (reading || blockingTasks.resting()) {
             return false;
         }
         read(unknownUpTo(seen));
-        return readers == 0 && unknown(revision).isEmpty();
+        return !reading && unknown(revision).isEmpty();
     }
 
     @Override
@@ -113,49 +109,31 @@ final class PrevKvWatchers extends SyncedWatchers {
     }
 
     private void read(List<UnreadValue> unknown) {
-        ShortReads reads = blockingTasks.shortReads();
-        PrevKvLookup lookup = new PrevKvLookup(unknown, history, reads);
-        if (unknown.size() > WatchLimits.MAX_READS_ON_LOOP) {
-            startReaders(lookup, reads.areFast() ? 1 : WatchLimits.MAX_DISK_READERS);
-            return;
-        }
-        blockingTasks.runHere(() -> {
-            for (int left = unknown.size(); left > 0; left--) {
-                if (!reads.areFast()) {
-                    int count = Math.min(left, WatchLimits.MAX_DISK_READERS);
-                    return () -> startReaders(lookup, count);
-                }
-                lookup.readNext();
-            }
-            return () -> learn(lookup);
-        });
-    }
-
-    private void startReaders(PrevKvLookup lookup, int count) {
-        lookupFailed = false;
-        Supplier<Runnable> work = () -> {
-            lookup.readRest();
-            return () -> readerEnded(lookup, false);
+        PrevKvLookup lookup = new PrevKvLookup(unknown, past, WatchLimits.MOST_AHEAD_BYTES);
+        Supplier<Runnable> finish = () -> {
+            List<Optional<ByteString>> before = lookup.finish();
+            return () -> learn(unknown, before);
         };
-        while (readers < count && blockingTasks.startOnDisk(work, () -> readerEnded(lookup, true))) {
-            readers++;
-        }
-    }
-
-    private void readerEnded(PrevKvLookup lookup, boolean failed) {
-        lookupFailed |= failed;
-        if (--readers == 0 && !lookupFailed) {
-            learn(lookup);
-        }
-    }
-
-    /** What the lookup has left out is read when these are delivered. */
-    private void learn(PrevKvLookup lookup) {
-        lookup.forEach((unread, before) -> {
-            if (unread.revision() > delivered()) {
-                events.add(unread.change(), before);
+        while (unknown.size() <= WatchLimits.MAX_READS_ON_LOOP && blockingTasks.shortReads().areFast()) {
+            if (!lookup.readNext()) {
+                blockingTasks.runHere(finish);
+                return;
             }
-        });
+        }
+        reading = blockingTasks.startOnDisk(() -> {
+            lookup.share();
+            return finish.get();
+        }, () -> reading = false);
+    }
+
+    /** @param before of the first of them, in whole revisions: the others are read when these are delivered */
+    private void learn(List<UnreadValue> unknown, List<Optional<ByteString>> before) {
+        reading = false;
+        for (int i = 0; i < before.size(); i++) {
+            if (unknown.get(i).revision() > delivered()) {
+                events.add(unknown.get(i).change(), before.get(i));
+            }
+        }
     }
 
     /**

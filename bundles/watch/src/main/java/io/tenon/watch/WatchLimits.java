@@ -37,7 +37,7 @@ final class WatchLimits {
     static final int MOST_PASS_EVENTS = 1 << 14;
     /** Passes that read history at once; the other workers are for range reads. */
     static final int MOST_PASSES_ON_WORKERS = 2;
-    /** Outcomes of workers that can be pending: passes, the readers of previous values, the first revision. */
+    /** Outcomes of workers that can be pending: passes, a lookup of previous values, the first revision. */
     static final int MOST_BACKGROUND_ANSWERS = 16;
     /** How long to wait when the workers are full or history is unavailable. */
     static final long RETRY_NANOS = 20_000_000;

@@ -28,6 +28,7 @@ class PrevKvReadsTest {
 
     @Test
     void cachedValuesNeedNoOtherThread() {
+        world.workers.slowDisk(false);
         change(3);
 
         assertPreviousValues(3);
@@ -38,10 +39,26 @@ class PrevKvReadsTest {
         world.workers.slowDisk(true);
         change(40);
         assertPreviousValues(0);
-        assertEquals(WatchLimits.MAX_DISK_READERS, world.workers.waiting());
+        world.workers.runNext();
+        assertEquals(WatchLimits.MAX_DISK_READERS - 1, world.workers.waiting());
 
         world.settle();
 
+        assertPreviousValues(40);
+    }
+
+    @Test
+    void lateWatcherGetsValuesFromManyThreads() {
+        change(40);
+        world.settle();
+        sink.take();
+        world.create(world.open(sink), "k", more -> more.setPrevKv(true).setStartRevision(3));
+        world.loops.stepUntilIdle();
+
+        world.workers.runNext();
+
+        assertEquals(WatchLimits.MAX_DISK_READERS - 1, world.workers.waiting());
+        world.settle();
         assertPreviousValues(40);
     }
 

@@ -36,6 +36,8 @@ final class WatchHarness {
     WatchHarness(ResponseHeader ids, int mostLogged) {
         proposals = headers(ids);
         this.mostLogged = mostLogged;
+        // The test decides when previous values arrive.
+        workers.slowDisk(true);
         engine = newEngine();
     }
 

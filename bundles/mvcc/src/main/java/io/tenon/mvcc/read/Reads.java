@@ -22,6 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -108,16 +109,22 @@ public final class Reads {
         return newest;
     }
 
-    /** Runs a read that touches a few keys on this thread, unless it is likely to wait for the disk. */
-    public <T> void runHere(Request<T> request) {
-        if (!queueForDisk(request)) {
+    /** Runs a read that touches a few keys on this thread, unless it is likely to wait for the disk. That needs {@code mayFindRows} to hold. */
+    public <T> void runHere(Request<T> request, Predicate<MvccView> mayFindRows) {
+        if (!queueForDisk(request, mayFindRows)) {
             runShort(request);
         }
     }
 
     /** False also if the queue is full. The caller's thread then waits for the disk, and takes no further requests meanwhile. */
-    private boolean queueForDisk(Request<?> request) {
-        return !shortReads.areFast() && shortReads.execute(() -> runShort(request));
+    private boolean queueForDisk(Request<?> request, Predicate<MvccView> mayFindRows) {
+        return !shortReads.areFast() && mayFindRows.test(newest) && shortReads.execute(() -> {
+            if (request.reply.isWanted()) {
+                runShort(request);
+            } else {
+                request.reply.refuse(Refusals.REQUEST_CANCELED);
+            }
+        });
     }
 
     private <T> void runShort(Request<T> request) {
@@ -126,12 +133,12 @@ public final class Reads {
     }
 
     /** As {@link #runHere} on the caller's own thread. */
-    public <T> void runAtHome(CallContext context, Request<T> request) {
-        if (queueForDisk(request)) {
+    public <T> void runAtHome(CallContext context, Request<T> request, Predicate<MvccView> mayFindRows) {
+        if (queueForDisk(request, mayFindRows)) {
             return;
         }
         try {
-            context.home().execute(() -> runHere(request));
+            context.home().execute(() -> runHere(request, mayFindRows));
         } catch (RejectedExecutionException e) {
             request.reply.refuse(Refusals.SERVER_STOPPED); // its connection is being closed
         }

@@ -11,6 +11,11 @@ public interface ShortReads {
     /** Queues work that makes short reads. False when the queue is full. */
     boolean execute(Runnable work);
 
+    /** As {@link #execute}, but the work does not wait behind the reads of clients. For a caller that has only a few tasks at a time. */
+    default boolean executeUrgent(Runnable work) {
+        return execute(work);
+    }
+
     /** True if recent reads were fast enough for a loop. */
     default boolean areFast() {
         return true;

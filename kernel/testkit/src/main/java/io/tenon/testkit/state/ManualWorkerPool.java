@@ -45,6 +45,11 @@ public final class ManualWorkerPool implements WorkerPool {
         return waiting.size();
     }
 
+    /** Runs the oldest task. */
+    public void runNext() {
+        waiting.remove().run();
+    }
+
     /** Runs all queued tasks, including those that they add. */
     public void runAll() {
         for (Runnable work = waiting.poll(); work != null; work = waiting.poll()) {

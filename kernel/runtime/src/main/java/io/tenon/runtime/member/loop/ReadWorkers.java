@@ -3,6 +3,7 @@ package io.tenon.runtime.member.loop;
 import io.tenon.api.loop.ShortReads;
 import io.tenon.api.loop.WorkerPool;
 import io.tenon.api.metrics.MetricSink;
+import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -18,10 +19,13 @@ public final class ReadWorkers implements WorkerPool, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ReadWorkers.class);
     /** They mostly wait, so their number does not follow the cores. At 2 ms for a page and two pages for a row, they read 4,000 rows a second. */
     private static final int DISK_THREADS = 16;
+    /** Eight each for the current events of watchers, and for two passes over their history. */
+    private static final int URGENT_THREADS = 24;
 
     private final ThreadPoolExecutor executor;
     private final ThreadPoolExecutor diskExecutor = newPool("tenon-disk-", DISK_THREADS);
-    private final ShortReads shortReads = new TimedShortReads(work -> offer(diskExecutor, work), System::nanoTime);
+    private final ThreadPoolExecutor urgentExecutor = newPool("tenon-disk-urgent-", URGENT_THREADS);
+    private final ShortReads shortReads = new TimedShortReads(work -> offer(diskExecutor, work), work -> offer(urgentExecutor, work), System::nanoTime);
 
     public ReadWorkers(int threads) {
         executor = newPool("tenon-read-", threads);
@@ -42,8 +46,8 @@ public final class ReadWorkers implements WorkerPool, AutoCloseable {
     public void report(MetricSink sink) {
         sink.gauge("tenon_read_workers_waiting", "Long reads that wait for a thread.", executor.getQueue().size());
         sink.gauge("tenon_read_workers_waiting_limit", "Long reads that may wait; more are refused.", MOST_WAITING);
-        sink.gauge("tenon_disk_reads_waiting", "Short reads that wait for a thread, because the store is not cached.", diskExecutor.getQueue().size());
-        sink.counter("tenon_disk_reads_total", "Short reads that left their loop, because recent ones were slow.", diskExecutor.getCompletedTaskCount());
+        sink.gauge("tenon_short_reads_waiting", "Short reads that left their loop and wait for a thread.", diskExecutor.getQueue().size());
+        sink.counter("tenon_short_reads_moved_total", "Short reads that left their loop, because recent ones were slow.", diskExecutor.getCompletedTaskCount());
     }
 
     @Override
@@ -68,11 +72,12 @@ public final class ReadWorkers implements WorkerPool, AutoCloseable {
     /** Drops waiting reads, and waits a limited time for running ones. */
     @Override
     public void close() {
-        executor.shutdownNow();
-        diskExecutor.shutdownNow();
+        List<ThreadPoolExecutor> pools = List.of(executor, diskExecutor, urgentExecutor);
+        pools.forEach(ThreadPoolExecutor::shutdownNow);
+        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(1);
         try {
-            if (executor.awaitTermination(1, TimeUnit.SECONDS)) {
-                diskExecutor.awaitTermination(1, TimeUnit.SECONDS);
+            for (ThreadPoolExecutor pool : pools) {
+                pool.awaitTermination(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
             }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();

@@ -17,13 +17,15 @@ final class TimedShortReads implements ShortReads {
     private static final long NEGLIGIBLE_NANOS = SLOW_NANOS / 4;
 
     private final Predicate<Runnable> threads;
+    private final Predicate<Runnable> urgentThreads;
     private final LongSupplier nanoClock;
     /** Threads may overwrite each other's updates, which only makes the sample smaller. */
     private volatile long meanNanos;
     private volatile boolean fast = true;
 
-    /** @param threads queues work, unless the queue is full */
-    TimedShortReads(Predicate<Runnable> threads, LongSupplier nanoClock) {
+    /** Each predicate queues work, unless its queue is full. */
+    TimedShortReads(Predicate<Runnable> threads, Predicate<Runnable> urgentThreads, LongSupplier nanoClock) {
+        this.urgentThreads = urgentThreads;
         this.threads = threads;
         this.nanoClock = nanoClock;
     }
@@ -31,6 +33,11 @@ final class TimedShortReads implements ShortReads {
     @Override
     public boolean execute(Runnable work) {
         return threads.test(work);
+    }
+
+    @Override
+    public boolean executeUrgent(Runnable work) {
+        return urgentThreads.test(work);
     }
 
     @Override

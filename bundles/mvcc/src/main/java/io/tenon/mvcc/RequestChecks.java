@@ -1,0 +1,177 @@
+package io.tenon.mvcc;
+
+import com.google.protobuf.ByteString;
+import io.tenon.api.Refusal;
+import io.tenon.api.Refusals;
+import io.tenon.api.StatusCode;
+import io.tenon.api.config.Compat;
+import io.tenon.mvcc.read.Ranges;
+import io.tenon.mvcc.read.Span;
+import io.tenon.wire.etcdserverpb.Compare;
+import io.tenon.wire.etcdserverpb.DeleteRangeRequest;
+import io.tenon.wire.etcdserverpb.PutRequest;
+import io.tenon.wire.etcdserverpb.RangeRequest;
+import io.tenon.wire.etcdserverpb.RequestOp;
+import io.tenon.wire.etcdserverpb.TxnRequest;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The checks that etcd makes on a request before it looks at any state. Every method throws {@link io.tenon.api.RefusedException} or returns. Thread-safe.
+ */
+final class RequestChecks {
+    private final Compat compat;
+    private final int mostOperations;
+
+    RequestChecks(Compat compat, int mostOperations) {
+        this.compat = compat;
+        this.mostOperations = mostOperations;
+    }
+
+    void check(RangeRequest request) {
+        checkKey(request.getKey());
+        boolean badOrder = request.getSortOrder() == RangeRequest.SortOrder.UNRECOGNIZED;
+        boolean badTarget = request.getSortTarget() == RangeRequest.SortTarget.UNRECOGNIZED;
+        // etcd 3.5 ignores an unknown order and crashes on an unknown target; the latter is refused here in every version.
+        if (badTarget || badOrder && compat.atLeast(Compat.V3_6)) {
+            throw Refusals.INVALID_SORT_OPTION.asException();
+        }
+    }
+
+    /** Refuses, in etcd's words, what it does not support for a range in pages. */
+    void checkPages(RangeRequest request) {
+        check(request);
+        boolean byKey = request.getSortTarget() == RangeRequest.SortTarget.KEY && request.getSortOrder() == RangeRequest.SortOrder.ASCEND;
+        if (!byKey && (request.getSortOrderValue() != 0 || request.getSortTargetValue() != 0)) {
+            throw Refusal.of(StatusCode.UNIMPLEMENTED, "RangeStream does not support custom sort orders").asException();
+        }
+        if (Ranges.filters(request)) {
+            throw Refusal.of(StatusCode.UNIMPLEMENTED, "RangeStream does not support revision filters").asException();
+        }
+    }
+
+    void check(PutRequest request) {
+        checkKey(request.getKey());
+        if (request.getIgnoreValue() && !request.getValue().isEmpty()) {
+            throw Refusals.VALUE_PROVIDED.asException();
+        }
+        if (request.getIgnoreLease() && request.getLease() != 0) {
+            throw Refusals.LEASE_PROVIDED.asException();
+        }
+    }
+
+    void check(DeleteRangeRequest request) {
+        checkKey(request.getKey());
+    }
+
+    void check(TxnRequest request) {
+        check(request, mostOperations);
+        DuplicateKeyCheck.ofBranch(request.getSuccessList());
+        DuplicateKeyCheck.ofBranch(request.getFailureList());
+    }
+
+    /** A transaction inside of another one may have as many operations as the outer one leaves unused. */
+    private void check(TxnRequest request, int budget) {
+        int operations = Math.max(request.getCompareCount(), Math.max(request.getSuccessCount(), request.getFailureCount()));
+        if (operations > budget) {
+            throw Refusals.TOO_MANY_OPS.asException();
+        }
+        for (Compare compare : request.getCompareList()) {
+            checkKey(compare.getKey());
+        }
+        checkOperations(request.getSuccessList(), budget - operations);
+        checkOperations(request.getFailureList(), budget - operations);
+    }
+
+    private void checkOperations(List<RequestOp> operations, int budget) {
+        for (RequestOp operation : operations) {
+            switch (operation.getRequestCase()) {
+                case REQUEST_RANGE -> check(operation.getRequestRange());
+                case REQUEST_PUT -> check(operation.getRequestPut());
+                case REQUEST_DELETE_RANGE -> check(operation.getRequestDeleteRange());
+                case REQUEST_TXN -> check(operation.getRequestTxn(), budget);
+                case REQUEST_NOT_SET -> throw Refusals.KEY_NOT_FOUND.asException();
+            }
+        }
+    }
+
+    private static void checkKey(ByteString key) {
+        if (key.isEmpty()) {
+            throw Refusals.EMPTY_KEY.asException();
+        }
+    }
+
+    /** Only ranges, in both branches, and nothing nested: such a transaction is a read. */
+    static boolean isReadOnly(TxnRequest request) {
+        return request.getSuccessList().stream().allMatch(RequestOp::hasRequestRange)
+                && request.getFailureList().stream().allMatch(RequestOp::hasRequestRange);
+    }
+
+    /** Some of its ranges name the revision to read at. */
+    static boolean readsAtRevision(TxnRequest request) {
+        return Stream.concat(request.getSuccessList().stream(), request.getFailureList().stream()).anyMatch(operation ->
+                operation.getRequestRange().getRevision() != 0 || operation.hasRequestTxn() && readsAtRevision(operation.getRequestTxn()));
+    }
+
+    /** For a read-only transaction: it has ranges, and all are serializable. Without a range, the client has not allowed old data (ADR 57). */
+    static boolean isSerializable(TxnRequest request) {
+        return request.getSuccessCount() + request.getFailureCount() > 0
+                && request.getSuccessList().stream().allMatch(operation -> operation.getRequestRange().getSerializable())
+                && request.getFailureList().stream().allMatch(operation -> operation.getRequestRange().getSerializable());
+    }
+
+    /**
+     * The keys that one branch of a transaction puts and the ranges it deletes, nested transactions included. A key may be put once and not be
+     * deleted in the same branch; the two branches of a nested transaction exclude each other and may touch the same keys.
+     */
+    private static final class DuplicateKeyCheck {
+        private final Set<ByteString> puts = new HashSet<>();
+        private final List<Span> deletions = new ArrayList<>();
+
+        private DuplicateKeyCheck() {
+        }
+
+        /** @throws io.tenon.api.RefusedException a key is touched twice */
+        static DuplicateKeyCheck ofBranch(List<RequestOp> operations) {
+            DuplicateKeyCheck touched = new DuplicateKeyCheck();
+            operations.stream().filter(RequestOp::hasRequestDeleteRange)
+                    .forEach(operation -> touched.deletions.add(Span.of(operation.getRequestDeleteRange())));
+            operations.stream().filter(RequestOp::hasRequestTxn).forEach(operation -> touched.addNested(operation.getRequestTxn()));
+            operations.stream().filter(RequestOp::hasRequestPut)
+                    .forEach(operation -> touched.addPut(operation.getRequestPut().getKey(), Set.of()));
+            return touched;
+        }
+
+        private void addNested(TxnRequest nested) {
+            DuplicateKeyCheck success = ofBranch(nested.getSuccessList());
+            DuplicateKeyCheck failure = ofBranch(nested.getFailureList());
+            // The puts so far are those of earlier nested transactions. etcd overlooks this order (ADR 57).
+            if (puts.stream().anyMatch(key -> success.deletes(key) || failure.deletes(key))) {
+                throw Refusals.DUPLICATE_KEY.asException();
+            }
+            success.puts.forEach(key -> addPut(key, Set.of()));
+            failure.puts.forEach(key -> addPut(key, success.puts));
+            deletions.addAll(success.deletions);
+            deletions.addAll(failure.deletions);
+        }
+
+        /** @param excluded keys whose put, if there is one, cannot happen together with this one */
+        private void addPut(ByteString key, Set<ByteString> excluded) {
+            boolean first = puts.add(key);
+            if (!first && !excluded.contains(key) || deletes(key)) {
+                throw Refusals.DUPLICATE_KEY.asException();
+            }
+        }
+
+        private boolean deletes(ByteString key) {
+            if (deletions.isEmpty()) {
+                return false;
+            }
+            byte[] bytes = key.toByteArray();
+            return deletions.stream().anyMatch(deletion -> deletion.contains(bytes));
+        }
+    }
+}
