@@ -122,13 +122,23 @@ convert_heap() {
 
 # Sets young_options. From a heap of 512 MiB on, a busy node may use a quarter of it for new objects, up to 512 MiB, and then pauses less often (ADR 75).
 # An operator's own options for the collector or its sizes turn this off. So does an unusual size, which the JVM explains better.
+# $1: the file of options
 choose_young() {
     young_options=
     case ${heap%[kKmMgGtT]} in
         '' | 0* | *[!0-9]*) return ;;
     esac
-    case "$TENON_TUNING $TENON_JAVA_OPTS" in
-        small* | *-Xm[nx]* | *NewSize* | *NewRatio* | *MaxHeapSize* | *HeapFreeRatio* | *-UseG1GC*) return ;;
+    given="$TENON_TUNING $TENON_JAVA_OPTS $JAVA_TOOL_OPTIONS $JDK_JAVA_OPTIONS"
+    while read -r line || [ -n "$line" ]; do
+        case $line in
+            '#'* | -XX:G1MaxNewSizePercent=12 | -XX:MinHeapFreeRatio=25 | -XX:MaxHeapFreeRatio=45 | -XX:+UseG1GC) ;;
+            *) given="$given $line" ;;
+        esac
+    done <"$1"
+    case $given in
+        small* | *-Xm[nx]* | *NewSize* | *NewRatio* | *MaxHeapSize* | *HeapFreeRatio* | *+UseSerialGC* | *+UseParallelGC* | *+UseZGC* | *+UseShenandoahGC*)
+            return
+            ;;
     esac
     convert_heap
     [ "$heap_mib" -ge 512 ] || return 0

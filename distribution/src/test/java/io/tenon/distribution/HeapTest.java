@@ -39,13 +39,15 @@ class HeapTest {
         assertEquals("-XX:MaxNewSize=512m -Dtenon.young.mib=512", youngOptions(":"));
         assertEquals("-XX:MaxNewSize=256m -Dtenon.young.mib=256", youngOptions("heap=1g"));
         assertEquals("", youngOptions("heap=256m"));
+        assertEquals("", youngOptions("printf %s -Xmx400m >>\"$file\""));
         assertEquals("", youngOptions("heap=1.5g"));
         assertEquals("", youngOptions("TENON_TUNING=small"));
         assertEquals("", youngOptions("TENON_JAVA_OPTS='-ea -Xmx200m'"));
     }
 
     private String youngOptions(String setting) throws IOException {
-        return run("unset TENON_TUNING TENON_JAVA_OPTS; " + setting + "; choose_young; heap=$young_options", Map.of("proc/meminfo", GIB_16)).ok();
+        return run("unset TENON_TUNING TENON_JAVA_OPTS JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS; file=$1/options; cp src/image/conf/jvm.options \"$file\"; " + setting
+                + "; choose_young \"$file\"; heap=$young_options", Map.of("proc/meminfo", GIB_16)).ok();
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.tenon.cli;
 
+import io.tenon.api.config.ClientPortChoice;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.config.SocketFile;
 import io.tenon.cli.process.Signals;
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -71,8 +73,9 @@ final class StopWatchdog {
      */
     void removeSocketFiles(Instant begun) {
         if (served) {
-            Stream.concat(config.urls().listenClient().stream(), config.urls().listenPeer().stream()).flatMap(url -> SocketFile.of(url).stream())
-                    .forEach(file -> removeIfOlder(file.path(), begun));
+            ClientPortChoice clients = ClientPortChoice.of(config.flags());
+            Stream.of(clients.all(), clients.http(), clients.metrics(), config.urls().listenPeer()).flatMap(List::stream)
+                    .flatMap(url -> SocketFile.of(url).stream()).forEach(file -> removeIfOlder(file.path(), begun));
         }
     }
 

@@ -1,7 +1,7 @@
 package io.tenon.cli.process;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
-import java.lang.management.GarbageCollectorMXBean;
+import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.time.Duration;
@@ -18,6 +18,8 @@ public final class HeapHeadroom {
 
     private static final Logger LOG = LoggerFactory.getLogger(HeapHeadroom.class);
     private static final Duration INTERVAL = Duration.ofSeconds(5);
+    /** Allocated in an interval by about 100 requests a second. An idle leader allocates a twentieth of it. */
+    private static final long BUSY_BYTES = 20 << 20;
     /** Less than {@code G1PeriodicGCInterval}, so that the first periodic marking shrinks the heap. */
     private static final int IDLE_INTERVALS = 20;
     /** G1 counts new objects as used, so a higher ratio would make the size erratic. */
@@ -27,8 +29,8 @@ public final class HeapHeadroom {
 
     private final long youngBytes;
     private final LongSupplier oldBytes;
-    private long collections;
-    private int quietIntervals = IDLE_INTERVALS;
+    private long allocatedBytes;
+    private int quietIntervals;
     /** The ratios of the command line, while they are raised. */
     private Optional<Ratios> configured = Optional.empty();
 
@@ -51,11 +53,11 @@ public final class HeapHeadroom {
         }
     }
 
-    /** @param collections so far */
-    HeapHeadroom(long youngBytes, LongSupplier oldBytes, long collections) {
+    /** @param allocatedBytes so far */
+    HeapHeadroom(long youngBytes, LongSupplier oldBytes, long allocatedBytes) {
         this.youngBytes = youngBytes;
         this.oldBytes = oldBytes;
-        this.collections = collections;
+        this.allocatedBytes = allocatedBytes;
     }
 
     /** Starts a thread for the life of the process, if {@code bin/tenon} has chosen a size. */
@@ -68,16 +70,15 @@ public final class HeapHeadroom {
 
     private static void run(long youngBytes) {
         try {
-            // The collections of the start are no sign of load.
+            // The start is no sign of load.
             Thread.sleep(INTERVAL);
             MemoryPoolMXBean old = ManagementFactory.getMemoryPoolMXBeans().stream()
                     .filter(pool -> pool.getName().equals("G1 Old Gen")).findAny().orElseThrow();
-            GarbageCollectorMXBean young = ManagementFactory.getGarbageCollectorMXBeans().stream()
-                    .filter(collector -> collector.getName().equals("G1 Young Generation")).findAny().orElseThrow();
-            var headroom = new HeapHeadroom(youngBytes, () -> old.getUsage().getUsed(), young.getCollectionCount());
+            var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+            var headroom = new HeapHeadroom(youngBytes, () -> old.getUsage().getUsed(), threads.getTotalThreadAllocatedBytes());
             while (true) {
                 Thread.sleep(INTERVAL);
-                headroom.adjust(young.getCollectionCount());
+                headroom.adjust(threads.getTotalThreadAllocatedBytes());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -86,17 +87,17 @@ public final class HeapHeadroom {
         }
     }
 
-    /** Called after each interval. A node is busy if two collections are less than {@link #IDLE_INTERVALS} apart. */
-    void adjust(long collectionsNow) {
-        long added = collectionsNow - collections;
-        collections = collectionsNow;
-        if (added > 1 || (added == 1 && quietIntervals < IDLE_INTERVALS)) {
+    /** Called after each interval. */
+    void adjust(long allocatedBytesNow) {
+        boolean busy = allocatedBytesNow - allocatedBytes >= BUSY_BYTES;
+        allocatedBytes = allocatedBytesNow;
+        if (busy) {
             Ratios least = configured.orElseGet(Ratios::current);
             configured = Optional.of(least);
             long used = oldBytes.getAsLong();
             new Ratios(Math.max(least.min, freePercent(youngBytes, used)), Math.max(least.max, freePercent(youngBytes * 3 / 2, used))).apply();
         }
-        quietIntervals = added > 0 ? 0 : Math.min(quietIntervals + 1, IDLE_INTERVALS);
+        quietIntervals = busy ? 0 : Math.min(quietIntervals + 1, IDLE_INTERVALS);
         if (quietIntervals == IDLE_INTERVALS) {
             configured.ifPresent(Ratios::apply);
             configured = Optional.empty();

@@ -27,26 +27,22 @@ class HeapHeadroomTest {
 
     @Test
     void busyNodeGetsTheSameRoomBesideAnyStore() {
-        headroom.adjust(2);
+        headroom.adjust(100 << 20);
         assertEquals(new Ratios(80, 85), Ratios.current());
         oldMiB = 512;
-        headroom.adjust(3);
+        headroom.adjust(200 << 20);
         assertEquals(new Ratios(50, 60), Ratios.current());
         oldMiB = 8192;
-        headroom.adjust(4);
+        headroom.adjust(300 << 20);
         assertEquals(CONFIGURED, Ratios.current());
     }
 
     @Test
-    void periodicCollectionsOfAnIdleNodeFindTheConfiguredRatios() {
-        headroom.adjust(2);
-        for (int collections = 2; collections < 5; collections++) {
-            for (int seconds = 5; seconds < 115; seconds += 5) {
-                headroom.adjust(collections);
-            }
-            assertEquals(CONFIGURED, Ratios.current());
-            headroom.adjust(collections + 1);
-            assertEquals(CONFIGURED, Ratios.current());
+    void idleLeaderHasTheConfiguredRatiosBeforeItsPeriodicCollection() {
+        headroom.adjust(100 << 20);
+        for (long interval = 1; interval < 23; interval++) {
+            headroom.adjust((100 + interval) << 20);
         }
+        assertEquals(CONFIGURED, Ratios.current());
     }
 }
