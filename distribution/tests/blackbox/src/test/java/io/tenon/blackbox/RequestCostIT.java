@@ -25,6 +25,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Notices a change that makes requests cost more, on machines that are too busy to tell it by time. {@code request-costs.txt} has the figures. */
 class RequestCostIT {
@@ -37,25 +38,35 @@ class RequestCostIT {
     private static final ByteString VALUE = ByteString.copyFrom(new byte[256]);
 
     // Figures must not depend on when the JVM optimizes, on the number of cores, or on commits of the storage engine, which come by time.
-    @RegisterExtension
-    private static final SharedServer SHARED = new SharedServer(Map.of("TENON_JAVA_OPTS", "-XX:TieredStopAtLevel=1 -Dtenon.threads=shared"),
-            "--backend-batch-interval=1h", "--backend-batch-limit=1000000");
-    private static final EtcdClient CLIENT = SHARED.client();
-    /** What a look at the server's counts costs. */
-    private static RequestWork look;
+    private static final Map<String, String> ENVIRONMENT = Map.of("TENON_JAVA_OPTS", "-XX:TieredStopAtLevel=1 -Dtenon.threads=shared");
+    private static final String[] FLAGS = {"--backend-batch-interval=1h", "--backend-batch-limit=1000000"};
 
-    @BeforeAll
-    static void fill() throws Exception {
-        IntStream.range(0, KEYS).forEach(number -> CLIENT.ok("KV/Put", put(number)));
-        look = look();
-        for (int more = 1; more < LOOKS; more++) {
-            look = look.least(look());
+    @RegisterExtension
+    private static final SharedServer SHARED = new SharedServer(ENVIRONMENT, FLAGS);
+    private static final EtcdClient CLIENT = SHARED.client();
+    private static Target single;
+
+    /** @param look what a look at the counts of the servers costs */
+    private record Target(List<TenonServer> servers, EtcdClient client, RequestWork look) {
+
+        static Target filled(List<TenonServer> servers, EtcdClient client) throws Exception {
+            IntStream.range(0, KEYS).forEach(number -> client.ok("KV/Put", put(number)));
+            RequestWork look = lookAt(servers);
+            for (int more = 1; more < LOOKS; more++) {
+                look = look.least(lookAt(servers));
+            }
+            return new Target(servers, client, look);
         }
     }
 
-    private static RequestWork look() throws Exception {
-        RequestWork before = RequestWork.soFar(SHARED.server());
-        return RequestWork.soFar(SHARED.server()).minus(before);
+    @BeforeAll
+    static void fill() throws Exception {
+        single = Target.filled(List.of(SHARED.server()), CLIENT);
+    }
+
+    private static RequestWork lookAt(List<TenonServer> servers) throws Exception {
+        RequestWork before = RequestWork.sumOf(servers);
+        return RequestWork.sumOf(servers).minus(before);
     }
 
     private static ByteString key(int number) {
@@ -74,26 +85,43 @@ class RequestCostIT {
 
     @Test
     void putStaysWithinBudget() throws Exception {
-        check("put", "KV/Put", RequestCostIT::put);
+        check(single, "put", "KV/Put", RequestCostIT::put);
     }
 
     @Test
     void linearizableRangeStaysWithinBudget() throws Exception {
-        check("range", "KV/Range", number -> RangeRequest.newBuilder().setKey(key(number)).build());
+        check(single, "range", "KV/Range", number -> RangeRequest.newBuilder().setKey(key(number)).build());
     }
 
     @Test
     void txnStaysWithinBudget() throws Exception {
-        check("txn-of-4-puts", "KV/Txn", RequestCostIT::txn);
+        check(single, "txn-of-4-puts", "KV/Txn", RequestCostIT::txn);
+    }
+
+    @Test
+    void requestsThroughAFollowerStayWithinBudget(@TempDir Path folder) throws Exception {
+        InitialCluster cluster = InitialCluster.of("m1", "m2", "m3");
+        try (TenonServer first = TenonServer.launchWith(ENVIRONMENT, folder.resolve("m1"), cluster.flags("m1", FLAGS));
+                TenonServer second = TenonServer.launchWith(ENVIRONMENT, folder.resolve("m2"), cluster.flags("m2", FLAGS));
+                TenonServer third = TenonServer.launchWith(ENVIRONMENT, folder.resolve("m3"), cluster.flags("m3", FLAGS))) {
+            List<TenonServer> members = List.of(first, second, third);
+            members.forEach(TenonServer::awaitReady);
+            boolean firstLeads = MetricsScrape.of("http://" + first.endpoint()).value("etcd_server_is_leader") == 1;
+            try (EtcdClient client = new EtcdClient(firstLeads ? second : first)) {
+                Target follower = Target.filled(members, client);
+                check(follower, "put-of-3", "KV/Put", RequestCostIT::put);
+                check(follower, "range-of-3", "KV/Range", number -> RangeRequest.newBuilder().setKey(key(number)).build());
+            }
+        }
     }
 
     /** Other work of the process only adds to what requests cost, so the least of some rounds is nearest to the truth. */
-    private static void check(String name, String method, IntFunction<MessageLite> request) throws Exception {
+    private static void check(Target target, String name, String method, IntFunction<MessageLite> request) throws Exception {
         RequestWork budget = RequestWork.budget(name);
         long until = System.nanoTime() + PATIENCE_NANOS;
-        RequestWork least = measure(method, request);
+        RequestWork least = measure(target, method, request);
         for (int round = 1; !least.above(budget).isEmpty() && (round < ROUNDS || System.nanoTime() - until < 0); round++) {
-            least = least.least(measure(method, request));
+            least = least.least(measure(target, method, request));
         }
         List<String> above = least.above(budget);
         assertTrue(above.isEmpty(), () -> "a " + name + " costs more than it did: " + String.join(", ", above) + ". If the change is worth that, raise the "
@@ -101,10 +129,10 @@ class RequestCostIT {
                 + "tells which lines allocate and which threads wait.");
     }
 
-    private static RequestWork measure(String method, IntFunction<MessageLite> request) throws Exception {
-        RequestWork before = RequestWork.soFar(SHARED.server());
-        IntStream.range(0, REQUESTS).forEach(number -> CLIENT.ok(method, request.apply(number)));
-        return RequestWork.soFar(SHARED.server()).minus(before).minus(look).dividedBy(REQUESTS);
+    private static RequestWork measure(Target target, String method, IntFunction<MessageLite> request) throws Exception {
+        RequestWork before = RequestWork.sumOf(target.servers);
+        IntStream.range(0, REQUESTS).forEach(number -> target.client.ok(method, request.apply(number)));
+        return RequestWork.sumOf(target.servers).minus(before).minus(target.look).dividedBy(REQUESTS);
     }
 
     /**
@@ -137,6 +165,14 @@ class RequestCostIT {
                 }
                 return new RequestWork(work);
             }
+        }
+
+        static RequestWork sumOf(List<TenonServer> servers) throws Exception {
+            Map<Kind, Double> sum = new EnumMap<>(Kind.class);
+            for (TenonServer server : servers) {
+                soFar(server).work.forEach((kind, figure) -> sum.merge(kind, figure, Double::sum));
+            }
+            return new RequestWork(sum);
         }
 
         /** All work of a process since its start. */
