@@ -35,8 +35,9 @@ final class ReportCommand implements Callable<Integer> {
                     "ordinary --windows 10,20 --warmup 5 --rounds %1$d"),
             new Section("Control plane, three members", "New clusters with 0.3 GB of pods and a fifth of the requests of 5,000 nodes. Lower is better.",
                     "control-plane --pods 30000 --load 0.2 --seconds 15 --compact-every 5 --rounds %1$d"),
-            new Section("Three members in their first minute", "450 requests of a control plane each second. The work is that of all members.",
-                    "states --states new --pods 3000 --nodes 1000 --load 0.3 --warmup-requests 15000 --rounds %1$d"),
+            new Section("Three members: new, warm and restarted",
+                    "450 requests of a control plane each second. The work is that of all members.",
+                    "states --pods 3000 --nodes 1000 --load 0.3 --warmup-requests 60000 --rounds %1$d"),
             new Section("Control plane, 1 GB", "One member, with half of the requests of 5,000 nodes. Lower is better.",
                     "control-plane --members 1 --pods 100000 --load 0.5 --seconds 15 --compact-every 5 --rounds %1$d"),
             new Section("A heavy client, one member", "The latencies of a quiet client beside another user, whose process has a low priority.",
@@ -62,6 +63,8 @@ final class ReportCommand implements Callable<Integer> {
     private static final List<Section> LARGE_SECTIONS = List.of(
             new Section("Control plane, 10 GB", "The same load on ten times as many pods.",
                     "control-plane --members 1 --pods 1000000 --load 0.5 --seconds 30 --compact-every 10 --rounds %1$d"),
+            new Section("Control plane, 10 GB in 2 GiB", "All requests of 5,000 nodes. The command of the server sets a memory limit of 2 GiB.",
+                    "control-plane --members 1 --pods 1000000 --seconds 50 --compact-every 20 --rounds %1$d"),
             new Section("Control plane, 30 GB", "The same load on three million pods, and the operations that read the whole store.",
                     "control-plane --members 1 --pods 3000000 --load 0.5 --seconds 30 --compact-every 10 --maintenance --rounds %1$d"));
     private static final String BY_ETCD = "By etcd's own benchmark";
@@ -77,7 +80,7 @@ final class ReportCommand implements Callable<Integer> {
     private int rounds;
 
     @Option(names = "--only", defaultValue = "", description = "measure only the sections whose title contains this text, and keep the page's others. "
-            + "The sections 'Control plane, 10 GB' and 'Control plane, 30 GB' are measured only if they are named here")
+            + "The sections 'Control plane, 10 GB', 'Control plane, 10 GB in 2 GiB' and 'Control plane, 30 GB' are measured only if they are named here")
     private String only;
 
     @Option(names = "--kube-apiserver", paramLabel = "PROGRAM", description = "adds a section with this kube-apiserver as the client")
