@@ -8,6 +8,7 @@ import io.tenon.watch.PrevKvLookup.UnreadValue;
 import io.tenon.watch.WatcherSpec.Trait;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
@@ -135,20 +136,36 @@ final class HistoryPass {
         if (past.blockingTasks().shortReads().areFast() || members.stream().noneMatch(LateWatcher::wantsPrevious)) {
             return;
         }
-        List<UnreadValue> unread = new ArrayList<>();
-        revisions.forEach(revision -> revision.forEach(change -> {
-            boolean[] wanted = new boolean[1];
-            index.match(change.key(), member -> wanted[0] |= member.wantsPrevious() && member.wants(change, revision.revision()));
-            if (wanted[0] && !change.change().created()) {
-                unread.add(new UnreadValue(change, revision.revision()));
-            }
-        }));
+        List<UnreadValue> unread = unreadValues(revisions.iterator());
         PrevKvLookup lookup = new PrevKvLookup(unread, past, WatchLimits.MOST_PASS_BYTES);
         lookup.share();
         List<Optional<ByteString>> before = lookup.finish();
         for (int i = 0; i < before.size(); i++) {
             readAhead.put(unread.get(i).change(), before.get(i));
         }
+    }
+
+    /** Those within the limits of a pass. */
+    private List<UnreadValue> unreadValues(Iterator<LoggedRevision> revisions) {
+        List<UnreadValue> unread = new ArrayList<>();
+        int[] events = new int[1];
+        for (long bytes = 0; revisions.hasNext() && bytes < WatchLimits.MOST_PASS_BYTES && events[0] < WatchLimits.MOST_PASS_EVENTS; ) {
+            LoggedRevision revision = revisions.next();
+            bytes += revision.sizeBytes();
+            revision.forEach(change -> {
+                boolean[] wanted = new boolean[1];
+                index.match(change.key(), member -> {
+                    if (member.wants(change, revision.revision())) {
+                        events[0]++;
+                        wanted[0] |= member.wantsPrevious();
+                    }
+                });
+                if (wanted[0] && !change.change().created()) {
+                    unread.add(new UnreadValue(change, revision.revision()));
+                }
+            });
+        }
+        return unread;
     }
 
     private boolean live(LateWatcher lateWatcher) {

@@ -51,6 +51,7 @@ class RandomHistoriesTest {
             random = new SplittableRandom(seed);
             slowPercent = random.nextInt(3) == 0 ? 0 : random.nextInt(60);
             world = new WatchHarness(ResponseHeader.getDefaultInstance(), 1 << random.nextInt(3, 10));
+            world.workers.slowDisk(seed % 2 == 0);
         }
 
         void run() {

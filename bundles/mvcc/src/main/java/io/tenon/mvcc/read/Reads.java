@@ -111,7 +111,10 @@ public final class Reads {
 
     /** Runs a read that touches a few keys on this thread, unless it is likely to wait for the disk. That needs {@code mayFindRows} to hold. */
     public <T> void runHere(Request<T> request, Predicate<MvccView> mayFindRows) {
-        if (!queueForDisk(request, mayFindRows)) {
+        if (!shortReads.areFast() && !mayFindRows.test(newest)) {
+            // Its duration says nothing about the disk.
+            attempt(new Attempt<>(request, Optional.empty(), System.nanoTime() + PATIENCE.toNanos()));
+        } else if (!queueForDisk(request, mayFindRows)) {
             runShort(request);
         }
     }
