@@ -35,8 +35,8 @@ final class PendingReads {
     }
 
     /**
-     * Requests from before the first entry of this term was committed: until then the commit index may be lower than in earlier answers. A member
-     * that retries is kept once.
+     * Requests from before the first entry of this term was committed: until then the commit index may be lower than in earlier answers. A request
+     * that arrives twice is kept once.
      */
     private final Set<Request> early = new LinkedHashSet<>();
     private final ArrayDeque<Round> rounds = new ArrayDeque<>();

@@ -30,6 +30,8 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The driver of a member with peers; the test plays these. */
 class ThreeMemberDriverTest {
@@ -249,6 +251,26 @@ class ThreeMemberDriverTest {
         assertEquals(List.of(), driverHarness.sent(MessageType.READ_INDEX), "the answer may be on its way");
         driverHarness.tick();
         assertRepeatedWithNewContext(first);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void answerToAnyAttemptConfirmsTheReadOnce(int firstAnswered) {
+        var driver = driverHarness.start(three, LogMark.ZERO);
+        driver.receive(append(1, LogMark.ZERO, 0));
+        driverHarness.settle();
+        var read = new RecordedRead();
+        driver.readIndex(read);
+        driverHarness.steps();
+        driverHarness.tick();
+        driverHarness.tick();
+        List<Message> attempts = driverHarness.sent(MessageType.READ_INDEX);
+
+        for (Message attempt : List.of(attempts.get(firstAnswered), attempts.get(1 - firstAnswered))) {
+            driver.receive(new Message(MessageType.READ_INDEX_RESPONSE, 1, 2, 1, 0, 7, attempt.entries(), 0, Snapshot.EMPTY, false, 0, ByteString.EMPTY));
+            driverHarness.steps();
+            assertEquals(List.of(7L), read.confirmed);
+        }
     }
 
     private void assertRepeatedWithNewContext(List<Entry> first) {
