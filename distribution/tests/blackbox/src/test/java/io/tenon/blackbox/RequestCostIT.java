@@ -101,9 +101,11 @@ class RequestCostIT {
     @Test
     void requestsThroughAFollowerStayWithinBudget(@TempDir Path folder) throws Exception {
         InitialCluster cluster = InitialCluster.of("m1", "m2", "m3");
-        try (TenonServer first = TenonServer.launchWith(ENVIRONMENT, folder.resolve("m1"), cluster.flags("m1", FLAGS));
-                TenonServer second = TenonServer.launchWith(ENVIRONMENT, folder.resolve("m2"), cluster.flags("m2", FLAGS));
-                TenonServer third = TenonServer.launchWith(ENVIRONMENT, folder.resolve("m3"), cluster.flags("m3", FLAGS))) {
+        // Heartbeats cost by time, so they would count for more on a slow machine.
+        String[] flags = Stream.concat(Stream.of(FLAGS), Stream.of("--heartbeat-interval=1000", "--election-timeout=5000")).toArray(String[]::new);
+        try (TenonServer first = TenonServer.launchWith(ENVIRONMENT, folder.resolve("m1"), cluster.flags("m1", flags));
+                TenonServer second = TenonServer.launchWith(ENVIRONMENT, folder.resolve("m2"), cluster.flags("m2", flags));
+                TenonServer third = TenonServer.launchWith(ENVIRONMENT, folder.resolve("m3"), cluster.flags("m3", flags))) {
             List<TenonServer> members = List.of(first, second, third);
             members.forEach(TenonServer::awaitReady);
             boolean firstLeads = MetricsScrape.of("http://" + first.endpoint()).value("etcd_server_is_leader") == 1;
