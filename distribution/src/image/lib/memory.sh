@@ -128,10 +128,10 @@ choose_young() {
     case ${heap%[kKmMgGtT]} in
         '' | 0* | *[!0-9]*) return ;;
     esac
-    given="$TENON_TUNING $TENON_JAVA_OPTS $JAVA_TOOL_OPTIONS $JDK_JAVA_OPTIONS"
+    given="$TENON_TUNING $TENON_JAVA_OPTS $JAVA_TOOL_OPTIONS $JDK_JAVA_OPTIONS $_JAVA_OPTIONS"
     while read -r line || [ -n "$line" ]; do
         case $line in
-            '#'* | -XX:G1MaxNewSizePercent=12 | -XX:MinHeapFreeRatio=25 | -XX:MaxHeapFreeRatio=45 | -XX:+UseG1GC) ;;
+            '#'* | -XX:G1MaxNewSizePercent=12* | -XX:MinHeapFreeRatio=25* | -XX:MaxHeapFreeRatio=45*) ;;
             *) given="$given $line" ;;
         esac
     done <"$1"

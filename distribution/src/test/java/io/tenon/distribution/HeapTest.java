@@ -46,7 +46,8 @@ class HeapTest {
     }
 
     private String youngOptions(String setting) throws IOException {
-        return run("unset TENON_TUNING TENON_JAVA_OPTS JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS; file=$1/options; cp src/image/conf/jvm.options \"$file\"; " + setting
+        return run("unset TENON_TUNING TENON_JAVA_OPTS JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS; "
+                + "file=$1/options; cp src/image/conf/jvm.options \"$file\"; " + setting
                 + "; choose_young \"$file\"; heap=$young_options", Map.of("proc/meminfo", GIB_16)).ok();
     }
 
