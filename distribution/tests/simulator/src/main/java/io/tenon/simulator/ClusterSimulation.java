@@ -316,7 +316,9 @@ public final class ClusterSimulation {
         private boolean canElect(List<SimulatedMember> awake) {
             Set<Long> ids = awake.stream().map(SimulatedMember::id).collect(Collectors.toSet());
             ObservedCluster cluster = context.cluster();
-            return !awake.isEmpty() && awake.stream().allMatch(member -> RaftInvariants.isQuorum(cluster.member(member.id()).configuration(), ids::contains));
+            // A member that has just joined knows no voters, and any set is a quorum of none.
+            return awake.stream().anyMatch(member -> !cluster.member(member.id()).configuration().voters().isEmpty())
+                    && awake.stream().allMatch(member -> RaftInvariants.isQuorum(cluster.member(member.id()).configuration(), ids::contains));
         }
     }
 
