@@ -47,6 +47,12 @@ class ClusterSimulationTest {
         assertEquals(Optional.empty(), run(42_006_097).complaint());
     }
 
+    /** In this run the disk of the only voter is stalled when a learner starts. */
+    @Test
+    void newLearnerAloneNeedNotElectALeader() {
+        assertEquals(Optional.empty(), run(226_480_861_455L).complaint());
+    }
+
     @Test
     void runsOfSameSeedAreEqual() {
         for (long seed = 100; seed < 110; seed++) {
