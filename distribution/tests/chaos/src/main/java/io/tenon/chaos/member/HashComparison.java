@@ -43,7 +43,9 @@ public final class HashComparison {
                 HashKVResponse answer = member.client().call(EtcdMethod.HASH, HashKVRequest.newBuilder().setRevision(revision).build(), CALL_MILLIS);
                 hashes.put(member.name(), new Hash(answer.getHash(), answer.getCompactRevision()).toString());
             } catch (StatusRuntimeException notYet) {
-                hashes.put(member.name(), notYet.getMessage());
+                // Equal failures are no agreement, except that all members have compacted this revision.
+                boolean compacted = notYet.getMessage().contains("has been compacted");
+                hashes.put(member.name(), notYet.getMessage() + (compacted ? "" : " at " + member.name()));
             }
         }
         return hashes;
