@@ -5,8 +5,10 @@ import io.tenon.servers.ChildProcess;
 import io.tenon.servers.ServerAddresses;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -18,8 +20,13 @@ import java.util.TreeSet;
  * open, and the kernels retransmit lost packets, after some seconds with pauses of seconds.
  */
 public final class NamespaceNetwork implements ClusterNetwork {
+    /** The address at which members reach the servers beside this process. */
+    public static final String OWN_HOST = "10.173.0.1";
+
     private static final String BRIDGE = "chaos";
-    private static final String OWN_ADDRESS = "10.173.0.1/16";
+    private static final String OWN_ADDRESS = OWN_HOST + "/16";
+    /** The preference of the filters that delay packets, which come after those that cut connections. */
+    private static final int DELAY_PREFERENCE = 60_000;
     /** The interface that swallows packets: no member uses an address behind it. */
     private static final String SINK = "sink";
     private static final int IN_A_ROW = 250;
@@ -34,6 +41,7 @@ public final class NamespaceNetwork implements ClusterNetwork {
     private final Set<String> cut = new TreeSet<>();
     private final Set<String> slow = new TreeSet<>();
     private int joined;
+    private boolean delayed;
 
     /** @param holder process that keeps the namespace while no member runs */
     private record Attachment(int number, Process holder) {
@@ -80,6 +88,27 @@ public final class NamespaceNetwork implements ClusterNetwork {
                 """, attachment.host()), "nsenter", attachment.namespace(), "ip", "-batch", "-");
         SystemCommand.run("tc", "qdisc", "add", "dev", attachment.cable(), "ingress");
         return new ServerAddresses(attachment.host(), CLIENT_PORT, PEER_PORT, PEER_PORT);
+    }
+
+    /** Delays all packets between the present members by this time, from now on. Call it once. */
+    public void delayPeers(Duration delay) {
+        DelayDevice.start(delay);
+        delayed = true;
+        List<String> lines = new ArrayList<>(List.of("qdisc add dev " + DelayDevice.NAME + " ingress"));
+        for (Attachment member : places.values()) {
+            lines.add(redirection(DelayDevice.NAME, member, member.cable()));
+            lines.addAll(delayFilters(member.cable()));
+        }
+        SystemCommand.feed(String.join("\n", lines) + "\n", "tc", "-batch", "-");
+    }
+
+    private List<String> delayFilters(String cable) {
+        return delayed ? places.values().stream().map(receiver -> redirection(cable, receiver, DelayDevice.NAME)).toList() : List.of();
+    }
+
+    private static String redirection(String from, Attachment receiver, String to) {
+        return String.format(Locale.ROOT, "filter add dev %s parent ffff: protocol ip pref %d u32 match ip dst %s/32 action mirred egress redirect dev %s",
+                from, DELAY_PREFERENCE, receiver.host(), to);
     }
 
     /** A process that is in a new namespace when this returns. */
@@ -147,6 +176,7 @@ public final class NamespaceNetwork implements ClusterNetwork {
     public void heal() {
         List<String> lines = new ArrayList<>();
         cut.forEach(cable -> lines.add("filter delete dev " + cable + " parent ffff:"));
+        cut.forEach(cable -> lines.addAll(delayFilters(cable)));
         slow.forEach(cable -> lines.add("qdisc delete dev " + cable + " root"));
         cut.clear();
         slow.clear();
