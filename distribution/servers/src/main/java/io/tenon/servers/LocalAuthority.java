@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -78,6 +79,13 @@ public final class LocalAuthority {
     /** As {@link #issue}, but it expired yesterday. */
     public Issued issueExpired(String commonName, String... alternatives) throws IOException {
         return issue(commonName, "CN=" + commonName, EXPIRED, alternatives);
+    }
+
+    /** As {@link #issue}, but it expires after this time, which is less than a day. */
+    public Issued issueFor(Duration lifetime, String commonName, String... alternatives) throws IOException {
+        // keytool counts a validity in whole days, so the certificate begins in the past.
+        List<String> validity = List.of("-startdate", "-" + Duration.ofDays(1).minus(lifetime).toSeconds() + "S", "-validity", "1");
+        return issue(commonName, "CN=" + commonName, validity, alternatives);
     }
 
     /** As {@link #issue}, with more options of keytool. */

@@ -25,6 +25,10 @@ public record Anomaly(Kind kind, String text) {
         DIFFERENT_HASHES,
         FAILED_REQUEST,
         FAILED_MAINTENANCE,
+        WRONG_RECOVERY,
+        ALERT,
+        GROWTH,
+        IDLE_TIMER,
         STUCK,
         CRASHED
     }

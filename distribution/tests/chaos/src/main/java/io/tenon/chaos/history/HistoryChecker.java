@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.LongPredicate;
 
 /** Checks one round by everything that its clients saw. */
 public final class HistoryChecker {
@@ -22,7 +23,12 @@ public final class HistoryChecker {
 
     /** Thread-safe. The duration depends on the number of operations. */
     public static Result check(RoundHistory roundHistory) {
-        StoreHistory storeHistory = new StoreHistory(roundHistory);
+        return check(roundHistory, _ -> false);
+    }
+
+    /** @param ofOtherKeys true for a revision that is known to have changed only the keys of other programs */
+    public static Result check(RoundHistory roundHistory, LongPredicate ofOtherKeys) {
+        StoreHistory storeHistory = new StoreHistory(roundHistory, ofOtherKeys);
         List<Anomaly> anomalies = new ArrayList<>(storeHistory.anomalies());
         anomalies.addAll(new RevisionChecker(roundHistory, storeHistory).check());
         anomalies.addAll(new RealTimeChecker(roundHistory, storeHistory).check());

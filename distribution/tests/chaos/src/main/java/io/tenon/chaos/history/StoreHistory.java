@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.LongPredicate;
 
 /** The store at every revision of a round, rebuilt from the events of all watchers. */
 final class StoreHistory {
@@ -16,7 +17,7 @@ final class StoreHistory {
     private final NavigableMap<Long, Map<String, WatcherEvent.Change>> byRevision = new TreeMap<>();
     private final List<Anomaly> anomalies = new ArrayList<>();
 
-    StoreHistory(RoundHistory roundHistory) {
+    StoreHistory(RoundHistory roundHistory, LongPredicate ofOtherKeys) {
         base = roundHistory.base();
         roundHistory.start().forEach((key, keyState) -> history(key).put(base, Optional.of(keyState)));
         for (WatcherHistory watcherHistory : roundHistory.watchers()) {
@@ -27,7 +28,7 @@ final class StoreHistory {
             }
         }
         for (long revision = base + 1; revision <= roundHistory.end(); revision++) {
-            if (!byRevision.containsKey(revision)) {
+            if (!byRevision.containsKey(revision) && !ofOtherKeys.test(revision)) {
                 anomalies.add(new Anomaly(Anomaly.Kind.MISSING_EVENT, "no watcher saw revision " + revision));
             }
         }

@@ -141,6 +141,7 @@ public final class ClusterLoad implements AutoCloseable {
         List<WatcherHistory> watched = all.stream().map(RecordingWatcher::take).toList();
         lateWatchers.forEach(RecordingWatcher::close);
         lateWatchers.clear();
+        watching.removeIf(thread -> !thread.isAlive());
         List<LeaseHistory> leases;
         synchronized (lives) {
             leases = List.copyOf(lives);

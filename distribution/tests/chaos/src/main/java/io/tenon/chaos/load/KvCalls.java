@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 /** Converts actions to calls of the KV service, and its answers to outcomes. */
 public final class KvCalls {
     /** The prefix of all keys of this program. */
-    static final ByteString FIRST = ByteString.copyFromUtf8("chaos/");
+    public static final ByteString FIRST = ByteString.copyFromUtf8("chaos/");
     static final ByteString LAST = ByteString.copyFromUtf8("chaos0");
     private static final long CALL_MILLIS = 3_000;
 

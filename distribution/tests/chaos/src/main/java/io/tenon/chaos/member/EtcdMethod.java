@@ -73,7 +73,8 @@ public record EtcdMethod<Q extends MessageLite, A extends MessageLite>(String me
     public static final EtcdMethod<MemberPromoteRequest, MemberPromoteResponse> PROMOTE = of("Cluster/MemberPromote",
             MemberPromoteRequest.getDefaultInstance(), MemberPromoteResponse.getDefaultInstance());
 
-    private static <Q extends MessageLite, A extends MessageLite> EtcdMethod<Q, A> of(String method, Q request, A response) {
+    /** @param method such as {@code KV/Put}; the messages are default instances */
+    public static <Q extends MessageLite, A extends MessageLite> EtcdMethod<Q, A> of(String method, Q request, A response) {
         return new EtcdMethod<>("etcdserverpb." + method, request, response);
     }
 

@@ -2,6 +2,9 @@ package io.tenon.chaos.member;
 
 import com.google.protobuf.MessageLite;
 import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ChannelCredentials;
+import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -11,9 +14,10 @@ import io.grpc.stub.StreamObserver;
 import io.tenon.servers.BalancedChannel;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
+import java.util.function.Function;
 
 /** One connection to one member, or to each of several. Thread-safe. */
 public final class MemberClient implements AutoCloseable {
@@ -21,33 +25,39 @@ public final class MemberClient implements AutoCloseable {
     private static final long STREAM_PING_SECONDS = 5;
     private final String endpoint;
     private final ManagedChannel channel;
+    private final Optional<SharedLogin> login;
 
     /** @param endpoint HOST:PORT; connected to when it is first used */
     public MemberClient(String endpoint) {
-        this(endpoint, builder -> builder);
+        this(builder(endpoint, InsecureChannelCredentials.create()).build(), endpoint, Optional.empty());
+    }
+
+    /** A client with TLS that logs in, and repeats a call whose token was refused, as etcd's clients do. */
+    public static MemberClient secured(String endpoint, ChannelCredentials tls, SharedLogin login) {
+        return new MemberClient(builder(endpoint, tls).build(), endpoint, Optional.of(login));
     }
 
     /** A client that sends each call once, even if it fails. */
     public static MemberClient withoutRetries(String endpoint) {
-        return new MemberClient(endpoint, NettyChannelBuilder::disableRetry);
+        return new MemberClient(builder(endpoint, InsecureChannelCredentials.create()).disableRetry().build(), endpoint, Optional.empty());
     }
 
     /** A client for unary calls that knows all these members; see {@link BalancedChannel}, whose deadline replaces the timeout of {@link #call}. */
     public static MemberClient balanced(List<String> endpoints, Consumer<BalancedChannel.FailedCall> onFailure) {
-        return new MemberClient(BalancedChannel.to(endpoints, onFailure), String.join(",", endpoints));
+        return new MemberClient(BalancedChannel.to(endpoints, onFailure), String.join(",", endpoints), Optional.empty());
     }
 
-    private MemberClient(ManagedChannel channel, String endpoint) {
+    private MemberClient(ManagedChannel channel, String endpoint, Optional<SharedLogin> login) {
         this.endpoint = endpoint;
         this.channel = channel;
+        this.login = login;
     }
 
-    private MemberClient(String endpoint, UnaryOperator<NettyChannelBuilder> with) {
-        this.endpoint = endpoint;
+    private static NettyChannelBuilder builder(String endpoint, ChannelCredentials credentials) {
         int colon = endpoint.lastIndexOf(':');
         InetSocketAddress address = new InetSocketAddress(endpoint.substring(0, colon), Integer.parseInt(endpoint.substring(colon + 1)));
-        channel = with.apply(NettyChannelBuilder.forAddress(address).usePlaintext().maxInboundMessageSize(LARGEST_MESSAGE_BYTES)
-                .keepAliveTime(STREAM_PING_SECONDS * 2, TimeUnit.SECONDS).keepAliveTimeout(STREAM_PING_SECONDS, TimeUnit.SECONDS)).build();
+        return NettyChannelBuilder.forAddress(address, credentials).maxInboundMessageSize(LARGEST_MESSAGE_BYTES)
+                .keepAliveTime(STREAM_PING_SECONDS * 2, TimeUnit.SECONDS).keepAliveTimeout(STREAM_PING_SECONDS, TimeUnit.SECONDS);
     }
 
     public String endpoint() {
@@ -61,8 +71,9 @@ public final class MemberClient implements AutoCloseable {
      */
     public <Q extends MessageLite, A extends MessageLite> A call(EtcdMethod<Q, A> etcdMethod, Q request, long timeoutMillis) {
         try {
-            return ClientCalls.blockingUnaryCall(channel, etcdMethod.unary(), CallOptions.DEFAULT.withDeadlineAfter(timeoutMillis, TimeUnit.MILLISECONDS),
-                    request);
+            CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(timeoutMillis, TimeUnit.MILLISECONDS);
+            Function<Channel, A> call = through -> ClientCalls.blockingUnaryCall(through, etcdMethod.unary(), options, request);
+            return login.isPresent() ? login.get().call(channel, options, call) : call.apply(channel);
         } catch (StatusRuntimeException failure) {
             if (failure.getStatus().getCode() == Status.Code.UNAVAILABLE) {
                 // Members come back soon; the channel would not reconnect for a minute or two.
@@ -75,7 +86,8 @@ public final class MemberClient implements AutoCloseable {
     /** Opens a stream; its messages go to the observer, on a thread of the connection. */
     public <Q extends MessageLite, A extends MessageLite> StreamObserver<Q> stream(EtcdMethod<Q, A> etcdMethod, StreamObserver<A> answers) {
         connectNow();
-        return ClientCalls.asyncBidiStreamingCall(channel.newCall(etcdMethod.stream(), CallOptions.DEFAULT), answers);
+        Channel through = login.isPresent() ? login.get().withLastToken(channel) : channel;
+        return ClientCalls.asyncBidiStreamingCall(through.newCall(etcdMethod.stream(), CallOptions.DEFAULT), answers);
     }
 
     /** Tries to connect now, without the usual pause after failures. */

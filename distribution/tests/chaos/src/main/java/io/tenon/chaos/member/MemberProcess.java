@@ -17,7 +17,7 @@ public final class MemberProcess extends ServerProcess {
     private final String name;
     private final ServerKind kind;
     private final Path data;
-    private final ServerAddresses addresses;
+    private final String peerUrl;
     private final MemberClient client;
     /** True if its end was intended, and so is no crash. */
     private volatile boolean endWanted = true;
@@ -32,14 +32,28 @@ public final class MemberProcess extends ServerProcess {
     record Place(Path folder, Path data, List<String> prefix) {
     }
 
-    MemberProcess(String name, ServerKind kind, Place place, ServerAddresses addresses) {
-        super(Stream.of(place.prefix(), List.of(kind.requireProgram().toString(), "--name", name, "--data-dir", place.data().toString()), addresses.flags())
-                .flatMap(List::stream).toList(), Map.of(), place.folder().resolve("log"));
+    /**
+     * How a member is started and called.
+     *
+     * @param command the program, and the flags of its addresses
+     * @param client  closed with the member
+     */
+    public record Setup(List<String> command, Map<String, String> environment, String peerUrl, MemberClient client) {
+        /** The program of this kind, without TLS. */
+        static Setup plain(ServerKind kind, ServerAddresses addresses) {
+            return new Setup(Stream.concat(Stream.of(kind.requireProgram().toString()), addresses.flags().stream()).toList(), Map.of(), addresses.peerUrl(),
+                    new MemberClient(addresses.endpoint()));
+        }
+    }
+
+    MemberProcess(String name, ServerKind kind, Place place, Setup setup) {
+        super(Stream.of(place.prefix(), setup.command(), List.of("--name", name, "--data-dir", place.data().toString())).flatMap(List::stream).toList(),
+                setup.environment(), place.folder().resolve("log"));
         this.name = name;
         this.kind = kind;
         this.data = place.data();
-        this.addresses = addresses;
-        client = new MemberClient(addresses.endpoint());
+        peerUrl = setup.peerUrl();
+        client = setup.client();
     }
 
     @Override
@@ -95,12 +109,12 @@ public final class MemberProcess extends ServerProcess {
 
     /** HOST:PORT of the client port. */
     public String endpoint() {
-        return addresses.endpoint();
+        return client.endpoint();
     }
 
     /** The URL for its peers. */
     public String peerUrl() {
-        return addresses.peerUrl();
+        return peerUrl;
     }
 
     /** Its data directory. */

@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -85,11 +86,20 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     private MemberProcess place(ServerKind kind) {
+        return place(kind, (_, addresses) -> MemberProcess.Setup.plain(kind, addresses));
+    }
+
+    /**
+     * Gives one more member a disk and addresses. The caller starts it.
+     *
+     * @param setup gets the member's folder and addresses
+     */
+    public MemberProcess place(ServerKind kind, BiFunction<Path, ServerAddresses, MemberProcess.Setup> setup) {
         String name = "m" + ++named;
         Path home = folder.resolve(name);
         Path data = disks.make(name, home);
         ServerAddresses addresses = network.join(name);
-        MemberProcess member = new MemberProcess(name, kind, new MemberProcess.Place(home, data, network.prefix(name)), addresses);
+        MemberProcess member = new MemberProcess(name, kind, new MemberProcess.Place(home, data, network.prefix(name)), setup.apply(home, addresses));
         members.add(member);
         return member;
     }
