@@ -28,6 +28,7 @@
   </properties>
 
   <dependencies>
+    <dependency><groupId>io.tenon</groupId><artifactId>tenon-api</artifactId></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-wire</artifactId></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-grpc</artifactId></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-bolt</artifactId></dependency>

@@ -4,6 +4,7 @@ import io.tenon.chaos.comparison.CompareCommand;
 import io.tenon.chaos.load.LoadSettings;
 import io.tenon.chaos.machine.Sandbox;
 import io.tenon.chaos.machine.TestEnvironment;
+import io.tenon.chaos.soak.SoakCommand;
 import io.tenon.chaos.swap.SwapCommand;
 import io.tenon.harness.ServerKind;
 import io.tenon.servers.FileTree;
@@ -19,14 +20,14 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
-import picocli.CommandLine;
 
 /** {@code chaos}. */
-@Command(name = "chaos", subcommands = {SwapCommand.class, CompareCommand.class}, mixinStandardHelpOptions = true, sortOptions = false,
+@Command(name = "chaos", subcommands = {SwapCommand.class, CompareCommand.class, SoakCommand.class}, mixinStandardHelpOptions = true, sortOptions = false,
         version = "tenon chaos 0.1.0",
         description = "Starts a cluster, puts it under load and faults, and checks everything that its clients saw.",
         exitCodeListHeading = "%nExit codes:%n", exitCodeList = {"0:no error was found", "1:an error was found", "2:bad arguments"})

@@ -3,14 +3,19 @@ package io.tenon.chaos;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.tenon.chaos.machine.Sandbox;
+import io.tenon.chaos.machine.TestEnvironment;
 import io.tenon.harness.ServerKind;
 import io.tenon.servers.ChildProcess;
 import io.tenon.testkit.TestEffort;
+import io.tenon.testkit.process.TestPrograms;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -57,6 +62,23 @@ class ChaosIT {
         List<String> arguments = List.of("--maintenance", "--faults", "UPDATE_LEADER,SLOW_SYNCS", "--minutes", "0.05", "--seed", "2");
         assertEquals(0, run(arguments, lines), () -> String.join("\n", lines));
         assertTrue(answered(lines) > 0 && lines.stream().anyMatch(line -> line.startsWith("| UPDATE_LEADER |")), () -> String.join("\n", lines));
+    }
+
+    /** One round, and in the long profile each event. */
+    @Test
+    void soakPassesAndWritesItsCharts() throws Exception {
+        assumeTrue(TestPrograms.find("kube-apiserver").isPresent(), "Kubernetes is missing: run distribution/tests/programs/fetch-kubernetes");
+        assumeTrue(TestPrograms.find("minio").isPresent(), "MinIO is missing: run distribution/tests/programs/fetch-s3");
+        TestEnvironment machine = Sandbox.choose(Optional.empty(), Optional.empty());
+        assumeTrue(machine.network() == TestEnvironment.Network.NAMESPACES && Files.exists(Path.of("/dev/net/tun")), "network namespaces need root");
+        Path page = folder.resolve("soak.html");
+        List<String> arguments = new ArrayList<>(List.of("soak", "--seed", Long.toString(SEED), "--page", page.toString()));
+        arguments.addAll(TestEffort.LONG && machine.disks() == TestEnvironment.Disks.LOOP ? List.of("--duration", "7m", "--round", "15s")
+                : List.of("--duration", "1s", "--round", "6s", "--events", "PARTITION"));
+        List<String> lines = new ArrayList<>();
+        assertEquals(0, run(arguments, lines), () -> String.join("\n", lines));
+        String html = Files.readString(page);
+        assertTrue(html.contains("recoveries from the backup") && html.contains("<polyline"), html);
     }
 
     /** Runs the program to its end, or for as long as it may take. */

@@ -33,10 +33,11 @@ class PlantedBugsIT {
     }
 
     @Test
-    void trackRecordListsEveryBugAndMarksTheRareOnes() throws IOException {
+    void readmeListsEveryBugAndMarksTheRareOnes() throws IOException {
         List<String> files = PlantedBug.in(HOUSE.resolve("distribution/tests/simulator/bugs")).stream().map(bug -> bug.name().substring(0, 2))
                 .map(number -> RARE.contains(number) ? number + " rare" : number).sorted().toList();
-        List<String> rows = Files.readAllLines(HOUSE.resolve("docs/track-record.md")).stream().filter(line -> line.matches("\\| \\d\\d .*"))
+        List<String> rows = Files.readAllLines(HOUSE.resolve("distribution/tests/simulator/bugs/README.md")).stream()
+                .filter(line -> line.matches("\\| \\d\\d .*"))
                 .map(row -> row.substring(2, 4) + (row.endsWith("| rare |") ? " rare" : "")).toList();
         assertEquals(files, rows);
     }

@@ -1,0 +1,182 @@
+package io.tenon.chaos.soak;
+
+import io.tenon.chaos.history.Anomaly;
+import io.tenon.chaos.member.MemberProcess;
+import io.tenon.chaos.member.ProcessCluster;
+import io.tenon.chaos.network.NamespaceNetwork;
+import io.tenon.servers.CommandResult;
+import io.tenon.servers.LocalAuthority;
+import io.tenon.servers.ServerProcess;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URL;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** kube-apiserver and kube-controller-manager on the members, and the requests of their users. There is no kubelet, so pods stay pending. */
+final class KubernetesLoad implements AutoCloseable {
+    static final String USER = "kube-apiserver";
+
+    private static final String URL = "https://127.0.0.1:6443";
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
+    private static final int CONFIG_MAPS = 300;
+    private static final int CONFIG_MAPS_OF_ACCIDENT = 30;
+    private static final int PAYLOAD_BYTES = 4_000;
+    private static final Pattern OBSERVED = Pattern.compile("\"generation\":(\\d+),.*\"observedGeneration\":\\1\\b");
+    private static final Pattern COUNTER = Pattern.compile("\"counter\": ?\"(\\d+)\"");
+
+    private final Path folder;
+    private final String token = UUID.randomUUID().toString();
+    private final HttpClient http;
+    private final ServerProcess apiServer;
+    private final ServerProcess controllers;
+    private final AtomicLong succeeded = new AtomicLong();
+    private final AtomicLong failed = new AtomicLong();
+    private final AtomicLong writes = new AtomicLong();
+    private final AtomicLong rollouts = new AtomicLong();
+    /** Belongs to the thread of the rounds. */
+    private long probes;
+
+    KubernetesLoad(Path folder, List<MemberProcess> members, RenewedCertificates certificates, Duration period) throws IOException {
+        this.folder = Files.createDirectories(folder);
+        LocalAuthority.Issued own = certificates.issue(USER);
+        http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).sslContext(certificates.trust()).build();
+        Path config = Files.writeString(folder.resolve("kubeconfig"), """
+                apiVersion: v1
+                kind: Config
+                clusters: [{name: c, cluster: {server: "%s", certificate-authority: "%s"}}]
+                users: [{name: u, user: {token: "%s"}}]
+                contexts: [{name: c, context: {cluster: c, user: u}}]
+                current-context: c
+                """.formatted(URL, certificates.authority(), token));
+        apiServer = new ServerProcess(List.of(SoakCommand.program("kube-apiserver"),
+                "--etcd-servers=" + members.stream().map(member -> "https://" + member.endpoint()).collect(Collectors.joining(",")),
+                "--etcd-cafile=" + certificates.authority(), "--etcd-certfile=" + own.certificate(), "--etcd-keyfile=" + own.key(),
+                "--etcd-compaction-interval=" + SoakPlan.flag(period), "--event-ttl=" + SoakPlan.flag(period), "--bind-address=127.0.0.1",
+                "--advertise-address=" + NamespaceNetwork.OWN_HOST, "--tls-cert-file=" + own.certificate(), "--tls-private-key-file=" + own.key(),
+                "--token-auth-file=" + Files.writeString(folder.resolve("tokens"), token + ",admin,admin,system:masters\n"),
+                "--service-account-issuer=https://kubernetes.default.svc", "--service-account-key-file=" + own.certificate(),
+                "--service-account-signing-key-file=" + own.key(), "--service-cluster-ip-range=10.96.0.0/16"), Map.of(), folder.resolve("apiserver.log"));
+        controllers = new ServerProcess(List.of(SoakCommand.program("kube-controller-manager"), "--kubeconfig=" + config, "--leader-elect=false",
+                "--secure-port=0", "--root-ca-file=" + certificates.authority(), "--service-account-private-key-file=" + own.key()), Map.of(),
+                folder.resolve("controllers.log"));
+    }
+
+    void start(BackgroundTasks tasks) {
+        apiServer.launch();
+        ProcessCluster.await("kube-apiserver; see " + apiServer.logFile(), () -> send(request("/readyz")).isPresent());
+        failed.set(0);
+        controllers.launch();
+        tasks.repeat("the writer of ConfigMaps", Duration.ofMillis(100), () -> writeAndRead().ifPresent(tasks::report));
+        tasks.repeat("the rollouts", Duration.ofSeconds(15), () -> applyDeployment("default", rollouts.incrementAndGet()));
+    }
+
+    private Optional<Anomaly> writeAndRead() {
+        long counter = writes.incrementAndGet();
+        String path = "/api/v1/namespaces/default/configmaps/c" + counter % CONFIG_MAPS;
+        return applyConfigMap(path, counter).flatMap(_ -> send(request(path))).map(COUNTER::matcher)
+                .filter(read -> !read.find() || Long.parseLong(read.group(1)) != counter)
+                .map(_ -> new Anomaly(Anomaly.Kind.STALE_READ, path + " lacks the acknowledged counter " + counter));
+    }
+
+    private Optional<String> applyConfigMap(String path, long counter) {
+        byte[] payload = new byte[PAYLOAD_BYTES];
+        ThreadLocalRandom.current().nextBytes(payload);
+        return apply(path, "{apiVersion: v1, kind: ConfigMap, data: {counter: '" + counter + "', payload: '" + HexFormat.of().formatHex(payload) + "'}}");
+    }
+
+    /** For each version, the controllers delete the pods and the ReplicaSet, create new ones, and write events that expire with leases. */
+    private Optional<String> applyDeployment(String namespace, long version) {
+        return apply("/apis/apps/v1/namespaces/" + namespace + "/deployments/web", """
+                apiVersion: apps/v1
+                kind: Deployment
+                spec:
+                  replicas: 5
+                  revisionHistoryLimit: 0
+                  strategy: {type: Recreate}
+                  selector: {matchLabels: {app: web}}
+                  template: {metadata: {labels: {app: web}}, spec: {containers: [{name: web, image: 'web:%s'}]}}
+                """.formatted(version % 3));
+    }
+
+    /** Creates a namespace with ConfigMaps and a Deployment. */
+    void createNamespace(String name) {
+        String path = "/api/v1/namespaces/" + name;
+        ProcessCluster.await("the namespace " + name, () -> apply(path, "{apiVersion: v1, kind: Namespace}").isPresent()
+                && applyDeployment(name, 0).isPresent()
+                && IntStream.range(0, CONFIG_MAPS_OF_ACCIDENT).allMatch(number -> applyConfigMap(path + "/configmaps/c" + number, number).isPresent()));
+        kubectl("wait", "--namespace=" + name, "--for=jsonpath={.status.replicas}=5", "--timeout=90s", "deployment/web");
+    }
+
+    /** Returns when the controllers have deleted all its objects. */
+    void deleteNamespace(String name) {
+        kubectl("delete", "namespace", name, "--timeout=120s");
+    }
+
+    /** One line with the name, uid and content of each object that an undo has to bring back. */
+    List<String> objectsOf(String namespace) {
+        return kubectl("get", "configmaps,deployments,replicasets", "--namespace=" + namespace, "--field-selector=metadata.name!=kube-root-ca.crt",
+                "--output=jsonpath={range .items[*]}{.kind}/{.metadata.name} {.metadata.uid} {.spec}{.data}{'\\n'}{end}").lines().toList();
+    }
+
+    private String kubectl(String... arguments) {
+        return CommandResult.of(Stream.concat(Stream.of(SoakCommand.program("kubectl"), "--kubeconfig=" + folder.resolve("kubeconfig"),
+                "--cache-dir=" + folder.resolve("cache")), Stream.of(arguments)).toList()).ok();
+    }
+
+    private Optional<String> apply(String path, String yaml) {
+        return send(request(path + "?fieldManager=soak").header("Content-Type", "application/apply-patch+yaml")
+                .method("PATCH", HttpRequest.BodyPublishers.ofString(yaml)));
+    }
+
+    private HttpRequest.Builder request(String path) {
+        return HttpRequest.newBuilder(URI.create(URL + path)).header("Authorization", "Bearer " + token).timeout(REQUEST_TIMEOUT);
+    }
+
+    /** Empty if the request has failed, as it may during a fault. Failures are counted. */
+    private Optional<String> send(HttpRequest.Builder request) {
+        Optional<String> body = http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString())
+                .handle((response, _) -> Optional.ofNullable(response).filter(answer -> answer.statusCode() < 300).map(HttpResponse::body)).join();
+        (body.isPresent() ? succeeded : failed).incrementAndGet();
+        return body;
+    }
+
+    /** Waits until a write succeeds, and until the controllers have seen it, which they do only through watches. */
+    void awaitWorking() {
+        String path = "/apis/apps/v1/namespaces/kube-public/deployments/web";
+        ProcessCluster.await("a write through kube-apiserver; see " + apiServer.logFile(),
+                () -> applyDeployment("kube-public", ++probes).isPresent());
+        ProcessCluster.await("the controllers to see a write; see " + controllers.logFile(),
+                () -> send(request(path)).filter(OBSERVED.asPredicate()).isPresent());
+    }
+
+    long succeeded() {
+        return succeeded.get();
+    }
+
+    long failed() {
+        return failed.get();
+    }
+
+    @Override
+    public void close() {
+        controllers.kill();
+        apiServer.kill();
+        http.shutdownNow();
+    }
+}

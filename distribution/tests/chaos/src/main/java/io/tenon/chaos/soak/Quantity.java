@@ -1,0 +1,50 @@
+package io.tenon.chaos.soak;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/** The figures that a run takes after each round, each with a chart. */
+enum Quantity {
+    HEAP("Heap after a full collection, MiB", 8),
+    NATIVE_MEMORY("Resident memory outside the heap, MiB", 32),
+    THREADS("Threads", 6),
+    DESCRIPTORS("Open files and sockets", 6),
+    /** The tolerance is one segment of the log. */
+    DISK("Data directory, MiB", 64),
+    BACKUP("Backup, MiB", 64),
+    LATENCY("Latency of the checking clients, faults included, ms", Double.POSITIVE_INFINITY),
+    FAILURES("Requests that failed in a round", Double.POSITIVE_INFINITY);
+
+    private static final int PARTS = 4;
+
+    private final String title;
+    private final double tolerance;
+
+    Quantity(String title, double tolerance) {
+        this.title = title;
+        this.tolerance = tolerance;
+    }
+
+    String title() {
+        return title;
+    }
+
+    /**
+     * Describes growth that does not end. The first quarter of the values is a warm-up. Each other quarter counts with its lower quartile, which ignores the
+     * peaks of events. A leak raises that twice, and by more than the tolerance in all; a single step, such as a library that is loaded, does not.
+     */
+    Optional<String> growth(List<Double> values) {
+        if (values.size() < PARTS) {
+            return Optional.empty();
+        }
+        double[] levels = IntStream.range(1, PARTS).mapToDouble(part -> {
+            List<Double> sorted = values.subList(part * values.size() / PARTS, (part + 1) * values.size() / PARTS).stream().sorted().toList();
+            return sorted.get(sorted.size() / 4);
+        }).toArray();
+        boolean grows = levels[2] - levels[0] > tolerance && Math.min(levels[1] - levels[0], levels[2] - levels[1]) > tolerance / 4;
+        return grows ? Optional.of(String.format(Locale.ROOT, "%s: %.0f, %.0f and %.0f in the last three quarters of the run", title, levels[0], levels[1],
+                levels[2])) : Optional.empty();
+    }
+}

@@ -1,0 +1,61 @@
+package io.tenon.chaos.soak;
+
+import io.tenon.chaos.member.MemberProcess;
+import io.tenon.servers.CommandResult;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Measures a member from the outside, without its own metrics. */
+final class ResourceProbe {
+    private static final double KIB = 1024;
+    private static final Pattern HEAP = Pattern.compile("used (\\d+)K \\[0x(\\p{XDigit}+), 0x(\\p{XDigit}+)\\)");
+    private static final Pattern MAPPING = Pattern.compile("(\\p{XDigit}+)-\\p{XDigit}+ ");
+
+    private ResourceProbe() {
+    }
+
+    /** Causes a full collection in the member, which has to use G1. */
+    static Map<Quantity, Double> measure(MemberProcess member) throws IOException {
+        String printed = CommandResult.of(List.of(Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(), "-J-XX:TieredStopAtLevel=1",
+                Long.toString(member.pid()), "-f", "/dev/stdin"), Map.of(), "GC.run\nGC.heap_info\n").ok();
+        Matcher heap = HEAP.matcher(printed);
+        if (!heap.find()) {
+            throw new IOException("jcmd shows no heap of G1 for " + member.name() + ": " + printed);
+        }
+        Path process = Path.of("/proc", Long.toString(member.pid()));
+        return Map.of(Quantity.HEAP, Long.parseLong(heap.group(1)) / KIB,
+                Quantity.NATIVE_MEMORY, anonymousKibOutside(process, Long.parseLong(heap.group(2), 16), Long.parseLong(heap.group(3), 16)) / KIB,
+                Quantity.THREADS, entries(process.resolve("task")), Quantity.DESCRIPTORS, entries(process.resolve("fd")), Quantity.DISK, diskMib(member.data()));
+    }
+
+    private static long anonymousKibOutside(Path process, long from, long to) throws IOException {
+        long kib = 0;
+        long address = 0;
+        for (String line : Files.readAllLines(process.resolve("smaps"))) {
+            Matcher mapping = MAPPING.matcher(line);
+            if (mapping.lookingAt()) {
+                address = Long.parseUnsignedLong(mapping.group(1), 16);
+            } else if ((line.startsWith("Anonymous:") || line.startsWith("Swap:")) && (address < from || address >= to)) {
+                kib += Long.parseLong(line.replaceAll("\\D", ""));
+            }
+        }
+        return kib;
+    }
+
+    private static double entries(Path folder) throws IOException {
+        try (Stream<Path> entries = Files.list(folder)) {
+            return (double) entries.count();
+        }
+    }
+
+    static double diskMib(Path folder) {
+        // If a file is removed meanwhile, du fails, but still prints the sum of the others.
+        return Long.parseLong(CommandResult.of("du", "-sk", folder.toString()).out().split("\t")[0]) / KIB;
+    }
+}

@@ -1,0 +1,231 @@
+package io.tenon.chaos.soak;
+
+import com.google.protobuf.ByteString;
+import io.grpc.StatusRuntimeException;
+import io.tenon.chaos.FaultKind;
+import io.tenon.chaos.FaultSchedule;
+import io.tenon.chaos.Nemesis;
+import io.tenon.chaos.history.Anomaly;
+import io.tenon.chaos.history.WallClock;
+import io.tenon.chaos.load.KvCalls;
+import io.tenon.chaos.member.EtcdMethod;
+import io.tenon.chaos.member.MemberClient;
+import io.tenon.chaos.member.MemberProcess;
+import io.tenon.chaos.member.ProcessCluster;
+import io.tenon.servers.CommandResult;
+import io.tenon.servers.FileTree;
+import io.tenon.servers.OperatorShell;
+import io.tenon.wire.etcdserverpb.CompactionRequest;
+import io.tenon.wire.etcdserverpb.DeleteRangeRequest;
+import io.tenon.wire.etcdserverpb.PutRequest;
+import io.tenon.wire.etcdserverpb.RangeRequest;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Carries out the events of a run. Each method returns when its fault has ended. One thread. */
+final class SoakOperator {
+    static final String HEAVY_USER = "batch";
+
+    private static final List<String> BUNDLES = List.of("raft", "wal", "transport-http", "mvcc", "lease", "auth", "watch", "cluster", "storage-mvstore",
+            "corruption", "listener", "api-grpc", "history", "kubernetes", "backup", "backup-s3", "audit", "fairness", "top", "membership", "metrics");
+    private static final int UPDATES_OF_MEMBER = 4;
+    private static final List<FaultKind> PARTITIONS = List.of(FaultKind.ISOLATE, FaultKind.ISOLATE_LEADER, FaultKind.MUTE_LEADER, FaultKind.DEAF_LEADER,
+            FaultKind.ONE_WAY, FaultKind.BRIDGE);
+    private static final int MAX_HOLD_MILLIS = 20_000;
+    private static final int HEAVY_CALLERS = 64;
+    /** Keeps the store below its quota on a fast machine. */
+    private static final int MAX_PUTS_OF_HEAVY_CALLER = 100;
+    private static final int HEAVY_VALUE_BYTES = 10_000;
+    private static final ByteString HEAVY_FIRST = ByteString.copyFromUtf8("batch/");
+    private static final ByteString HEAVY_END = ByteString.copyFromUtf8("batch0");
+
+    private final SoakMembers members;
+    private final ProcessCluster cluster;
+    private final Surroundings around;
+    private final Nemesis nemesis;
+    private final Random random;
+    private final int holdMillis;
+    private int accidents;
+    private int updates;
+
+    /** @param watched the revision that all watchers have received */
+    record Surroundings(KubernetesLoad kubernetes, BackupBucket bucket, LongSupplier watched, Consumer<Anomaly> anomalies) {
+    }
+
+    SoakOperator(SoakMembers members, Surroundings around, SoakPlan plan) {
+        this.members = members;
+        this.around = around;
+        cluster = members.cluster();
+        nemesis = new Nemesis(cluster, around.watched);
+        random = new Random(plan.seed());
+        holdMillis = (int) Math.min(MAX_HOLD_MILLIS, plan.round().toMillis() / 3);
+    }
+
+    /** Replaces the installation of one member after the other, and lets each mix of versions serve for a while. */
+    void upgrade() throws InterruptedException {
+        for (MemberProcess member : cluster.members()) {
+            Thread.sleep(holdMillis);
+            announce(member.name() + " is upgraded");
+            member.terminate();
+            members.launchCurrent(member);
+            members.awaitVoters();
+        }
+    }
+
+    void run(SoakEvent event) throws IOException, InterruptedException {
+        switch (event) {
+            case KILL -> {
+                killOne();
+                Thread.sleep(holdMillis);
+            }
+            case PARTITION -> inflict(any(PARTITIONS));
+            case SLOW_DISK -> inflict(any(List.of(FaultKind.SLOW_DISK, FaultKind.SLOW_DISK_LEADER, FaultKind.SLOW_SYNCS)));
+            case LOST_VOLUME -> FileTree.remove(killOne().data());
+            case UPDATE -> List.of(members.longLived(), anyRestartable()).forEach(this::update);
+            case SWAP -> swap(any(cluster.members()));
+            case UNDO -> undoDeletedNamespace();
+            case S3_OUTAGE -> interruptBucket();
+            case HEAVY_CLIENT -> runHeavyClient(any(cluster.members()));
+        }
+        nemesis.undo();
+        nemesis.crashes().forEach(crash -> around.anomalies.accept(new Anomaly(Anomaly.Kind.CRASHED, crash)));
+        members.awaitVoters();
+    }
+
+    private MemberProcess killOne() {
+        MemberProcess member = anyRestartable();
+        if (random.nextBoolean()) {
+            cluster.lead(member);
+        }
+        announce(member.name() + " is killed" + (cluster.leader().equals(Optional.of(member)) ? ", as the leader" : ""));
+        member.kill();
+        return member;
+    }
+
+    private void inflict(FaultKind kind) throws InterruptedException {
+        int choice = random.nextInt(1 << 16);
+        announce(kind + ", choice " + choice + "; the leader is " + cluster.leader().map(MemberProcess::name).orElse("unknown"));
+        nemesis.run(new FaultSchedule.Step(0, List.of(kind), choice, holdMillis, 0));
+    }
+
+    /** The bundles take turns, so that each is updated. */
+    private void update(MemberProcess member) {
+        runInShell(member, Stream.generate(() -> "update " + BUNDLES.get(updates++ % BUNDLES.size())).limit(UPDATES_OF_MEMBER).toList());
+    }
+
+    /** The member ends with its first engine, so that its use of memory and disk can be compared over time. */
+    private void swap(MemberProcess member) throws InterruptedException {
+        runInShell(member, List.of("storage swap " + any(List.of("rocksdb", "bolt")) + " --wait"));
+        Thread.sleep(holdMillis);
+        runInShell(member, List.of("storage swap mvstore --wait"));
+    }
+
+    private void undoDeletedNamespace() {
+        String name = "accident-" + ++accidents;
+        around.kubernetes.createNamespace(name);
+        List<String> before = around.kubernetes.objectsOf(name);
+        long first = revision() + 1;
+        around.kubernetes.deleteNamespace(name);
+        long last = revision();
+        if (accidents % 2 == 1) {
+            announce("the history is compacted, so that the undo needs the recycle bin");
+            ProcessCluster.await("the watchers to pass revision " + last, () -> around.watched.getAsLong() > last);
+            members.longLived().client().call(EtcdMethod.COMPACT, CompactionRequest.newBuilder().setRevision(last).build(), SoakMembers.CALL_TIMEOUT_MILLIS);
+        }
+        runInShell(any(cluster.members()), List.of("undo --revisions " + first + "-" + last + " --namespace " + name + " --yes"));
+        List<String> after = around.kubernetes.objectsOf(name);
+        if (before.isEmpty() || !before.equals(after)) {
+            around.anomalies.accept(new Anomaly(Anomaly.Kind.WRONG_RECOVERY, name + " has " + after.size() + " of " + before.size()
+                    + " objects after the undo; missing or changed: "
+                    + before.stream().filter(line -> !after.contains(line)).map(line -> line.substring(0, line.indexOf(' '))).toList()));
+            return;
+        }
+        around.kubernetes.deleteNamespace(name);
+    }
+
+    private long revision() {
+        return members.longLived().client().call(EtcdMethod.RANGE, RangeRequest.newBuilder().setKey(HEAVY_FIRST).build(), SoakMembers.CALL_TIMEOUT_MILLIS)
+                .getHeader().getRevision();
+    }
+
+    private void interruptBucket() throws InterruptedException {
+        if (random.nextBoolean()) {
+            announce("S3 does not answer");
+            around.bucket.server().pause();
+        } else {
+            announce("S3 refuses connections");
+            around.bucket.server().kill();
+        }
+        Thread.sleep(2L * holdMillis);
+        around.bucket.serve();
+    }
+
+    /** Writes and lists a prefix as fast as the member allows, and then deletes it. */
+    private void runHeavyClient(MemberProcess member) {
+        long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(holdMillis);
+        Map<String, Integer> outcomes = new ConcurrentHashMap<>();
+        try (MemberClient client = members.connect(member, HEAVY_USER); ExecutorService callers = Executors.newVirtualThreadPerTaskExecutor()) {
+            IntStream.range(0, HEAVY_CALLERS).forEach(caller -> callers.execute(() -> {
+                for (int count = 0; System.nanoTime() - endNanos < 0; count++) {
+                    outcomes.merge(heavyCall(client, caller, count), 1, Integer::sum);
+                }
+            }));
+        }
+        announce("the heavy client of " + member.name() + " has ended: " + new TreeMap<>(outcomes));
+        if (!outcomes.containsKey("puts")) {
+            around.anomalies.accept(new Anomaly(Anomaly.Kind.FAILED_REQUEST, "no put of the heavy client has succeeded: " + outcomes));
+        }
+        member.client().call(EtcdMethod.DELETE, DeleteRangeRequest.newBuilder().setKey(HEAVY_FIRST).setRangeEnd(HEAVY_END).build(),
+                SoakMembers.CALL_TIMEOUT_MILLIS);
+    }
+
+    private static String heavyCall(MemberClient client, int caller, int count) {
+        try {
+            if (caller % 8 == 0 || count >= MAX_PUTS_OF_HEAVY_CALLER) {
+                client.call(EtcdMethod.RANGE, RangeRequest.newBuilder().setKey(HEAVY_FIRST).setRangeEnd(HEAVY_END).setLimit(100).build(),
+                        SoakMembers.CALL_TIMEOUT_MILLIS);
+                return "lists";
+            }
+            byte[] value = new byte[HEAVY_VALUE_BYTES];
+            ThreadLocalRandom.current().nextBytes(value);
+            client.call(EtcdMethod.PUT, PutRequest.newBuilder().setKey(HEAVY_FIRST.concat(ByteString.copyFromUtf8(caller + "/" + count % 10)))
+                    .setValue(ByteString.copyFrom(value)).build(), SoakMembers.CALL_TIMEOUT_MILLIS);
+            return "puts";
+        } catch (StatusRuntimeException refused) {
+            return KvCalls.reason(refused);
+        }
+    }
+
+    private void runInShell(MemberProcess member, List<String> commands) {
+        announce(member.name() + ": " + String.join(", ", commands));
+        CommandResult result = new OperatorShell(member.data()).runAll(commands);
+        if (result.exitCode() != 0) {
+            around.anomalies.accept(new Anomaly(Anomaly.Kind.FAILED_MAINTENANCE, member.name() + ": " + result.output().strip()));
+        }
+    }
+
+    private MemberProcess anyRestartable() {
+        return any(cluster.members().stream().filter(member -> member != members.longLived()).toList());
+    }
+
+    private <T> T any(List<T> choices) {
+        return choices.get(random.nextInt(choices.size()));
+    }
+
+    private static void announce(String text) {
+        System.out.println(WallClock.now() + "   " + text);
+    }
+}

@@ -1,0 +1,257 @@
+package io.tenon.chaos.soak;
+
+import com.google.common.base.Throwables;
+import io.tenon.chaos.history.Anomaly;
+import io.tenon.chaos.history.HistoryChecker;
+import io.tenon.chaos.history.Operation;
+import io.tenon.chaos.history.RoundHistory;
+import io.tenon.chaos.history.WallClock;
+import io.tenon.chaos.load.ClusterLoad;
+import io.tenon.chaos.load.LoadSettings;
+import io.tenon.chaos.machine.Disks;
+import io.tenon.chaos.member.EtcdMethod;
+import io.tenon.chaos.member.HashComparison;
+import io.tenon.chaos.member.MemberProcess;
+import io.tenon.chaos.member.ProcessCluster;
+import io.tenon.chaos.network.NamespaceNetwork;
+import io.tenon.wire.etcdserverpb.RangeRequest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** One run: it starts all programs, and then repeats rounds of load, one event, and the checks. It ends at the first round with an anomaly. One thread. */
+final class SoakRun implements AutoCloseable {
+    private static final String BUCKET_LINE = "S3";
+
+    private final SoakPlan plan;
+    private final Path pageFile;
+    private final BackgroundTasks tasks = new BackgroundTasks();
+    private final KeyspaceMirror mirror = new KeyspaceMirror(tasks::report);
+    private final NamespaceNetwork network = new NamespaceNetwork();
+    private final ProcessCluster cluster;
+    private final RenewedCertificates certificates;
+    private final BackupBucket bucket;
+    private final SoakMembers members;
+    private final KubernetesLoad kubernetes;
+    private final MetricsObserver metrics;
+    private final Random random;
+    private final SoakPage page = new SoakPage();
+    private final Map<String, Long> events = new TreeMap<>();
+    private final Map<String, Long> checked = new TreeMap<>();
+    /** The last revisions of the recent rounds, by {@link System#nanoTime}. The backup has all revisions from the first one on. */
+    private final NavigableMap<Long, Long> recentRevisions = new TreeMap<>();
+    private List<Operation> undecided = List.of();
+    private long startNanos = System.nanoTime();
+    private long reportedKubernetesFailures;
+
+    SoakRun(SoakPlan plan, Disks disks, Path folder, Path pageFile) throws IOException {
+        this.plan = plan;
+        this.pageFile = pageFile;
+        random = new Random(plan.seed());
+        cluster = new ProcessCluster(folder, List.of(), disks, network);
+        certificates = new RenewedCertificates(folder.resolve("certificates"), plan.period());
+        bucket = new BackupBucket(folder.resolve("s3"));
+        members = new SoakMembers(cluster, plan, certificates, folder);
+        kubernetes = new KubernetesLoad(folder.resolve("kubernetes"), cluster.members(), certificates, plan.period());
+        metrics = new MetricsObserver(members, tasks::report);
+    }
+
+    /** Runs to the end, writes the page, and returns the anomalies. */
+    List<Anomaly> run() throws IOException, InterruptedException {
+        try {
+            start();
+            try (ClusterLoad load = new ClusterLoad(cluster, new LoadSettings(10, 100, 8, 3, 2, 3, plan.seed()))) {
+                rounds(load);
+            }
+        } catch (IOException | RuntimeException | AssertionError failure) {
+            // Await reports a timeout as an AssertionError.
+            tasks.report(new Anomaly(Anomaly.Kind.STUCK, Throwables.getStackTraceAsString(failure)));
+        }
+        boolean judged = plan.duration().compareTo(SoakPlan.MIN_JUDGED_DURATION) >= 0;
+        if (judged && tasks.anomalies().isEmpty()) {
+            judgeWholeRun();
+        }
+        List<Anomaly> anomalies = tasks.anomalies();
+        String verdict = !anomalies.isEmpty() ? "The run has failed." : judged ? "The run has passed."
+                : "The run has passed, but growth and timers are judged only from one hour on.";
+        writePage(verdict);
+        tables().forEach((title, rows) -> System.out.println(title + ": " + rows));
+        anomalies.forEach(System.out::println);
+        System.out.println(verdict + " Its charts are in " + pageFile);
+        return anomalies;
+    }
+
+    private void start() throws IOException {
+        if (plan.delay().isPositive()) {
+            network.delayPeers(plan.delay());
+        }
+        System.out.println(WallClock.now() + " starting MinIO and the members");
+        bucket.serve();
+        certificates.renew(members.hosts());
+        tasks.repeat("the renewal of certificates", plan.period(), () -> certificates.renew(members.hosts()));
+        members.start(bucket.memberFlags());
+        members.addUser(KubernetesLoad.USER);
+        members.addUser(SoakOperator.HEAVY_USER);
+        tasks.repeat("the watcher of all keys", Duration.ofMillis(100), new KeyspaceWatcher(cluster, mirror)::watchOnce);
+        tasks.repeat("the reader of metrics", Duration.ofSeconds(5), metrics::observe);
+        // Between rounds, these calls renew the token with which watchers open their streams.
+        tasks.repeat("the reader of the status", Duration.ofSeconds(2), cluster::leader);
+        System.out.println(WallClock.now() + " starting Kubernetes");
+        kubernetes.start(tasks);
+        kubernetes.awaitWorking();
+        startNanos = System.nanoTime();
+        recentRevisions.put(startNanos, mirror.revision());
+    }
+
+    private void rounds(ClusterLoad load) throws IOException, InterruptedException {
+        SoakOperator operator = new SoakOperator(members,
+                new SoakOperator.Surroundings(kubernetes, bucket, () -> Math.min(load.everybodyHas(), mirror.revision()), tasks::report), plan);
+        if (plan.upgradeFrom().isPresent()) {
+            round("UPGRADE", load, operator::upgrade);
+        }
+        List<SoakEvent> turn = new ArrayList<>();
+        Random order = new Random(plan.seed());
+        while (tasks.anomalies().isEmpty() && (events.isEmpty() || System.nanoTime() - startNanos < plan.duration().toNanos())) {
+            if (turn.isEmpty()) {
+                turn.addAll(plan.events());
+            }
+            SoakEvent event = turn.remove(order.nextInt(turn.size()));
+            round(event.name(), load, () -> operator.run(event));
+        }
+    }
+
+    private void round(String name, ClusterLoad load, BackgroundTasks.Repeated event) throws IOException, InterruptedException {
+        long endNanos = System.nanoTime() + plan.round().toNanos();
+        System.out.println(WallClock.now() + " " + name);
+        events.merge(name, 1L, Long::sum);
+        load.begin();
+        Thread.sleep(plan.round().dividedBy(10));
+        event.run();
+        load.watchFromThePast();
+        kubernetes.awaitWorking();
+        TimeUnit.NANOSECONDS.sleep(endNanos - System.nanoTime());
+        load.end();
+        RoundHistory history = load.history(undecided, List.of());
+        checkClients(history);
+        checkMembers(history.end());
+        checkBackup(history.end());
+        measure(history.operations());
+        writePage("The run has not ended.");
+    }
+
+    private void checkClients(RoundHistory history) {
+        ProcessCluster.await("the watcher of all keys to reach revision " + history.end(), () -> mirror.revision() >= history.end());
+        HistoryChecker.Result result = HistoryChecker.check(history, mirror::isOfOtherKeys);
+        result.anomalies().forEach(tasks::report);
+        undecided = result.undecided();
+        if (history.operations().stream().noneMatch(Operation::changed)) {
+            tasks.report(new Anomaly(Anomaly.Kind.FAILED_REQUEST, "no write of the checking clients has succeeded in this round"));
+        }
+        checked.merge("operations of the checking clients", (long) history.operations().size(), Long::sum);
+        checked.merge("histories of keys that the search left undecided", (long) result.undecidedKeys(), Long::sum);
+        checked.put("revisions", history.end());
+        checked.put("requests to Kubernetes", kubernetes.succeeded());
+    }
+
+    private void checkMembers(long revision) throws InterruptedException {
+        RangeRequest all = RangeRequest.newBuilder().setKey(KeyspaceWatcher.ALL_KEYS).setRangeEnd(KeyspaceWatcher.ALL_KEYS).setRevision(revision).build();
+        for (MemberProcess member : cluster.members()) {
+            KeyspaceDigest digest = new KeyspaceDigest();
+            member.client().call(EtcdMethod.RANGE, all, SoakMembers.CALL_TIMEOUT_MILLIS).getKvsList().forEach(digest::put);
+            if (!digest.sum().equals(mirror.sumAt(revision))) {
+                tasks.report(new Anomaly(Anomaly.Kind.WRONG_READ, member.name() + " has " + digest.sum() + " at revision " + revision
+                        + ", and the watcher of all keys " + mirror.sumAt(revision)));
+            }
+        }
+        HashComparison.differ(cluster, revision).ifPresent(tasks::report);
+    }
+
+    /** Recovers a random revision that retention has to keep for another minute. */
+    private void checkBackup(long last) throws IOException {
+        recentRevisions.put(System.nanoTime(), last);
+        metrics.awaitBackup();
+        recentRevisions.headMap(Math.min(recentRevisions.lastKey(), System.nanoTime() - plan.retention().minusMinutes(1).toNanos())).clear();
+        long first = recentRevisions.firstEntry().getValue();
+        long revision = random.nextLong(first, last + 1);
+        bucket.checkRecovery(revision, mirror.sumAt(revision)).ifPresent(tasks::report);
+        checked.merge("recoveries from the backup", 1L, Long::sum);
+        mirror.forgetBefore(first);
+    }
+
+    private void measure(List<Operation> operations) throws IOException {
+        double minute = minutes();
+        for (MemberProcess member : cluster.members()) {
+            ResourceProbe.measure(member).forEach((quantity, value) -> page.add(quantity, member.name(), minute, value));
+        }
+        page.add(Quantity.BACKUP, BUCKET_LINE, minute, ResourceProbe.diskMib(bucket.objects()));
+        double[] millis = operations.stream().mapToDouble(operation -> (operation.toNanos() - operation.fromNanos()) / 1e6).sorted().toArray();
+        double median = millis[millis.length / 2];
+        double p99 = millis[millis.length * 99 / 100];
+        long failed = operations.stream().filter(operation -> operation.revision().isEmpty()).count();
+        long failedInKubernetes = kubernetes.failed() - reportedKubernetesFailures;
+        reportedKubernetesFailures += failedInKubernetes;
+        page.add(Quantity.LATENCY, "median", minute, median);
+        page.add(Quantity.LATENCY, "p99", minute, p99);
+        page.add(Quantity.FAILURES, "checking clients", minute, (double) failed);
+        page.add(Quantity.FAILURES, "Kubernetes", minute, (double) failedInKubernetes);
+        System.out.printf(Locale.ROOT, "%s   minute %.0f of %d: %,d operations, median %.0f ms, p99 %.0f ms; %,d failed, and %,d in Kubernetes%n",
+                WallClock.now(), minute, plan.duration().toMinutes(), operations.size(), median, p99, failed, failedInKubernetes);
+    }
+
+    private void judgeWholeRun() {
+        for (String line : List.of(members.longLived().name(), BUCKET_LINE)) {
+            page.growthOf(line).forEach(growth -> tasks.report(new Anomaly(Anomaly.Kind.GROWTH, line + ": " + growth)));
+        }
+        timers().forEach((timer, times) -> {
+            if (times < SoakPlan.MIN_TIMER_EFFECTS) {
+                tasks.report(new Anomaly(Anomaly.Kind.IDLE_TIMER, timer + " has happened only " + times + " times"));
+            }
+        });
+    }
+
+    private Map<String, Long> timers() {
+        Map<String, Long> timers = metrics.effects();
+        timers.put("expiry of a token", (long) members.expiredTokens());
+        timers.put("expiry of a certificate", certificates.expired());
+        timers.put("rotation of the audit log", namesIn(members.longLived().data().resolve("member/tenon/audit")).filter(name -> name.endsWith(".jsonl"))
+                .mapToLong(name -> Long.parseLong(name.replaceAll("\\D", "")) - 1).max().orElse(0));
+        return timers;
+    }
+
+    /** None if the member has not created this folder yet. */
+    private static Stream<String> namesIn(Path folder) {
+        return Stream.ofNullable(folder.toFile().list()).flatMap(Stream::of);
+    }
+
+    private Map<String, Map<String, Long>> tables() {
+        return new TreeMap<>(Map.of("Checked", checked, "Events", events, "Timers", timers()));
+    }
+
+    private void writePage(String verdict) throws IOException {
+        Files.writeString(pageFile, page.html(String.format(Locale.ROOT, "%s It has lasted %.0f minutes, with seed %d and a delay of %d ms between members.",
+                verdict, minutes(), plan.seed(), plan.delay().toMillis()), tasks.anomalies(), tables()));
+    }
+
+    private double minutes() {
+        return (System.nanoTime() - startNanos) / 60e9;
+    }
+
+    @Override
+    public void close() {
+        tasks.close();
+        metrics.close();
+        kubernetes.close();
+        cluster.close();
+        bucket.close();
+    }
+}

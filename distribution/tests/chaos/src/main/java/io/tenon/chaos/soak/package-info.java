@@ -1,0 +1,2 @@
+/** {@code chaos soak}: all features at once, for hours (ADR 77). */
+package io.tenon.chaos.soak;
