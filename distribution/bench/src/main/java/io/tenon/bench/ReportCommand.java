@@ -23,42 +23,46 @@ import picocli.CommandLine.Option;
 
 /** {@code tenon-bench report}: runs the usual comparisons one after the other and writes their tables to one page. */
 @Command(name = "report", mixinStandardHelpOptions = true, sortOptions = false,
-        description = "Runs the usual comparisons of servers in turn, which takes about an hour with one round, and writes their tables, with machine and "
+        description = "Runs the usual comparisons of servers in turn, which takes half an hour with one round, and writes their tables, with machine and "
                 + "date, as one page in Markdown. Run nothing else on the machine meanwhile, and give this generator memory: TENON_BENCH_HEAP=4g.")
 final class ReportCommand implements Callable<Integer> {
     private static final List<Section> SECTIONS = List.of(
-            new Section("One member", "The loads come one after the other, so the first rows have code that is still being compiled.",
-                    "compare --seconds 3 --warmup 2 --rounds %1$d"),
-            new Section("Clusters of three", "CPU is that of all three members, which share the machine with the load.",
-                    "cluster --seconds 5 --warmup 4 --rounds %1$d"),
-            new Section("Clusters of three after their start", "New clusters get 100 puts and 200 linearizable reads a second. CPU is that of all members.",
-                    "ordinary --windows 10,20 --warmup 5 --rounds %1$d"),
-            new Section("Control plane, three members", "New clusters with 0.3 GB of pods and a fifth of the requests of 5,000 nodes. Lower is better.",
-                    "control-plane --pods 30000 --load 0.2 --seconds 15 --compact-every 5 --rounds %1$d"),
             new Section("Three members: new, warm and restarted",
                     "450 requests of a control plane each second. The work is that of all members.",
                     "states --pods 3000 --nodes 1000 --load 0.3 --warmup-requests 60000 --rounds %1$d"),
-            new Section("Control plane, 1 GB", "One member, with half of the requests of 5,000 nodes. Lower is better.",
-                    "control-plane --members 1 --pods 100000 --load 0.5 --seconds 15 --compact-every 5 --rounds %1$d"),
+            new Section("Control plane, three members", "New clusters with 0.3 GB of pods and a fifth of the requests of 5,000 nodes. Lower is better.",
+                    "control-plane --pods 30000 --load 0.2 --seconds 15 --compact-every 5 --rounds %1$d"),
+            new Section("Clusters of three", "CPU is that of all three members, which share the machine with the load.",
+                    "cluster --seconds 5 --warmup 4 --rounds %1$d"),
             new Section("A heavy client, one member", "The latencies of a quiet client beside another user, whose process has a low priority.",
                     "noisy --seconds 8 --warmup 10 --rounds %1$d"),
-            new Section("A heavy client, same user", "One member. The heavy client has 32 connections, another prefix, and a normal priority.",
-                    "noisy --identities 1 --connections 32 --priority normal --seconds 8 --warmup 10 --rounds %1$d"),
             new Section("A heavy client, three members", "The heavy client has a low priority and calls the leader. The quiet user calls a follower.",
                     "noisy --members 3 --follower --seconds 8 --warmup 30 --loads small-puts,large-puts,none,lists --rounds %1$d"),
-            new Section("A heavy client in top", "From the start of a load until the shell shows it first.", "noisy --top"),
             new Section("Cost of top, fairness and audit", "One client that is alone. The ratios are to a member without these bundles.",
                     "overhead --turns 6 --warmup 6"),
+            new Section("Updates in a cluster", "The leader of three members updates each bundle, under 300 requests a second.",
+                    "rolling --procedure update --leader --warmup 30 --rounds %1$d"),
             new Section("Failover", "From SIGKILL of the leader to the next acknowledged write.", "failover --kills %2$d"),
             new Section("Starts", "From the start of the processes of a new cluster until every member has answered a linearizable read.",
                     "start --rounds %1$d"),
+            new Section("Memory and restart", "A million keys are put, listed with one request, and the server is started again.", "footprint"));
+    /** These run only if {@code --only} has a part of their title. */
+    private static final List<Section> DETAILED_SECTIONS = List.of(
+            new Section("One member", "The loads come one after the other, so the first rows have code that is still being compiled.",
+                    "compare --seconds 3 --warmup 2 --rounds %1$d"),
+            new Section("Clusters of three after their start", "New clusters get 100 puts and 200 linearizable reads a second. CPU is that of all members.",
+                    "ordinary --windows 10,20 --warmup 5 --rounds %1$d"),
+            new Section("Control plane, 1 GB", "One member, with half of the requests of 5,000 nodes. Lower is better.",
+                    "control-plane --members 1 --pods 100000 --load 0.5 --seconds 15 --compact-every 5 --rounds %1$d"),
+            new Section("A heavy client, same user", "One member. The heavy client has 32 connections, another prefix, and a normal priority.",
+                    "noisy --identities 1 --connections 32 --priority normal --seconds 8 --warmup 10 --rounds %1$d"),
+            new Section("A heavy client in top", "From the start of a load until the shell shows it first.", "noisy --top"),
             new Section("First seconds after a start", "Puts of 64 clients.", "cold --seconds 10 --rounds %1$d"),
             new Section("Ordinary load", "Clusters of three that have just started get 100 puts and 200 linearizable reads a second. CPU is that of all\n"
                     + "members. A restart begins with SIGKILL of a follower and ends with its first answer.",
                     "ordinary --windows 30,30,180,30 --restarts 3 --rounds %1$d"),
             new Section("Idle, and TLS", "One member. The loads have 64 clients.", "costs"),
-            new Section("Updates of bundles", "One member under 200 puts a second.", "updates"),
-            new Section("Memory and restart", "A million keys are put, listed with one request, and the server is started again.", "footprint"));
+            new Section("Updates of bundles", "One member under 200 puts a second.", "updates"));
     /** These take up to half an hour for each round and server, and much disk space. Each runs only if {@code --only} has its whole title. */
     private static final List<Section> LARGE_SECTIONS = List.of(
             new Section("Control plane, 10 GB", "The same load on ten times as many pods.",
@@ -102,8 +106,8 @@ final class ReportCommand implements Callable<Integer> {
         FiguresPage page = only.isEmpty() || Files.notExists(output) ? new FiguresPage(head()) : FiguresPage.parse(Files.readString(output));
         Stream<Section> kubernetes = apiServer.stream().map(program -> new Section("kube-apiserver", "Clusters of three that have just started, with TLS. "
                 + "CPU is that of all members.", "kubernetes --seconds 20 --rounds %1$d"));
-        List<Section> chosen = Stream.concat(Stream.concat(SECTIONS.stream(), kubernetes).filter(section -> section.title.contains(only)),
-                LARGE_SECTIONS.stream().filter(section -> section.title.equals(only))).toList();
+        List<Section> usual = Stream.concat(SECTIONS.stream(), kubernetes).toList();
+        List<Section> chosen = only.isEmpty() ? usual : named(usual);
         // The head of a page that is kept may name another day, machine or baseline.
         String measured = only.isEmpty() ? "" : "\n\nMeasured on " + LocalDate.now(ZoneOffset.UTC) + ": " + machine() + "." + baseline();
         if (etcdBenchmark.isPresent() && BY_ETCD.contains(only)) {
@@ -120,6 +124,18 @@ final class ReportCommand implements Callable<Integer> {
         }
         System.err.println("written to " + output);
         return 0;
+    }
+
+    /** The section with the title of {@code --only}, or else all whose title contains it. */
+    private List<Section> named(List<Section> usual) {
+        List<Section> small = Stream.concat(usual.stream(), DETAILED_SECTIONS.stream()).toList();
+        List<Section> all = Stream.concat(small.stream(), LARGE_SECTIONS.stream()).toList();
+        List<Section> named = all.stream().filter(section -> section.title.equals(only)).findFirst().map(List::of)
+                .orElseGet(() -> small.stream().filter(section -> section.title.contains(only)).toList());
+        if (named.isEmpty() && !(etcdBenchmark.isPresent() && BY_ETCD.contains(only))) {
+            throw new IllegalArgumentException("--only matches none of the sections: " + String.join("; ", all.stream().map(Section::title).toList()));
+        }
+        return named;
     }
 
     private String baseline() throws IOException, InterruptedException {

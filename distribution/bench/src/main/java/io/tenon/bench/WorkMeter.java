@@ -17,13 +17,14 @@ final class WorkMeter {
 
     /** The counts of a member since its start. */
     private record Reading(MemberUnderTest member, double cpuSeconds, Map<String, Long> wakeUps, long readsAndWrites, double allocatedBytes,
-            List<String> collectorLines) {
+            List<String> collectorLines, long majorFaults) {
 
         static Reading of(MemberUnderTest member) throws IOException {
             Map<String, Double> metrics = member.metrics().orElse(Map.of());
             ProcessUsage usage = member.usage();
             return new Reading(member, usage.cpuSeconds(), usage.wakeUps(), usage.readsAndWrites(),
-                    ALLOCATION_METRICS.stream().filter(metrics::containsKey).mapToDouble(metrics::get).findFirst().orElse(0), member.collectorLines());
+                    ALLOCATION_METRICS.stream().filter(metrics::containsKey).mapToDouble(metrics::get).findFirst().orElse(0), member.collectorLines(),
+                    usage.majorFaults());
         }
 
         /** Threads that have ended since are not counted. */
@@ -55,6 +56,7 @@ final class WorkMeter {
                 figures.merge("pauses, ms in a second", 1e3 * log.pauseMillis() / memberMillis, Double::sum);
                 figures.merge("longest pause, ms", log.longestMillis(), Math::max);
             }
+            figures.merge("major page faults", (double) (last.majorFaults - first.majorFaults), Double::sum);
             figures.merge("resident MiB of the largest member", (double) (first.member.usage().residentBytes() >> 20), Math::max);
         }
         return figures;
