@@ -64,7 +64,7 @@ class ChaosIT {
         assertTrue(answered(lines) > 0 && lines.stream().anyMatch(line -> line.startsWith("| UPDATE_LEADER |")), () -> String.join("\n", lines));
     }
 
-    /** One round, and in the long profile each event. */
+    /** One round, and in the long profile about ten. */
     @Test
     void soakPassesAndWritesItsCharts() throws Exception {
         assumeTrue(TestPrograms.find("kube-apiserver").isPresent(), "Kubernetes is missing: run distribution/tests/programs/fetch-kubernetes");

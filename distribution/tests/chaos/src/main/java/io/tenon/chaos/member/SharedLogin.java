@@ -4,7 +4,6 @@ import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.Metadata;
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
@@ -35,7 +34,8 @@ public final class SharedLogin {
         try {
             return call.apply(with(channel, used));
         } catch (StatusRuntimeException failure) {
-            boolean invalid = failure.getStatus().getCode() == Status.Code.UNAUTHENTICATED;
+            // The code of this refusal depends on the method.
+            boolean invalid = failure.getMessage().contains("invalid auth token");
             if (!invalid && !failure.getMessage().contains("revision of auth store is old")) {
                 throw failure;
             }

@@ -30,7 +30,7 @@ final class BackgroundTasks implements AutoCloseable {
                 }
             } catch (InterruptedException closed) {
                 Thread.currentThread().interrupt();
-            } catch (IOException | RuntimeException failure) {
+            } catch (IOException | RuntimeException | Error failure) {
                 report(new Anomaly(Anomaly.Kind.STUCK, name + " has failed: " + failure));
             }
         });

@@ -6,6 +6,7 @@ import io.tenon.wire.mvccpb.Event;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
@@ -35,6 +36,10 @@ final class KeyspaceMirror {
                     anomalies.accept(new Anomaly(current > revision() ? Anomaly.Kind.MISSING_EVENT : Anomaly.Kind.REPEATED_EVENT,
                             "the watcher of all keys got revision " + current + " after " + revision()));
                 }
+            }
+            if (!digest.has(event.getKv().getKey(), event.hasPrevKv() ? Optional.of(event.getPrevKv()) : Optional.empty())) {
+                anomalies.accept(new Anomaly(Anomaly.Kind.WRONG_EVENT, event.getKv().getKey().toStringUtf8() + " at revision " + current
+                        + " has a wrong previous value, of revision " + event.getPrevKv().getModRevision()));
             }
             if (event.getType() == Event.EventType.DELETE) {
                 digest.delete(event.getKv().getKey());

@@ -53,8 +53,8 @@ final class KeyspaceWatcher {
                 ended.countDown();
             }
         });
-        requests.onNext(WatchRequest.newBuilder()
-                .setCreateRequest(WatchCreateRequest.newBuilder().setKey(ALL_KEYS).setRangeEnd(ALL_KEYS).setStartRevision(mirror.revision() + 1)).build());
+        requests.onNext(WatchRequest.newBuilder().setCreateRequest(
+                WatchCreateRequest.newBuilder().setKey(ALL_KEYS).setRangeEnd(ALL_KEYS).setPrevKv(true).setStartRevision(mirror.revision() + 1)).build());
         try {
             ended.await(STREAM_SECONDS, TimeUnit.SECONDS);
         } finally {

@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntPredicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -89,7 +90,7 @@ final class KubernetesLoad implements AutoCloseable {
     private Optional<Anomaly> writeAndRead() {
         long counter = writes.incrementAndGet();
         String path = "/api/v1/namespaces/default/configmaps/c" + counter % CONFIG_MAPS;
-        return applyConfigMap(path, counter).flatMap(_ -> send(request(path))).map(COUNTER::matcher)
+        return applyConfigMap(path, counter).flatMap(_ -> send(request(path), code -> code == 200 || code == 404)).map(COUNTER::matcher)
                 .filter(read -> !read.find() || Long.parseLong(read.group(1)) != counter)
                 .map(_ -> new Anomaly(Anomaly.Kind.STALE_READ, path + " lacks the acknowledged counter " + counter));
     }
@@ -148,10 +149,14 @@ final class KubernetesLoad implements AutoCloseable {
         return HttpRequest.newBuilder(URI.create(URL + path)).header("Authorization", "Bearer " + token).timeout(REQUEST_TIMEOUT);
     }
 
-    /** Empty if the request has failed, as it may during a fault. Failures are counted. */
     private Optional<String> send(HttpRequest.Builder request) {
+        return send(request, code -> code < 300);
+    }
+
+    /** Empty if the request has failed, as it may during a fault. Failures are counted. */
+    private Optional<String> send(HttpRequest.Builder request, IntPredicate isAnswer) {
         Optional<String> body = http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString())
-                .handle((response, _) -> Optional.ofNullable(response).filter(answer -> answer.statusCode() < 300).map(HttpResponse::body)).join();
+                .handle((response, _) -> Optional.ofNullable(response).filter(answer -> isAnswer.test(answer.statusCode())).map(HttpResponse::body)).join();
         (body.isPresent() ? succeeded : failed).incrementAndGet();
         return body;
     }
@@ -159,8 +164,9 @@ final class KubernetesLoad implements AutoCloseable {
     /** Waits until a write succeeds, and until the controllers have seen it, which they do only through watches. */
     void awaitWorking() {
         String path = "/apis/apps/v1/namespaces/kube-public/deployments/web";
+        probes++;
         ProcessCluster.await("a write through kube-apiserver; see " + apiServer.logFile(),
-                () -> applyDeployment("kube-public", ++probes).isPresent());
+                () -> applyDeployment("kube-public", probes).isPresent());
         ProcessCluster.await("the controllers to see a write; see " + controllers.logFile(),
                 () -> send(request(path)).filter(OBSERVED.asPredicate()).isPresent());
     }

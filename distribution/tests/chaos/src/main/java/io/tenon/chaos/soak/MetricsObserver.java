@@ -2,6 +2,7 @@ package io.tenon.chaos.soak;
 
 import io.tenon.chaos.history.Anomaly;
 import io.tenon.chaos.member.MemberProcess;
+import io.tenon.chaos.member.ProcessCluster;
 import io.tenon.servers.Await;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -52,8 +53,9 @@ final class MetricsObserver implements AutoCloseable {
         }
     }
 
-    /** A bundle that has just been updated reports 0 for a moment, which is no effect of a timer. */
+    /** A metric is 0 until its value is known, which is no effect of a timer. */
     private synchronized void count(Map<String, Double> metrics) {
+        effects.merge("report of the comparison of members", metrics.containsKey(ALERTS.getFirst()) ? 1L : 0L, Long::sum);
         metrics.forEach((name, value) -> {
             double before = value > 0 ? Objects.requireNonNullElse(last.put(name, value), value) : value;
             if (RISING.containsKey(name) && value > before) {
@@ -62,6 +64,10 @@ final class MetricsObserver implements AutoCloseable {
                 effects.merge(BIN_EXPIRY, 1L, Long::sum);
             }
         });
+    }
+
+    void awaitRecoverable() {
+        ProcessCluster.await("the first base of the backup", () -> scrape(members.longLived()).getOrDefault("tenon_backup_base_timestamp_seconds", 0.0) > 0);
     }
 
     /** Waits until each member has all metrics of the alerts, and reports that the backup has all changes from before this call. */
@@ -73,7 +79,7 @@ final class MetricsObserver implements AutoCloseable {
                 Map<String, Double> metrics = scrape(member);
                 double lagSeconds = metrics.getOrDefault("tenon_backup_lag_seconds", Double.NaN);
                 boolean current = metrics.getOrDefault("tenon_backup_recoverable", 0.0) == 1 && lagSeconds < waitedSeconds;
-                // Only a member that differs has a sample of the first alert.
+                // The first alert has samples only after a comparison, so it counts as a timer.
                 return Stream.concat(ALERTS.stream().skip(1).filter(name -> !metrics.containsKey(name)).map(name -> name + " is missing"),
                         current ? Stream.empty() : Stream.of("the backup is not recoverable, or lags by " + lagSeconds + " s")).toList();
             }, List::isEmpty);

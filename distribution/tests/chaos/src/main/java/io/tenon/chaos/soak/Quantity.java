@@ -9,6 +9,7 @@ import java.util.stream.IntStream;
 enum Quantity {
     HEAP("Heap after a full collection, MiB", 8),
     NATIVE_MEMORY("Resident memory outside the heap, MiB", 32),
+    CLASS_LOADERS("Class loaders of bundles", 3),
     THREADS("Threads", 6),
     DESCRIPTORS("Open files and sockets", 6),
     /** The tolerance is one segment of the log. */

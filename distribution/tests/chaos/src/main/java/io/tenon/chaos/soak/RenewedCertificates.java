@@ -1,20 +1,25 @@
 package io.tenon.chaos.soak;
 
 import io.tenon.chaos.machine.SystemCommand;
+import io.tenon.chaos.member.MemberProcess;
 import io.tenon.servers.LocalAuthority;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
 
 /** The authority of a run, and the short-lived certificate that all members share. Thread-safe. */
@@ -25,7 +30,9 @@ final class RenewedCertificates {
     private final Path folder;
     private final Duration lifetime;
     private final LocalAuthority authority;
-    private final List<Instant> expiries = new ArrayList<>();
+    /** Of the certificates that a member has shown. */
+    private final Set<Instant> expiries = new HashSet<>();
+    private int renewals;
 
     RenewedCertificates(Path folder, Duration period) throws IOException {
         this.folder = Files.createDirectories(folder);
@@ -44,13 +51,23 @@ final class RenewedCertificates {
 
     /** Replaces the members' certificate and key in one step, by a link to their folder, as the kubelet does. */
     synchronized void renew(List<String> hosts) throws IOException {
-        String name = "members-" + expiries.size();
+        String name = "members-" + renewals++;
         LocalAuthority.Issued issued = authority.issueFor(lifetime, name, hosts.stream().map(host -> "ip:" + host).toArray(String[]::new));
-        expiries.add(Instant.now().plus(lifetime));
         Path version = Files.createDirectory(folder.resolve(name));
         Files.move(issued.certificate(), version.resolve("tls.crt"));
         Files.move(issued.key(), version.resolve("tls.key"));
         SystemCommand.run("ln", "-sfn", name, folder.resolve("current").toString());
+    }
+
+    /** Fails unless both ports of the member show a valid certificate to a new client. The member logs that this client has none. */
+    synchronized void check(MemberProcess member) throws IOException {
+        for (URI url : List.of(URI.create("https://" + member.endpoint()), URI.create(member.peerUrl()))) {
+            try (SSLSocket socket = (SSLSocket) trust().getSocketFactory().createSocket(url.getHost(), url.getPort())) {
+                socket.setSoTimeout((int) SoakMembers.CALL_TIMEOUT_MILLIS);
+                socket.startHandshake();
+                expiries.add(((X509Certificate) socket.getSession().getPeerCertificates()[0]).getNotAfter().toInstant());
+            }
+        }
     }
 
     synchronized long expired() {

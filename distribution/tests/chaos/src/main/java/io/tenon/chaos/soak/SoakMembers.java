@@ -72,7 +72,7 @@ final class SoakMembers {
         String peerUrl = "https://" + addresses.host() + ":" + addresses.peerPort();
         List<String> command = List.of(home.resolve(INSTALLATION).resolve("bin/tenon").toString(), "--listen-client-urls=" + clientUrl,
                 "--advertise-client-urls=" + clientUrl, "--listen-peer-urls=" + peerUrl, "--initial-advertise-peer-urls=" + peerUrl,
-                "--listen-metrics-urls=http://" + addresses.host() + ":" + METRICS_PORT, "--log-outputs=" + home.resolve("tenon.log"));
+                "--listen-metrics-urls=http://" + addresses.host() + ":" + METRICS_PORT, "--log-outputs=stderr," + home.resolve("tenon.log"));
         Map<String, String> environment = new HashMap<>(S3Server.ENVIRONMENT);
         // The heap of the Helm chart's members.
         environment.put("TENON_HEAP", System.getenv().getOrDefault("TENON_HEAP", "512m"));
@@ -90,7 +90,7 @@ final class SoakMembers {
 
     /** Starts a member with this build, and with the flags that version 0.1.0 lacks. */
     void launchCurrent(MemberProcess member) {
-        launch(member, ServerKind.image(), List.of("--tenon-audit", "--tenon-audit-max-bytes=16MiB",
+        launch(member, ServerKind.image(), List.of("--tenon-audit", "--tenon-audit-max-bytes=4MiB",
                 "--tenon-storage-check-interval=" + SoakPlan.flag(plan.period())));
     }
 
@@ -120,7 +120,17 @@ final class SoakMembers {
         return MemberClient.secured(member.endpoint(), tls, new SharedLogin(user, password));
     }
 
-    /** The member that no event restarts, because a restart would hide its leaks. */
+    /** The member that gets the kills and loses its volume. */
+    MemberProcess restarted() {
+        return cluster.members().getLast();
+    }
+
+    /** The member that gets the updates and swaps. It is never restarted, which would hide their leaks. */
+    MemberProcess maintained() {
+        return cluster.members().get(1);
+    }
+
+    /** The member that keeps its process, bundles and store, because their replacement would hide its leaks. */
     MemberProcess longLived() {
         return cluster.members().getFirst();
     }

@@ -20,6 +20,8 @@ import io.tenon.wire.etcdserverpb.DeleteRangeRequest;
 import io.tenon.wire.etcdserverpb.PutRequest;
 import io.tenon.wire.etcdserverpb.RangeRequest;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,7 +35,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /** Carries out the events of a run. Each method returns when its fault has ended. One thread. */
 final class SoakOperator {
@@ -41,7 +42,6 @@ final class SoakOperator {
 
     private static final List<String> BUNDLES = List.of("raft", "wal", "transport-http", "mvcc", "lease", "auth", "watch", "cluster", "storage-mvstore",
             "corruption", "listener", "api-grpc", "history", "kubernetes", "backup", "backup-s3", "audit", "fairness", "top", "membership", "metrics");
-    private static final int UPDATES_OF_MEMBER = 4;
     private static final List<FaultKind> PARTITIONS = List.of(FaultKind.ISOLATE, FaultKind.ISOLATE_LEADER, FaultKind.MUTE_LEADER, FaultKind.DEAF_LEADER,
             FaultKind.ONE_WAY, FaultKind.BRIDGE);
     private static final int MAX_HOLD_MILLIS = 20_000;
@@ -59,7 +59,7 @@ final class SoakOperator {
     private final Random random;
     private final int holdMillis;
     private int accidents;
-    private int updates;
+    private int swaps;
 
     /** @param watched the revision that all watchers have received */
     record Surroundings(KubernetesLoad kubernetes, BackupBucket bucket, LongSupplier watched, Consumer<Anomaly> anomalies) {
@@ -74,14 +74,20 @@ final class SoakOperator {
         holdMillis = (int) Math.min(MAX_HOLD_MILLIS, plan.round().toMillis() / 3);
     }
 
-    /** Replaces the installation of one member after the other, and lets each mix of versions serve for a while. */
+    /** Replaces the installation of one member after the other, and lets each mix of versions serve under a leader of each version. */
     void upgrade() throws InterruptedException {
         for (MemberProcess member : cluster.members()) {
+            cluster.lead(member);
             Thread.sleep(holdMillis);
             announce(member.name() + " is upgraded");
-            member.terminate();
+            if (member.hasCrashed()) {
+                throw new ProcessCluster.StuckException(member.name() + " has ended by itself; see " + member.logFile());
+            }
+            member.stop();
             members.launchCurrent(member);
             members.awaitVoters();
+            cluster.lead(member);
+            Thread.sleep(holdMillis);
         }
     }
 
@@ -94,8 +100,8 @@ final class SoakOperator {
             case PARTITION -> inflict(any(PARTITIONS));
             case SLOW_DISK -> inflict(any(List.of(FaultKind.SLOW_DISK, FaultKind.SLOW_DISK_LEADER, FaultKind.SLOW_SYNCS)));
             case LOST_VOLUME -> FileTree.remove(killOne().data());
-            case UPDATE -> List.of(members.longLived(), anyRestartable()).forEach(this::update);
-            case SWAP -> swap(any(cluster.members()));
+            case UPDATE -> update(perhapsLeading(members.maintained()));
+            case SWAP -> swap(perhapsLeading(members.maintained()));
             case UNDO -> undoDeletedNamespace();
             case S3_OUTAGE -> interruptBucket();
             case HEAVY_CLIENT -> runHeavyClient(any(cluster.members()));
@@ -105,11 +111,15 @@ final class SoakOperator {
         members.awaitVoters();
     }
 
-    private MemberProcess killOne() {
-        MemberProcess member = anyRestartable();
+    private MemberProcess perhapsLeading(MemberProcess member) {
         if (random.nextBoolean()) {
             cluster.lead(member);
         }
+        return member;
+    }
+
+    private MemberProcess killOne() {
+        MemberProcess member = perhapsLeading(members.restarted());
         announce(member.name() + " is killed" + (cluster.leader().equals(Optional.of(member)) ? ", as the leader" : ""));
         member.kill();
         return member;
@@ -121,14 +131,15 @@ final class SoakOperator {
         nemesis.run(new FaultSchedule.Step(0, List.of(kind), choice, holdMillis, 0));
     }
 
-    /** The bundles take turns, so that each is updated. */
     private void update(MemberProcess member) {
-        runInShell(member, Stream.generate(() -> "update " + BUNDLES.get(updates++ % BUNDLES.size())).limit(UPDATES_OF_MEMBER).toList());
+        List<String> commands = new ArrayList<>(BUNDLES.stream().map(bundle -> "update " + bundle).toList());
+        Collections.shuffle(commands, random);
+        runInShell(member, commands);
     }
 
     /** The member ends with its first engine, so that its use of memory and disk can be compared over time. */
     private void swap(MemberProcess member) throws InterruptedException {
-        runInShell(member, List.of("storage swap " + any(List.of("rocksdb", "bolt")) + " --wait"));
+        runInShell(member, List.of("storage swap " + (swaps++ % 2 == 0 ? "rocksdb" : "bolt") + " --wait"));
         Thread.sleep(holdMillis);
         runInShell(member, List.of("storage swap mvstore --wait"));
     }
@@ -215,10 +226,6 @@ final class SoakOperator {
         if (result.exitCode() != 0) {
             around.anomalies.accept(new Anomaly(Anomaly.Kind.FAILED_MAINTENANCE, member.name() + ": " + result.output().strip()));
         }
-    }
-
-    private MemberProcess anyRestartable() {
-        return any(cluster.members().stream().filter(member -> member != members.longLived()).toList());
     }
 
     private <T> T any(List<T> choices) {

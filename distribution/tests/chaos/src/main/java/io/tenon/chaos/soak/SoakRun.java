@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -27,11 +28,14 @@ import java.util.NavigableMap;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** One run: it starts all programs, and then repeats rounds of load, one event, and the checks. It ends at the first round with an anomaly. One thread. */
 final class SoakRun implements AutoCloseable {
     private static final String BUCKET_LINE = "S3";
+    /** The retention and several periods. */
+    private static final int MAX_IDLE_TIMER_MINUTES = 20;
 
     private final SoakPlan plan;
     private final Path pageFile;
@@ -45,6 +49,8 @@ final class SoakRun implements AutoCloseable {
     private final KubernetesLoad kubernetes;
     private final MetricsObserver metrics;
     private final Random random;
+    private final LoggedErrors errors = new LoggedErrors();
+    private final Map<String, LastEffect> lastEffects = new HashMap<>();
     private final SoakPage page = new SoakPage();
     private final Map<String, Long> events = new TreeMap<>();
     private final Map<String, Long> checked = new TreeMap<>();
@@ -53,6 +59,9 @@ final class SoakRun implements AutoCloseable {
     private List<Operation> undecided = List.of();
     private long startNanos = System.nanoTime();
     private long reportedKubernetesFailures;
+
+    private record LastEffect(long count, double minute) {
+    }
 
     SoakRun(SoakPlan plan, Disks disks, Path folder, Path pageFile) throws IOException {
         this.plan = plan;
@@ -109,6 +118,7 @@ final class SoakRun implements AutoCloseable {
         System.out.println(WallClock.now() + " starting Kubernetes");
         kubernetes.start(tasks);
         kubernetes.awaitWorking();
+        metrics.awaitRecoverable();
         startNanos = System.nanoTime();
         recentRevisions.put(startNanos, mirror.revision());
     }
@@ -146,7 +156,8 @@ final class SoakRun implements AutoCloseable {
         checkMembers(history.end());
         checkBackup(history.end());
         measure(history.operations());
-        writePage("The run has not ended.");
+        checkTimers();
+        writePage("The run has not ended." + growth().stream().map(text -> " So far this grows: " + text + ".").collect(Collectors.joining()));
     }
 
     private void checkClients(RoundHistory history) {
@@ -163,9 +174,11 @@ final class SoakRun implements AutoCloseable {
         checked.put("requests to Kubernetes", kubernetes.succeeded());
     }
 
-    private void checkMembers(long revision) throws InterruptedException {
+    private void checkMembers(long revision) throws IOException, InterruptedException {
         RangeRequest all = RangeRequest.newBuilder().setKey(KeyspaceWatcher.ALL_KEYS).setRangeEnd(KeyspaceWatcher.ALL_KEYS).setRevision(revision).build();
         for (MemberProcess member : cluster.members()) {
+            certificates.check(member);
+            errors.newIn(member.logFile()).forEach(tasks::report);
             KeyspaceDigest digest = new KeyspaceDigest();
             member.client().call(EtcdMethod.RANGE, all, SoakMembers.CALL_TIMEOUT_MILLIS).getKvsList().forEach(digest::put);
             if (!digest.sum().equals(mirror.sumAt(revision))) {
@@ -208,10 +221,22 @@ final class SoakRun implements AutoCloseable {
                 WallClock.now(), minute, plan.duration().toMinutes(), operations.size(), median, p99, failed, failedInKubernetes);
     }
 
+    private void checkTimers() {
+        timers().forEach((timer, count) -> {
+            LastEffect last = lastEffects.merge(timer, new LastEffect(count, minutes()), (before, now) -> before.count == now.count ? before : now);
+            if (minutes() - last.minute > MAX_IDLE_TIMER_MINUTES) {
+                tasks.report(new Anomaly(Anomaly.Kind.IDLE_TIMER, timer + " has not happened for " + MAX_IDLE_TIMER_MINUTES + " minutes"));
+            }
+        });
+    }
+
+    private List<String> growth() {
+        return Stream.of(members.longLived().name(), members.maintained().name(), BUCKET_LINE)
+                .flatMap(line -> page.growthOf(line).stream().map(growth -> line + ": " + growth)).toList();
+    }
+
     private void judgeWholeRun() {
-        for (String line : List.of(members.longLived().name(), BUCKET_LINE)) {
-            page.growthOf(line).forEach(growth -> tasks.report(new Anomaly(Anomaly.Kind.GROWTH, line + ": " + growth)));
-        }
+        growth().forEach(growth -> tasks.report(new Anomaly(Anomaly.Kind.GROWTH, growth)));
         timers().forEach((timer, times) -> {
             if (times < SoakPlan.MIN_TIMER_EFFECTS) {
                 tasks.report(new Anomaly(Anomaly.Kind.IDLE_TIMER, timer + " has happened only " + times + " times"));

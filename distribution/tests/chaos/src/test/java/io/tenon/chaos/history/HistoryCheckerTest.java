@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.chaos.history.Anomaly.Kind;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -300,5 +301,12 @@ class HistoryCheckerTest {
                 .replaceAll(watcherEvent -> watcherEvent instanceof WatcherEvent.Change one && one.revision() == change.revision()
                 ? new WatcherEvent.Change(one.seenNanos(), one.revision(), one.key(), Optional.empty()) : watcherEvent));
         found(Kind.WRONG_READ);
+    }
+
+    @Test
+    void onlyKnownRevisionsOfOtherKeysMayBeUnseen() {
+        RoundHistory unseen = new RoundHistory(1, Map.of(), 3, Map.of(), List.of(), List.of(), List.of(), List.of(), List.of());
+        assertEquals(List.of(new Anomaly(Anomaly.Kind.MISSING_EVENT, "no watcher saw revision 3")),
+                HistoryChecker.check(unseen, revision -> revision == 2).anomalies());
     }
 }

@@ -22,8 +22,8 @@ class KeyspaceMirrorTest {
 
     @Test
     void skippedAndRepeatedRevisionsAreAnomalies() {
-        mirror.apply(List.of(put(2, "a"), put(2, "b"), put(4, "a")));
-        mirror.apply(List.of(put(4, "a")));
+        mirror.apply(List.of(put(2, "a"), put(2, "b"), put(4, "c")));
+        mirror.apply(List.of(put(4, "d")));
         assertEquals(List.of(Anomaly.Kind.MISSING_EVENT, Anomaly.Kind.REPEATED_EVENT), found);
     }
 
@@ -38,5 +38,11 @@ class KeyspaceMirrorTest {
         mirror.apply(List.of(put(2, "a"), put(3, "b"), put(4, "b"), put(5, "b").toBuilder().setType(Event.EventType.DELETE).build()));
         assertNotEquals(mirror.sumAt(3), mirror.sumAt(4));
         assertEquals(mirror.sumAt(2), mirror.sumAt(5));
+    }
+
+    @Test
+    void missingPreviousValueIsAnAnomaly() {
+        mirror.apply(List.of(put(2, "a"), put(3, "a").toBuilder().setPrevKv(put(2, "a").getKv()).build(), put(4, "a")));
+        assertEquals(List.of(Anomaly.Kind.WRONG_EVENT), found);
     }
 }
