@@ -32,7 +32,7 @@ final class ResourceProbe {
         return Map.of(Quantity.HEAP, Long.parseLong(heap.group(1)) / KIB,
                 Quantity.CLASS_LOADERS, (double) printed.lines().filter(line -> line.contains("BundleClassLoader")).count(),
                 Quantity.NATIVE_MEMORY, anonymousKibOutside(process, Long.parseLong(heap.group(2), 16), Long.parseLong(heap.group(3), 16)) / KIB,
-                Quantity.THREADS, entries(process.resolve("task")), Quantity.DESCRIPTORS, entries(process.resolve("fd")), Quantity.DISK, diskMib(member.data()));
+                Quantity.THREADS, threads(member), Quantity.DESCRIPTORS, entries(process.resolve("fd")), Quantity.DISK, diskMib(member.data()));
     }
 
     private static long anonymousKibOutside(Path process, long from, long to) throws IOException {
@@ -47,6 +47,12 @@ final class ResourceProbe {
             }
         }
         return kib;
+    }
+
+    /** Without the kernel's pools for reads from the disk, which have a fixed limit, and grow and shrink by up to 40 threads within seconds. */
+    private static double threads(MemberProcess member) {
+        return (double) CommandResult.of("ps", "-L", "-o", "comm=", "-p", Long.toString(member.pid())).ok().lines()
+                .filter(name -> !name.startsWith("tenon-disk-")).count();
     }
 
     private static double entries(Path folder) throws IOException {
