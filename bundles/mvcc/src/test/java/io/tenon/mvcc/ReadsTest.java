@@ -126,6 +126,7 @@ class ReadsTest {
         node.workers.slowDisk(true);
 
         assertEquals(0, begin(ONE).answer().count());
+        assertEquals(0, node.workers.timedReads(), "it would make the disk seem fast");
     }
 
     @Test

@@ -4,12 +4,14 @@ import io.tenon.api.loop.ShortReads;
 import io.tenon.api.loop.WorkerPool;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.function.Supplier;
 
 /** A worker pool that runs its tasks on the test's thread, when the test calls {@link #runAll}. */
 public final class ManualWorkerPool implements WorkerPool {
     private final Queue<Runnable> waiting = new ArrayDeque<>();
     private boolean full;
     private boolean slowDisk;
+    private int timedReads;
 
     /** When set, every further work is refused. */
     public void full(boolean full) {
@@ -19,6 +21,11 @@ public final class ManualWorkerPool implements WorkerPool {
     @Override
     public boolean execute(Runnable work) {
         return !full && waiting.add(work);
+    }
+
+    /** The number of short reads so far whose duration counts for the speed of the disk. */
+    public int timedReads() {
+        return timedReads;
     }
 
     /** When set, short reads wait for {@link #runAll}, too. */
@@ -37,6 +44,12 @@ public final class ManualWorkerPool implements WorkerPool {
             @Override
             public boolean areFast() {
                 return !slowDisk;
+            }
+
+            @Override
+            public <T> T timed(Supplier<T> read) {
+                timedReads++;
+                return read.get();
             }
         };
     }
