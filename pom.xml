@@ -5,7 +5,7 @@
 
   <groupId>io.tenon</groupId>
   <artifactId>tenon</artifactId>
-  <version>0.1.0</version>
+  <version>${revision}</version>
   <packaging>pom</packaging>
   <name>Tenon</name>
   <description>etcd as a microkernel: a small kernel hosting bundles that can be swapped while the cluster serves.</description>
@@ -34,6 +34,8 @@
   </modules>
 
   <properties>
+    <!-- The version of Tenon. Exported packages have versions of their own, which do not follow it. -->
+    <revision>0.2.0</revision>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Fixed, so that two builds of one commit give the same bytes. -->
     <project.build.outputTimestamp>2025-11-01T00:00:00Z</project.build.outputTimestamp>
@@ -290,6 +292,7 @@
             <!-- A script that a test calls must not start a second Maven in this tree. -->
             <environmentVariables><TENON_NO_BUILD>true</TENON_NO_BUILD></environmentVariables>
             <systemPropertyVariables>
+              <tenon.version>${project.version}</tenon.version>
               <tenon.test.long>${test.long}</tenon.test.long>
               <tenon.test.quick>${test.quick}</tenon.test.quick>
             </systemPropertyVariables>
@@ -307,6 +310,7 @@
             <!-- A script that a test calls must not start a second Maven in this tree. -->
             <environmentVariables><TENON_NO_BUILD>true</TENON_NO_BUILD></environmentVariables>
             <systemPropertyVariables>
+              <tenon.version>${project.version}</tenon.version>
               <tenon.test.long>${test.long}</tenon.test.long>
               <tenon.test.quick>${test.quick}</tenon.test.quick>
             </systemPropertyVariables>
@@ -332,10 +336,10 @@
           <artifactId>flatten-maven-plugin</artifactId>
           <version>1.8.0</version>
           <configuration>
-            <flattenMode>ossrh</flattenMode>
+            <flattenMode>resolveCiFriendliesOnly</flattenMode>
+            <updatePomFile>true</updatePomFile>
             <outputDirectory>${project.build.directory}</outputDirectory>
             <flattenedPomFilename>published.pom</flattenedPomFilename>
-            <pomElements><dependencies>remove</dependencies><profiles>remove</profiles></pomElements>
           </configuration>
           <executions><execution><phase>package</phase><goals><goal>flatten</goal></goals></execution></executions>
         </plugin>
@@ -373,6 +377,40 @@
     </pluginManagement>
     <plugins>
       <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-toolchains-plugin</artifactId></plugin>
+      <!-- An installed POM needs the value of "revision" as the version of its parent. -->
+      <plugin><groupId>org.codehaus.mojo</groupId><artifactId>flatten-maven-plugin</artifactId></plugin>
+      <plugin>
+        <!-- The image and the scripts take all jars of a folder, so those that a build of another version has left must go. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>other-versions</id>
+            <phase>initialize</phase>
+            <goals><goal>clean</goal></goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.build.directory}</directory>
+                  <includes>
+                    <include>tenon-*.*</include>
+                    <include>bundles/tenon-*.jar</include>
+                    <include>lib/tenon-*.jar</include>
+                    <include>image/lib/*/tenon-*.jar</include>
+                    <include>tenon/lib/**/tenon-*.jar</include>
+                    <include>tenon/bundles/*/tenon-*.jar</include>
+                  </includes>
+                  <excludes>
+                    <exclude>**/*-${project.version}.*</exclude>
+                    <exclude>**/*-${project.version}-*</exclude>
+                  </excludes>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId></plugin>
       <plugin>
         <!-- Here, in the first project of all, so that a machine which cannot have them says so at once, and not after a quarter of an hour. -->

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.tenon</groupId>
     <artifactId>tenon-bundles</artifactId>
-    <version>0.1.0</version>
+    <version>${revision}</version>
     <relativePath>../pom.xml</relativePath>
   </parent>
 

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.tenon</groupId>
     <artifactId>tenon</artifactId>
-    <version>0.1.0</version>
+    <version>${revision}</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
@@ -120,7 +120,6 @@
         <configuration>
           <forkCount>${test.forks}</forkCount>
           <systemPropertyVariables>
-            <tenon.version>${project.version}</tenon.version>
             <tenon.time>${project.build.outputTimestamp}</tenon.time>
             <tenon.deb>target/tenon_${project.version}_${deb.architecture}.deb</tenon.deb>
             <tenon.image>${project.basedir}/../target/tenon</tenon.image>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.tenon</groupId>
     <artifactId>tenon-kernel</artifactId>
-    <version>0.1.0</version>
+    <version>${revision}</version>
     <relativePath>../pom.xml</relativePath>
   </parent>
 
@@ -28,6 +28,7 @@
   </dependencies>
 
   <build>
+    <resources><resource><directory>src/main/resources</directory><filtering>true</filtering></resource></resources>
     <plugins>
       <plugin>
         <groupId>io.github.ascopes</groupId>

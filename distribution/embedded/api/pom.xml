@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.tenon</groupId>
     <artifactId>tenon</artifactId>
-    <version>0.1.0</version>
+    <version>${revision}</version>
     <relativePath>../../../pom.xml</relativePath>
   </parent>
 
@@ -59,7 +59,6 @@
           <reuseForks>false</reuseForks>
           <systemPropertyVariables>
             <tenon.embedded.cache>${project.build.directory}/cache</tenon.embedded.cache>
-            <tenon.version>${project.version}</tenon.version>
             <logback.configurationFile>short-log.xml</logback.configurationFile>
           </systemPropertyVariables>
         </configuration>
@@ -119,6 +118,10 @@
         <!-- The installed POM has no parent, and none of the dependencies of this build. -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>flatten-maven-plugin</artifactId>
+        <configuration>
+          <flattenMode>ossrh</flattenMode>
+          <pomElements><dependencies>remove</dependencies><profiles>remove</profiles></pomElements>
+        </configuration>
       </plugin>
       <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-source-plugin</artifactId></plugin>
       <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-javadoc-plugin</artifactId></plugin>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.tenon</groupId>
     <artifactId>tenon</artifactId>
-    <version>0.1.0</version>
+    <version>${revision}</version>
     <relativePath>../../../pom.xml</relativePath>
   </parent>
 
@@ -49,7 +49,6 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
-            <tenon.version>${project.version}</tenon.version>
             <tenon.classifier>${runtime.classifier}</tenon.classifier>
             <tenon.repository>${settings.localRepository}</tenon.repository>
             <tenon.maven>${maven.home}/bin/mvn</tenon.maven>
@@ -90,7 +89,14 @@
           <execution><id>javadoc</id><goals><goal>jar</goal></goals><configuration><classifier>javadoc</classifier></configuration></execution>
         </executions>
       </plugin>
-      <plugin><groupId>org.codehaus.mojo</groupId><artifactId>flatten-maven-plugin</artifactId></plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>flatten-maven-plugin</artifactId>
+        <configuration>
+          <flattenMode>ossrh</flattenMode>
+          <pomElements><dependencies>remove</dependencies><profiles>remove</profiles></pomElements>
+        </configuration>
+      </plugin>
     </plugins>
   </build>
 

@@ -1,5 +1,6 @@
 package io.tenon.distribution;
 
+import static io.tenon.harness.TestedBuild.VERSION;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -20,7 +21,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code bin/tenon prepare}. */
 class PrepareIT {
-    private static final String VERSION = "0.1.0";
     private static final int BAD_FLAG = 2;
 
     @TempDir

@@ -4,7 +4,8 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /** {@code tenon-bench}: the commands are the loads. */
-@Command(name = "tenon-bench", mixinStandardHelpOptions = true, version = "tenon-bench 0.1.0", sortOptions = false,
+@Command(name = "tenon-bench", mixinStandardHelpOptions = true,
+        resourceBundle = "tenon-version", version = "tenon-bench ${bundle:tenon.version}", sortOptions = false,
         description = "Loads an etcd v3 endpoint and reports throughput, latency percentiles and, with --pid, the server's CPU time.",
         subcommands = {PutCommand.class, RangeCommand.class, TxnPutCommand.class, TxnMixedCommand.class, StmCommand.class, WatchCommand.class,
             KeepAliveCommand.class, EchoCommand.class, CompareServersCommand.class, FootprintCommand.class, EnginesCommand.class, CompareClustersCommand.class,

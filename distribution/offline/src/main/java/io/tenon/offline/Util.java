@@ -44,7 +44,8 @@ import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
 
 /** {@code tenon util}: the commands of etcdutl, for data directories of Tenon and of etcd. */
-@Command(name = "tenon util", scope = ScopeType.INHERIT, mixinStandardHelpOptions = true, version = "tenon util 0.1.0",
+@Command(name = "tenon util", scope = ScopeType.INHERIT, mixinStandardHelpOptions = true,
+        resourceBundle = "tenon-version", version = "tenon util ${bundle:tenon.version}",
         synopsisSubcommandLabel = "COMMAND", subcommands = {RecoverCommand.class, SnapshotCommand.class, HashKvCommand.class, DefragCommand.class,
         MigrateCommand.class, ConvertCommand.class, MigrateV2Command.class, BackupCommand.class, RescueCommand.class,
         CheckCommand.class, Util.VersionCommand.class, CompletionCommand.class, Util.HelpCommand.class},

@@ -1,5 +1,6 @@
 package io.tenon.blackbox;
 
+import static io.tenon.harness.TestedBuild.VERSION;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -80,7 +81,7 @@ class ShellIT {
             assertTrue(help.contains("\n" + command + " "), command + " is not in help");
             assertTrue(ok("help " + command).contains("\nexample"), command + " has no example");
         }
-        assertTrue(ok("lb").contains("|shell (0.1.0)"), "Gogo's commands are there, too");
+        assertTrue(ok("lb").contains("|shell (" + VERSION + ")"), "Gogo's commands are there, too");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.tenon.browser;
 
+import static io.tenon.harness.TestedBuild.VERSION;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -152,7 +153,7 @@ class ConsoleFiguresIT {
     private static void followSwapAndUpdate(Browser browser) throws IOException {
         browser.go("bundles");
         browser.click("Update mvcc");
-        browser.awaitText("mvcc 0.1.0 runs after");
+        browser.awaitText("mvcc " + VERSION + " runs after");
         print("update", browser.find(".notice.good").getText());
         browser.go("storage");
         browser.find("select[name=engine]").sendKeys("rocksdb");

@@ -1,5 +1,6 @@
 package io.tenon.browser;
 
+import static io.tenon.harness.TestedBuild.VERSION;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -144,7 +145,7 @@ class NodePagesIT {
             browser.open(ConsoleNode.address(node.console()), "All members answer");
             browser.click("Bundles");
             browser.click("Update lease");
-            browser.awaitText("lease 0.1.0 runs after");
+            browser.awaitText("lease " + VERSION + " runs after");
             browser.type("input[name=jar]", broken(TEMPLATE).toString());
             browser.click("Deploy");
             browser.awaitText("Rolled back: ");

@@ -28,7 +28,7 @@ import picocli.CommandLine.Spec;
 
 /** {@code chaos}. */
 @Command(name = "chaos", subcommands = {SwapCommand.class, CompareCommand.class, SoakCommand.class}, mixinStandardHelpOptions = true, sortOptions = false,
-        version = "tenon chaos 0.1.0",
+        resourceBundle = "tenon-version", version = "tenon chaos ${bundle:tenon.version}",
         description = "Starts a cluster, puts it under load and faults, and checks everything that its clients saw.",
         exitCodeListHeading = "%nExit codes:%n", exitCodeList = {"0:no error was found", "1:an error was found", "2:bad arguments"})
 final class ChaosCommand implements Callable<Integer> {

@@ -15,7 +15,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
 /** Runs many seeds, or one of them to examine. */
-@Command(name = "simulate", mixinStandardHelpOptions = true, sortOptions = false, version = "tenon simulator 0.1.0",
+@Command(name = "simulate", mixinStandardHelpOptions = true, sortOptions = false,
+        resourceBundle = "tenon-version", version = "tenon simulator ${bundle:tenon.version}",
         description = "Runs whole clusters on one thread, in virtual time. A seed decides cluster, load and faults; every violation of an invariant is "
                 + "reported with the command that runs it again.",
         exitCodeListHeading = "%nExit codes:%n", exitCodeList = {"0:nothing was violated", "1:a violation was found", "2:bad arguments"})

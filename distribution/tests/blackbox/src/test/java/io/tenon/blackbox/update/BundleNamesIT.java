@@ -1,5 +1,6 @@
 package io.tenon.blackbox.update;
 
+import static io.tenon.harness.TestedBuild.VERSION;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Operators read one name of each bundle and may type several, in the shell and in profiles. */
 class BundleNamesIT {
     private static final List<String> PREVOTE = List.of("raft-prevote", "raft.prevote", "io.tenon.raft.prevote", "tenon-raft-prevote",
-            "tenon-raft-prevote-0.1.0", "tenon-raft-prevote-0.1.0.jar");
+            "tenon-raft-prevote-" + VERSION, "tenon-raft-prevote-" + VERSION + ".jar");
 
     @TempDir
     private static Path folder;
@@ -36,7 +37,7 @@ class BundleNamesIT {
     static void start() throws IOException {
         image = ImageCopy.in(folder);
         Files.writeString(image.conf("profiles.conf"), Files.readString(image.conf("profiles.conf")) + "\n[spelled]\n@node\n@peers\n@shell\n"
-                + "tenon-listener-0.1.0.jar  edge.grpc  io.tenon.storage.mvstore  h2-mvstore  guava  failureaccess\n");
+                + "tenon-listener-" + VERSION + ".jar  edge.grpc  io.tenon.storage.mvstore  h2-mvstore  guava  failureaccess\n");
         server = TenonServer.startFrom(image.home(), folder.resolve("node.etcd"), "--profile=spelled");
     }
 
@@ -65,9 +66,9 @@ class BundleNamesIT {
         for (String word : PREVOTE) {
             assertEquals("raft-prevote stopped", ok("stop " + word));
             assertEquals("raft-prevote active", ok("start " + word));
-            assertTrue(ok("update " + word).startsWith("raft-prevote 0.1.0 runs after "), word);
+            assertTrue(ok("update " + word).startsWith("raft-prevote " + VERSION + " runs after "), word);
         }
-        assertTrue(ok("bundles").lines().anyMatch(line -> line.matches(" *[0-9]+ +api-grpc +0\\.1\\.0 +active +4-edges +.*")), ok("bundles"));
+        assertTrue(ok("bundles").lines().anyMatch(line -> line.matches(" *[0-9]+ +api-grpc +" + VERSION + " +active +4-edges +.*")), ok("bundles"));
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.tenon.blackbox.update;
 
+import static io.tenon.harness.TestedBuild.VERSION;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -72,7 +73,7 @@ class DeployBeforeMemberIT {
             server.awaitPrinted("\"file\":\"corruption.jar\",\"state\":\"failed\"");
             server.awaitPrinted(deployed("io.tenon.transport.http"));
             String failed = Files.readString(FailedJarsFile.in(server.dataDirectory()));
-            assertTrue(failed.lines().anyMatch(line -> line.contains("corruption 0.1.1 failed: ") && line.endsWith("0.1.0 runs again")), failed);
+            assertTrue(failed.lines().anyMatch(line -> line.contains("corruption 0.1.1 failed: ") && line.endsWith(VERSION + " runs again")), failed);
             assertFalse(failed.contains("transport-http"), failed);
         }
     }

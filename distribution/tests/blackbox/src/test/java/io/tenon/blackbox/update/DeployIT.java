@@ -1,5 +1,6 @@
 package io.tenon.blackbox.update;
 
+import static io.tenon.harness.TestedBuild.VERSION;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -108,7 +109,7 @@ class DeployIT {
             Path elsewhere = Files.write(folder.resolve("broken.jar"), mvcc);
             CommandResult answer = server.shell().run("tenon:update io.tenon.mvcc " + elsewhere);
             assertEquals(1, answer.exitCode(), answer.output());
-            assertTrue(answer.output().contains("mvcc 0.1.1 failed: ") && answer.output().contains("0.1.0 runs again after "), answer.output());
+            assertTrue(answer.output().contains("mvcc 0.1.1 failed: ") && answer.output().contains(VERSION + " runs again after "), answer.output());
             load.awaitOperations(OPERATIONS_PER_SECOND / 2);
             System.err.println("broken keyspace by the shell: " + load.figures());
             CommandResult good = server.shell().run("tenon:update io.tenon.mvcc");
@@ -163,14 +164,14 @@ class DeployIT {
 
     @Test
     void deployedVersionSurvivesRestartUntilRemoved() throws IOException {
-        image.deploy("lease.jar", ImageCopy.version(ImageCopy.jar("lease"), "0.2.0"));
+        image.deploy("lease.jar", ImageCopy.version(ImageCopy.jar("lease"), "9.0.0"));
         server.awaitPrinted(fate("lease.jar", "deployed"));
-        assertEquals("0.2.0", versionOf("io.tenon.lease"));
+        assertEquals("9.0.0", versionOf("io.tenon.lease"));
         restart();
-        server.awaitPrinted("\"text\":\"lease 0.2.0 runs\"");
-        assertEquals("0.2.0", versionOf("io.tenon.lease"));
+        server.awaitPrinted("\"text\":\"lease 9.0.0 runs\"");
+        assertEquals("9.0.0", versionOf("io.tenon.lease"));
         remove("lease.jar", "io.tenon.lease");
-        assertEquals("0.1.0", versionOf("io.tenon.lease"));
+        assertEquals(VERSION, versionOf("io.tenon.lease"));
     }
 
     /** By name, {@code api-grpc} comes before the listener, whose service it needs, and the transport before the log, without which there is no member. */
@@ -180,11 +181,11 @@ class DeployIT {
         Files.writeString(copy.conf("deploy.conf"), Files.readString(image.conf("deploy.conf")));
         List<String> bundles = List.of("api-grpc", "cluster", "corruption", "listener", "mvcc", "transport-http", "v2store", "wal");
         for (String bundle : bundles) {
-            copy.deploy(bundle + ".jar", ImageCopy.version(ImageCopy.jar(bundle), "0.2.0"));
+            copy.deploy(bundle + ".jar", ImageCopy.version(ImageCopy.jar(bundle), "9.0.0"));
         }
         try (TenonServer node = TenonServer.startFrom(copy.home(), own.resolve("node.etcd"))) {
             assertFalse(node.log().contains("bundle rolled back"), node.log());
-            bundles.forEach(bundle -> node.awaitPrinted("\"text\":\"" + bundle + " 0.2.0 runs\""));
+            bundles.forEach(bundle -> node.awaitPrinted("\"text\":\"" + bundle + " 9.0.0 runs\""));
         }
     }
 
@@ -195,8 +196,8 @@ class DeployIT {
         image.deploy("start-lease.jar", ImageCopy.without(ImageCopy.version(ImageCopy.jar("lease"), "0.1.1"), "lease/LeaseMachine.class"));
         image.deploy("start-wal.jar", ImageCopy.without(ImageCopy.version(ImageCopy.jar("wal"), "0.1.1"), "wal/WalSession.class"));
         server.start();
-        assertEquals("0.1.0", versionOf("io.tenon.lease"));
-        assertEquals("0.1.0", versionOf("io.tenon.wal"));
+        assertEquals(VERSION, versionOf("io.tenon.lease"));
+        assertEquals(VERSION, versionOf("io.tenon.wal"));
         assertTrue(server.log().contains(fate("start-lease.jar", "failed")), server.log());
         assertTrue(server.log().contains(fate("start-wal.jar", "failed")), server.log());
     }

@@ -1,5 +1,6 @@
 package io.tenon.blackbox.update;
 
+import static io.tenon.harness.TestedBuild.VERSION;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -54,7 +55,7 @@ class HeldStartIT {
     void startEndsIfTheJarLacksAPart(String part, String reason) throws IOException {
         ImageCopy image = ImageCopy.in(folder);
         image.leaveOut(BUNDLE);
-        Files.write(image.home().resolve("bundles/3-state/tenon-root-account-0.1.0.jar"), ImageCopy.without(ImageCopy.jar(BUNDLE), part));
+        Files.write(image.home().resolve("bundles/3-state/tenon-root-account-" + VERSION + ".jar"), ImageCopy.without(ImageCopy.jar(BUNDLE), part));
         assertStartEnds(image, "sesame", reason);
     }
 

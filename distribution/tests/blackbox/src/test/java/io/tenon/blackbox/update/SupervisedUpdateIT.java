@@ -39,21 +39,21 @@ class SupervisedUpdateIT {
             node.awaitPort();
             for (String bundle : BROKEN.keySet().stream().sorted().toList()) {
                 String name = BROKEN.get(bundle).getFirst();
-                Path good = jar(bundle, "good", ImageCopy.version(ImageCopy.jar(name), "0.2.0"));
-                Path broken = jar(bundle, "broken", ImageCopy.without(ImageCopy.version(ImageCopy.jar(name), "0.3.0"),
+                Path good = jar(bundle, "good", ImageCopy.version(ImageCopy.jar(name), "9.0.0"));
+                Path broken = jar(bundle, "broken", ImageCopy.without(ImageCopy.version(ImageCopy.jar(name), "9.1.0"),
                         BROKEN.get(bundle).getLast()));
                 List<WeakReference<ClassLoader>> loaders = new ArrayList<>();
                 for (int round = 0; round < ROUNDS; round++) {
                     loaders.add(new WeakReference<>(node.loader(bundle)));
-                    assertTrue(node.updateSupervised(bundle, good).startsWith("Done[text=" + name + " 0.2.0 runs"), bundle);
+                    assertTrue(node.updateSupervised(bundle, good).startsWith("Done[text=" + name + " 9.0.0 runs"), bundle);
                     loaders.add(new WeakReference<>(node.loader(bundle)));
                     String failed = node.updateSupervised(bundle, broken);
-                    assertTrue(failed.startsWith("RolledBack[text=" + name + " 0.3.0 failed: ") && failed.contains("; 0.2.0 runs again"), failed);
+                    assertTrue(failed.startsWith("RolledBack[text=" + name + " 9.1.0 failed: ") && failed.contains("; 9.0.0 runs again"), failed);
                     assertTrue(node.isActive(), bundle);
                 }
                 assertOldVersionsAreGone(bundle, loaders);
             }
-            assertEquals("0.2.0", node.bundle("io.tenon.mvcc").getVersion().toString());
+            assertEquals("9.0.0", node.bundle("io.tenon.mvcc").getVersion().toString());
         }
     }
 
