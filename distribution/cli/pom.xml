@@ -15,8 +15,8 @@
   <description>The process of a server: etcd's command line and configuration file, profiles, logging, signals and exit codes.</description>
 
   <properties>
-    <!-- Whoever builds a release sets this property from git. -->
-    <git.sha>not provided</git.sha>
+    <!-- Names the commit of sources that are not a checkout of git. -->
+    <git.sha/>
   </properties>
 
   <dependencies>
@@ -84,6 +84,25 @@
       </resource>
     </resources>
     <plugins>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>commit</id>
+            <phase>process-classes</phase>
+            <goals><goal>exec</goal></goals>
+            <configuration>
+              <skip>false</skip>
+              <executable>${project.basedir}/record-commit</executable>
+              <arguments>
+                <argument>${project.build.outputDirectory}/io/tenon/cli/build.properties</argument>
+                <argument>${git.sha}</argument>
+              </arguments>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>

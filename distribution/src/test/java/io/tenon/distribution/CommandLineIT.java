@@ -1,5 +1,6 @@
 package io.tenon.distribution;
 
+import static io.tenon.harness.TestedBuild.VERSION;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -22,6 +23,11 @@ class CommandLineIT {
 
     @TempDir
     Path folder;
+
+    @Test
+    void utilPrintsTheVersionOfTheBuild() throws IOException {
+        assertEquals("tenon util " + VERSION, run(Map.of(), "util", "snapshot", "--version").ok());
+    }
 
     @Test
     void versionOutputBeginsLikeEtcd() throws IOException {

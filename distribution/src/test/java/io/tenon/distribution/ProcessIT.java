@@ -1,13 +1,19 @@
 package io.tenon.distribution;
 
+import static io.tenon.harness.TestedBuild.VERSION;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.harness.ServerKind;
+import io.tenon.servers.Await;
+import io.tenon.servers.CommandResult;
 import io.tenon.servers.ServerAddresses;
 import io.tenon.servers.ServerProcess;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -41,6 +47,22 @@ class ProcessIT {
             Path data = folder.resolve("first/default.etcd");
             assertEquals("rwx------", PosixFilePermissions.toString(Files.getPosixFilePermissions(data)));
             assertFalse(Files.exists(data.resolve("member/tenon/felix-0")), "bundle cache left behind");
+        }
+    }
+
+    @Test
+    void logAndMetricNameTheBuildThatTheCommandPrints() throws IOException {
+        List<String> lines = CommandResult.of(ServerKind.image().resolve("bin/tenon").toString(), "--version").ok().lines().toList();
+        assertEquals("Tenon Version: " + VERSION, lines.get(1));
+        String commit = lines.get(2).replace("Git SHA: ", "");
+        try (var node = node("first", Map.of())) {
+            node.start();
+            assertTrue(node.log().contains("\"tenon-version\":\"%s\",\"git-sha\":\"%s\"".formatted(VERSION, commit)), node.log());
+            Await.value("the metric of the build", () -> {
+                try (InputStream page = URI.create(addresses.clientUrl() + "/metrics").toURL().openStream()) {
+                    return new String(page.readAllBytes(), StandardCharsets.UTF_8);
+                }
+            }, page -> page.contains("tenon_build_info{commit=\"%s\",version=\"%s\"} 1".formatted(commit, VERSION)));
         }
     }
 

@@ -7,7 +7,7 @@ import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 
-/** Tenon's own bundles: which version runs, and since when. An update shows as a change of both. */
+/** The installation's build, and Tenon's own bundles: which version runs, and since when. An update shows as a change of both. */
 @Component(service = MetricSource.class)
 public final class BundleMetrics implements MetricSource {
     private static final String OURS = "io.tenon.";
@@ -22,6 +22,12 @@ public final class BundleMetrics implements MetricSource {
 
     @Override
     public void report(MetricSink sink) {
+        // The launcher of a server sets these; an embedded member has no installation.
+        String version = context.getProperty("tenon.build.version");
+        String commit = context.getProperty("tenon.build.commit");
+        if (version != null && commit != null) {
+            sink.gauge("tenon_build_info", "1 with the version and the commit of the installation as labels.", 1, "commit", commit, "version", version);
+        }
         for (Bundle bundle : context.getBundles()) {
             String name = bundle.getSymbolicName();
             if (name != null && name.startsWith(OURS)) {

@@ -3,6 +3,7 @@ package io.tenon.cli;
 import io.tenon.api.config.Flags;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.classpath.ClassPathConnector;
+import io.tenon.cli.command.BuildInfo;
 import io.tenon.cli.log.RuntimeLogLevels;
 import io.tenon.cli.process.Signals;
 import io.tenon.cli.process.SystemdNotifier;
@@ -81,6 +82,8 @@ final class FrameworkLauncher {
         var properties = new HashMap<>(more);
         properties.putAll(toolProperties(image, cache));
         properties.putAll(deployProperties(image));
+        BuildInfo build = BuildInfo.current();
+        properties.putAll(Map.of("tenon.build.version", build.version(), "tenon.build.commit", build.gitSha()));
         ClassPathConnector connector = ClassPathConnector.ofThisProcess();
         Framework framework = new NodeFramework(connector, Signals::isEnding).create(config, properties, cache);
         BundleContext context = framework.getBundleContext();

@@ -227,8 +227,9 @@ public final class ServerMain {
     }
 
     private static int runFramework(NodeConfig config, Path cache, Bundles bundles, CompatRestart restart) throws IOException, BundleException {
+        BuildInfo build = BuildInfo.current();
         log(new LogLine(Severity.INFO, "starting").with("name", config.name()).with("data-dir", config.dataDirectory().toString())
-                .with("compat", config.compat().serverVersion()));
+                .with("tenon-version", build.version()).with("git-sha", build.gitSha()).with("compat", config.compat().serverVersion()));
         if (config.isOn("memory-mlock")) {
             MemoryLock.take();
         }
