@@ -213,6 +213,7 @@
               <dataSet>
                 <data><type>archive</type><src>${project.build.directory}/deb/files.tar</src></data>
                 <data><type>link</type><linkName>/usr/lib/tenon/conf</linkName><linkTarget>/etc/tenon</linkTarget></data>
+                <data><type>link</type><linkName>/usr/lib/tenon/bin/etcd</linkName><linkTarget>tenon</linkTarget></data>
                 <data><type>link</type><linkName>/usr/bin/tenon-bench</linkName><linkTarget>../lib/tenon/bin/tenon-bench</linkTarget></data>
               </dataSet>
             </configuration>

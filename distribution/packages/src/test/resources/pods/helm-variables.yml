@@ -3,6 +3,8 @@ metadata:
   annotations:
     job: |
       tr '\0' ' ' </proc/1/cmdline | grep -e ' -Xmx200m '
+      tr '\0' ' ' </proc/1/cmdline | grep '^/usr/local/bin/etcd '
+      grep -x etcd /proc/1/comm
       tenon shell -c status | grep rocksdb
 spec:
   containers:

@@ -66,6 +66,22 @@ class ProcessIT {
         }
     }
 
+    /** pgrep and {@code ps -C} compare the file comm. kube-bench then checks the first word of the command line, and reads the flags from it. */
+    @Test
+    void nodeStartedAsEtcdHasThatName() throws IOException {
+        String link = Files.createSymbolicLink(folder.resolve("etcd"), ServerKind.image().resolve("bin/tenon")).toString();
+        String data = "--data-dir=" + folder.resolve("with a space");
+        try (var node = new ServerProcess(List.of(link, data), Map.of(), folder.resolve("etcd.log"))) {
+            node.launch(addresses.flags());
+            node.awaitReady();
+            assertEquals("etcd\n", Files.readString(Path.of("/proc/" + node.pid() + "/comm")));
+            List<String> words = List.of(Files.readString(Path.of("/proc/" + node.pid() + "/cmdline")).split("\0"));
+            assertEquals(link, words.getFirst());
+            assertTrue(words.contains(data), words.toString());
+            assertEquals(SIGTERM_CODE, node.stop(), node.log());
+        }
+    }
+
     @Test
     void restartNeedsNoBootstrapFlags() throws IOException {
         try (var first = node("first", Map.of())) {

@@ -26,7 +26,9 @@ import io.tenon.cli.profile.BundleSelection.ProfileException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -54,6 +56,8 @@ public final class ServerMain {
     private static final String CLUSTER_VERSION = "tenon.cluster.version";
     /** Set when an applicant has stopped to become the {@link RecoveredMember} in this directory. */
     private static final String RECOVERED = "tenon.recovered.directory";
+    /** Set by {@code bin/tenon} when it was started as {@code etcd}. */
+    private static final String PROCESS_NAME = "tenon.process.name";
     /** Time limit for the stop after a signal, once clients are answered. The process then exits at once, without losing data. */
     private static final Duration SIGNAL_STOP_MAX = Duration.ofMillis(1_800);
     private static final Duration CLEANUP_MAX = Duration.ofMillis(1000);
@@ -75,6 +79,7 @@ public final class ServerMain {
         Optional<String> noHandlers = Signals.install();
         LoggingSetup.install();
         noHandlers.ifPresent(reason -> log(new LogLine(Severity.INFO, "signals will end the process with an exit code, as in any JVM").with("reason", reason)));
+        Optional.ofNullable(System.getProperty(PROCESS_NAME)).ifPresent(ServerMain::nameProcess);
         int exitCode = serve(List.of(arguments));
         Optional<String> clusterVersion = Optional.ofNullable(System.getProperty(CLUSTER_VERSION));
         if (exitCode != 0 && clusterVersion.isPresent() && !Signals.isEnding()) {
@@ -82,6 +87,15 @@ public final class ServerMain {
         }
         DONE.countDown();
         Signals.exit(exitCode);
+    }
+
+    /** Sets the name that pgrep and {@code ps -C} search. Each exec, also that of a restart, makes it "java" again. */
+    private static void nameProcess(String name) {
+        try {
+            Files.writeString(Path.of("/proc/self/comm"), name, StandardOpenOption.WRITE);
+        } catch (IOException e) {
+            log(new LogLine(Severity.INFO, "cannot set the name of the process").with("reason", e.toString()));
+        }
     }
 
     private static SystemdNotifier notifier() {
