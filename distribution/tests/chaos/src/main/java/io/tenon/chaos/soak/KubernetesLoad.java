@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -52,6 +53,7 @@ final class KubernetesLoad implements AutoCloseable {
     private final AtomicLong rollouts = new AtomicLong();
     /** Belongs to the thread of the rounds. */
     private long probes;
+    private volatile String lastFailure = "none";
 
     KubernetesLoad(Path folder, List<MemberProcess> members, RenewedCertificates certificates, Duration period) throws IOException {
         this.folder = Files.createDirectories(folder);
@@ -80,7 +82,7 @@ final class KubernetesLoad implements AutoCloseable {
 
     void start(BackgroundTasks tasks) {
         apiServer.launch();
-        ProcessCluster.await("kube-apiserver; see " + apiServer.logFile(), () -> send(request("/readyz")).isPresent());
+        await("kube-apiserver; see " + apiServer.logFile(), () -> send(request("/readyz")).isPresent());
         failed.set(0);
         controllers.launch();
         tasks.repeat("the writer of ConfigMaps", Duration.ofMillis(100), () -> writeAndRead().ifPresent(tasks::report));
@@ -98,7 +100,7 @@ final class KubernetesLoad implements AutoCloseable {
     private Optional<String> applyConfigMap(String path, long counter) {
         byte[] payload = new byte[PAYLOAD_BYTES];
         ThreadLocalRandom.current().nextBytes(payload);
-        return apply(path, "{apiVersion: v1, kind: ConfigMap, data: {counter: '" + counter + "', payload: '" + HexFormat.of().formatHex(payload) + "'}}");
+        return apply(path, "apiVersion: v1\nkind: ConfigMap\ndata: {counter: '" + counter + "', payload: '" + HexFormat.of().formatHex(payload) + "'}");
     }
 
     /** For each version, the controllers delete the pods and the ReplicaSet, create new ones, and write events that expire with leases. */
@@ -118,7 +120,7 @@ final class KubernetesLoad implements AutoCloseable {
     /** Creates a namespace with ConfigMaps and a Deployment. */
     void createNamespace(String name) {
         String path = "/api/v1/namespaces/" + name;
-        ProcessCluster.await("the namespace " + name, () -> apply(path, "{apiVersion: v1, kind: Namespace}").isPresent()
+        await("the namespace " + name, () -> apply(path, "apiVersion: v1\nkind: Namespace").isPresent()
                 && applyDeployment(name, 0).isPresent()
                 && IntStream.range(0, CONFIG_MAPS_OF_ACCIDENT).allMatch(number -> applyConfigMap(path + "/configmaps/c" + number, number).isPresent()));
         kubectl("wait", "--namespace=" + name, "--for=jsonpath={.status.replicas}=5", "--timeout=90s", "deployment/web");
@@ -142,7 +144,7 @@ final class KubernetesLoad implements AutoCloseable {
 
     private Optional<String> apply(String path, String yaml) {
         return send(request(path + "?fieldManager=soak").header("Content-Type", "application/apply-patch+yaml")
-                .method("PATCH", HttpRequest.BodyPublishers.ofString(yaml)));
+                .method("PATCH", HttpRequest.BodyPublishers.ofString("metadata: {name: " + Path.of(path).getFileName() + "}\n" + yaml)));
     }
 
     private HttpRequest.Builder request(String path) {
@@ -156,7 +158,13 @@ final class KubernetesLoad implements AutoCloseable {
     /** Empty if the request has failed, as it may during a fault. Failures are counted. */
     private Optional<String> send(HttpRequest.Builder request, IntPredicate isAnswer) {
         Optional<String> body = http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString())
-                .handle((response, _) -> Optional.ofNullable(response).filter(answer -> isAnswer.test(answer.statusCode())).map(HttpResponse::body)).join();
+                .handle((response, failure) -> {
+                    if (failure == null && isAnswer.test(response.statusCode())) {
+                        return Optional.of(response.body());
+                    }
+                    lastFailure = failure == null ? response.body().strip() : failure.toString();
+                    return Optional.<String>empty();
+                }).join();
         (body.isPresent() ? succeeded : failed).incrementAndGet();
         return body;
     }
@@ -165,10 +173,18 @@ final class KubernetesLoad implements AutoCloseable {
     void awaitWorking() {
         String path = "/apis/apps/v1/namespaces/kube-public/deployments/web";
         probes++;
-        ProcessCluster.await("a write through kube-apiserver; see " + apiServer.logFile(),
+        await("a write through kube-apiserver; see " + apiServer.logFile(),
                 () -> applyDeployment("kube-public", probes).isPresent());
-        ProcessCluster.await("the controllers to see a write; see " + controllers.logFile(),
+        await("the controllers to see a write; see " + controllers.logFile(),
                 () -> send(request(path)).filter(OBSERVED.asPredicate()).isPresent());
+    }
+
+    private void await(String what, BooleanSupplier condition) {
+        try {
+            ProcessCluster.await(what, condition);
+        } catch (ProcessCluster.StuckException stuck) {
+            throw new IllegalStateException(stuck.getMessage() + "; the last failure of a request is " + lastFailure, stuck);
+        }
     }
 
     long succeeded() {

@@ -1,6 +1,5 @@
 package io.tenon.chaos.soak;
 
-import com.google.common.base.Throwables;
 import io.tenon.chaos.history.Anomaly;
 import io.tenon.chaos.history.HistoryChecker;
 import io.tenon.chaos.history.Operation;
@@ -84,7 +83,8 @@ final class SoakRun implements AutoCloseable {
             }
         } catch (IOException | RuntimeException | AssertionError failure) {
             // Await reports a timeout as an AssertionError.
-            tasks.report(new Anomaly(Anomaly.Kind.STUCK, Throwables.getStackTraceAsString(failure)));
+            tasks.report(new Anomaly(Anomaly.Kind.STUCK, failure + Stream.of(failure.getStackTrace())
+                    .filter(frame -> frame.getClassName().startsWith("io.tenon.")).map(frame -> "\n  at " + frame).collect(Collectors.joining())));
         }
         boolean judged = plan.duration().compareTo(SoakPlan.MIN_JUDGED_DURATION) >= 0;
         if (judged && tasks.anomalies().isEmpty()) {
