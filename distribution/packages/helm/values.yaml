@@ -21,7 +21,7 @@ global:
 
 image:
   repository: localhost/tenon
-  # The default is the non-root tag of etcdVersion.
+  # The default is the non-root tag of etcdVersion; in the chart of a release, with the version of Tenon.
   tag: ""
   pullPolicy: IfNotPresent
   pullSecrets: []

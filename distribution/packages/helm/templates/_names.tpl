@@ -55,7 +55,9 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- /* The first part of a repository is a registry if it has a dot or a port, or is localhost. */ -}}
 {{- $repository = printf "%s/%s" (trimSuffix "/" .) (regexReplaceAll "^(localhost|[^/]*[.:][^/]*)/" $repository "") -}}
 {{- end -}}
-{{ $repository }}:{{ .Values.image.tag | default (get $tags (toString .Values.etcdVersion)) }}
+{{- /* The chart of a release has this annotation. It is no value, because --reuse-values would keep that of the release before. */ -}}
+{{- $suffix := index .Chart.Annotations "tenon.io/tag-suffix" | default "" -}}
+{{ $repository }}:{{ .Values.image.tag | default (print (get $tags (toString .Values.etcdVersion)) $suffix) }}
 {{- end -}}
 
 {{/* The imagePullSecrets of a pod, as a JSON array. Parent charts list the global ones as names or as objects. */}}
