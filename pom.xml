@@ -52,6 +52,7 @@
     <!-- Only generated code switches these off. -->
     <java.lint>-Xlint:all,-processing,-serial,-exports,-requires-automatic,-classfile,-path</java.lint>
     <java.warnings.fail>true</java.warnings.fail>
+    <maven.javadoc.failOnWarnings>true</maven.javadoc.failOnWarnings>
     <!-- Error Prone's checks that are switched off, each with the reason. The comments span the line ends, which a compiler in a process of its own refuses. -->
     <java.checks.off><!--
       -->-Xep:AnnotateFormatMethod:OFF     <!-- its annotation would be a dependency of the code
@@ -353,7 +354,7 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-javadoc-plugin</artifactId>
           <version>3.12.0</version>
-          <configuration><detectOfflineLinks>false</detectOfflineLinks><quiet>true</quiet><failOnWarnings>true</failOnWarnings></configuration>
+          <configuration><detectOfflineLinks>false</detectOfflineLinks><quiet>true</quiet></configuration>
           <executions><execution><goals><goal>jar</goal></goals></execution></executions>
         </plugin>
         <plugin>
@@ -687,6 +688,15 @@
       <properties>
         <maven.test.skip>true</maven.test.skip>
         <skipTests>true</skipTests>
+      </properties>
+    </profile>
+    <profile>
+      <!-- For distribution/release. Modules have profiles of this name that add sources, Javadoc and licences. -->
+      <id>release</id>
+      <properties>
+        <!-- Generated messages and the contracts do not have a tag for every parameter. Each ordinary build checks the Javadoc of tenon-embedded. -->
+        <doclint>none</doclint>
+        <maven.javadoc.failOnWarnings>false</maven.javadoc.failOnWarnings>
       </properties>
     </profile>
     <profile>

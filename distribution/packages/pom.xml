@@ -19,6 +19,7 @@
     <runtime.phase>pre-integration-test</runtime.phase>
     <deb.phase>pre-integration-test</deb.phase>
     <container.phase>none</container.phase>
+    <licenses.phase>none</licenses.phase>
     <!-- "train", "short", "none", or the cache of an earlier build: see archive/build. -->
     <aot>short</aot>
     <!-- A file to put into the container image. -->
@@ -120,6 +121,7 @@
         <configuration>
           <forkCount>${test.forks}</forkCount>
           <systemPropertyVariables>
+            <tenon.repository>${settings.localRepository}</tenon.repository>
             <tenon.time>${project.build.outputTimestamp}</tenon.time>
             <tenon.deb>target/tenon_${project.version}_${deb.architecture}.deb</tenon.deb>
             <tenon.image>${project.basedir}/../target/tenon</tenon.image>
@@ -136,17 +138,44 @@
         <groupId>org.cyclonedx</groupId>
         <artifactId>cyclonedx-maven-plugin</artifactId>
         <version>2.9.3</version>
+        <configuration>
+          <projectType>application</projectType>
+          <outputFormat>json</outputFormat>
+          <includeProvidedScope>false</includeProvidedScope>
+          <skipAttach>true</skipAttach>
+          <skipNotDeployed>false</skipNotDeployed>
+        </configuration>
         <executions>
           <execution>
             <phase>${runtime.phase}</phase>
             <goals><goal>makeBom</goal></goals>
+            <configuration><outputName>libraries</outputName></configuration>
+          </execution>
+          <execution>
+            <id>licenses</id>
+            <phase>${licenses.phase}</phase>
+            <goals><goal>makeBom</goal></goals>
             <configuration>
-              <projectType>application</projectType>
-              <outputFormat>json</outputFormat>
-              <outputName>libraries</outputName>
-              <includeProvidedScope>false</includeProvidedScope>
-              <skipAttach>true</skipAttach>
-              <skipNotDeployed>false</skipNotDeployed>
+              <outputDirectory>${project.build.directory}/licenses</outputDirectory>
+              <outputName>with-texts</outputName>
+              <includeLicenseText>true</includeLicenseText>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>licenses</id>
+            <phase>${licenses.phase}</phase>
+            <goals><goal>copy-dependencies</goal></goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}/licenses/jars</outputDirectory>
+              <includeScope>runtime</includeScope>
+              <excludeGroupIds>io.tenon</excludeGroupIds>
+              <prependGroupId>true</prependGroupId>
             </configuration>
           </execution>
         </executions>
@@ -271,6 +300,12 @@
         <runtime.phase>package</runtime.phase>
         <aot>train</aot>
         <deb.phase>package</deb.phase>
+      </properties>
+    </profile>
+    <profile>
+      <id>release</id>
+      <properties>
+        <licenses.phase>prepare-package</licenses.phase>
       </properties>
     </profile>
   </profiles>
