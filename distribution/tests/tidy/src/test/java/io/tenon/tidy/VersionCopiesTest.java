@@ -20,6 +20,6 @@ class VersionCopiesTest {
     void standaloneFileHasTheVersionOfTheBuild(String file, String line) throws IOException {
         String expected = line.replace("VERSION", System.getProperty("tenon.version"));
         assertTrue(Files.readAllLines(SourceTree.here().root().resolve(file)).stream().map(String::strip).anyMatch(expected::equals),
-                file + " lacks the line " + expected);
+                file + " lacks the line " + expected + "; distribution/release/release set-version writes it");
     }
 }

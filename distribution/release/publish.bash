@@ -1,0 +1,226 @@
+# Sourced by ./release: publishes a folder of artifacts. Each destination is first compared with the folder, which adds the missing parts to a plan. The
+# uploads begin only if no destination has other content under a name of this version.
+: "${work:?}"
+declare -A option
+LOOPBACK='(localhost|127\.0\.0\.1)(:[0-9]+)?(/|$)'
+missing_tags=() missing_chart='' missing_files=()
+
+# The messages leave out the values, which may contain a password.
+check_destinations() {
+    local name
+    for name in image chart maven files; do
+        [ -n "${option[$name]}" ] || continue
+        [[ ${option[$name]} != *[@?]* ]] || fail "--$name must have no login and no query; --help names the variables for logins"
+        if [[ $name == image || $name == chart ]]; then
+            # The tools would send a name without a host to a registry of their choice.
+            [[ ${option[$name]} =~ ^(localhost|[a-z0-9-]+[.:][a-z0-9.:-]+)(/[a-z0-9._-]+)+$ ]] ||
+                fail "--$name has to be HOST/PATH in lower case, without a tag"
+            require_programs skopeo
+        else
+            [[ ${option[$name]} =~ ^(https://|http://$LOOPBACK) ]] || fail "--$name has to begin with https://"
+            require_programs curl
+        fi
+    done
+    if [ -n "${option[chart]}" ]; then
+        [ -n "${option[image]}" ] || fail "--chart needs --image, which the chart names"
+        require_programs helm
+    fi
+}
+
+# Logins go into files in the private working folder, because every user of the machine can read command lines.
+write_logins() {
+    local name variable
+    printf %s "${TENON_REGISTRY_LOGIN:-}" | jq --raw-input --slurp --arg image "${option[image]%%/*}" --arg chart "${option[chart]%%/*}" \
+        '{auths: (if . == "" then {} else {($image): {auth: @base64}, ($chart): {auth: @base64}} | del(.[""]) end)}' >"$work/registry-logins.json"
+    for name in maven files; do
+        variable=TENON_${name^^}_LOGIN
+        printf %s "${!variable:-}" | jq --raw-input --slurp --raw-output 'select(. != "") | "user = \(@json)"' >"$work/$name.curlrc"
+    done
+}
+
+# Prints true or false. $1: a name in a registry
+needs_tls() {
+    if [[ $1 =~ ^$LOOPBACK ]]; then echo false; else echo true; fi
+}
+
+# Prints the manifest of a tag, or nothing if the registry says that it lacks the tag. $1: the name with the tag, the rest: options of skopeo
+inspect() {
+    skopeo inspect --raw "${@:2}" --authfile "$work/registry-logins.json" "--tls-verify=$(needs_tls "$1")" "docker://$1" 2>"$work/error" ||
+        grep -qE 'reading manifest .*(manifest unknown|name unknown|not found)' "$work/error" || fail "cannot read $1: $(<"$work/error")"
+}
+
+digest() {
+    sha256sum | sed 's/^/sha256:/; s/ .*//'
+}
+
+refuse_conflict() {
+    fail "$1 is published with other content, so nothing was uploaded. Publish the folder of the first attempt, or release a new version"
+}
+
+plan_image() {
+    local tag expected published
+    mkdir "$work/image"
+    tar -xf "tenon-$version-oci.tar" -C "$work/image" --no-same-owner
+    jq -r '.manifests[] | "\(.annotations["org.opencontainers.image.ref.name"]) \(.digest)"' "$work/image/index.json" >"$work/tags"
+    while read -r tag expected; do
+        inspect "${option[image]}:$tag" >"$work/manifest"
+        if [ ! -s "$work/manifest" ]; then
+            missing_tags+=("$tag")
+        elif [ "$(digest <"$work/manifest")" != "$expected" ]; then
+            [[ $tag != *-tenon* ]] || refuse_conflict "${option[image]}:$tag"
+            # All releases share this tag, and it follows the newest.
+            published=$(inspect "${option[image]}:$tag" --config |
+                jq -r '.config.Labels | select(.["org.opencontainers.image.title"] == "Tenon") | .["org.opencontainers.image.version"]')
+            [[ -n $published && $published != "$version" ]] || refuse_conflict "${option[image]}:$tag"
+            if printf '%s\n' "$published" "$version" | sort --version-sort --check=quiet; then
+                missing_tags+=("$tag")
+            else
+                echo "${option[image]}:$tag stays at the newer version $published"
+            fi
+        fi
+    done <"$work/tags"
+}
+
+plan_chart() {
+    local published
+    mkdir "$work/chart"
+    tar -xzf "tenon-$version-chart.tgz" -C "$work/chart" --no-same-owner
+    sed -i "s|^  repository: localhost/tenon\$|  repository: ${option[image]}|" "$work/chart/tenon/values.yaml"
+    grep -qxF "  repository: ${option[image]}" "$work/chart/tenon/values.yaml" || fail "cannot set image.repository in the chart"
+    pack "$work/chart" tenon "$work/chart.tgz"
+    published=$(inspect "${option[chart]}/tenon:$version" | jq -r '.layers[0].digest')
+    if [ -z "$published" ]; then
+        missing_chart=$work/chart.tgz
+    elif [ "$published" != "$(digest <"$work/chart.tgz")" ]; then
+        refuse_conflict "${option[chart]}/tenon:$version"
+    fi
+}
+
+# Prints the status, and leaves the body in the file "answer". $1: maven or files, $2: the path, the rest: options of curl
+request() {
+    curl --disable --config "$work/$1.curlrc" --silent --show-error --globoff --connect-timeout 30 --speed-time 120 --output "$work/answer" \
+        --write-out '%{http_code}' "${@:3}" "${option[$1]}/$2"
+}
+
+# Fails if the server lacks the file, and ends the script after any other error. $1: maven or files, $2: the path
+download() {
+    local status
+    status=$(request "$1" "$2" --location --proto-redir '=https') || fail "cannot read ${option[$1]}/$2"
+    [[ $status == 200 || $status == 404 ]] || fail "cannot read ${option[$1]}/$2: the status is $status"
+    [ "$status" = 200 ]
+}
+
+# $1: maven or files, $2: the path, $3: the local file
+upload() {
+    local status
+    status=$(request "$1" "$2" --upload-file "$3") || status=missing
+    [[ $status == 2?? ]] || fail "cannot upload ${option[$1]}/$2: the status is $status. 'release publish' with the same folder continues"
+    echo "Uploaded ${option[$1]}/$2"
+}
+
+# Arguments as for upload.
+plan_file() {
+    if ! download "$1" "$2"; then
+        missing_files+=("$1 $2 $3")
+    elif [[ $2 =~ \.(md5|sha1|sha256)$ ]]; then
+        # Some repositories compute the checksums themselves, and write them without the end of the line.
+        grep -qFf "$3" "$work/answer" || refuse_conflict "${option[$1]}/$2"
+    else
+        cmp -s "$3" "$work/answer" || refuse_conflict "${option[$1]}/$2"
+    fi
+}
+
+# $1: the artifact, $2: its other versions, one in each line
+print_maven_metadata() {
+    local versions
+    mapfile -t versions < <(printf '%s\n' ${2:+"$2"} "$version" | sort --version-sort --unique)
+    cat <<END
+<?xml version="1.0" encoding="UTF-8"?>
+<metadata>
+  <groupId>io.tenon</groupId>
+  <artifactId>$1</artifactId>
+  <versioning>
+    <release>${versions[-1]}</release>
+    <versions>$(printf '<version>%s</version>' "${versions[@]}")</versions>
+    <lastUpdated>$(date --utc +%Y%m%d%H%M%S)</lastUpdated>
+  </versioning>
+</metadata>
+END
+}
+
+# The list of an artifact's versions keeps the earlier ones. $1: the artifact
+plan_maven_metadata() {
+    local path=io/tenon/$1/maven-metadata.xml file=$work/$1-metadata.xml earlier='' algorithm
+    if download maven "$path"; then
+        earlier=$(tr '<' '\n' <"$work/answer" | sed -n 's/^version>//p')
+    fi
+    if grep -qxF "$version" <<<"$earlier"; then
+        cp "$work/answer" "$file"
+    else
+        print_maven_metadata "$1" "$earlier" >"$file"
+        missing_files+=("maven $path $file")
+    fi
+    for algorithm in md5 sha1; do
+        "${algorithm}sum" <"$file" | cut -d ' ' -f 1 >"$file.$algorithm"
+        if ! download maven "$path.$algorithm" || ! grep -qFf "$file.$algorithm" "$work/answer"; then
+            missing_files+=("maven $path.$algorithm $file.$algorithm")
+        fi
+    done
+}
+
+plan_maven() {
+    local folder file
+    mkdir "$work/maven"
+    tar -xzf "tenon-$version-maven.tar.gz" -C "$work/maven" --strip-components 1 --no-same-owner
+    for folder in "$work"/maven/io/tenon/*; do
+        for file in "$folder/$version"/*; do
+            plan_file maven "${file#"$work/maven/"}" "$file"
+        done
+        plan_maven_metadata "${folder##*/}"
+    done
+}
+
+# The checksums come last, so a folder that has them is complete.
+plan_files() {
+    local name
+    while read -r _ name; do
+        plan_file files "$version/$name" "$name"
+    done <SHA256SUMS
+    plan_file files "$version/SHA256SUMS" SHA256SUMS
+}
+
+# The image comes before the chart that names it.
+upload_missing() {
+    local tag entry destination path file plain=()
+    for tag in "${missing_tags[@]}"; do
+        skopeo copy --quiet --preserve-digests --authfile "$work/registry-logins.json" "--dest-tls-verify=$(needs_tls "${option[image]}")" \
+            "oci:$work/image:$tag" "docker://${option[image]}:$tag"
+        echo "Uploaded ${option[image]}:$tag"
+    done
+    if [ -n "$missing_chart" ]; then
+        [ "$(needs_tls "${option[chart]}")" = true ] || plain=(--plain-http)
+        helm push --registry-config "$work/registry-logins.json" "${plain[@]}" "$missing_chart" "oci://${option[chart]}"
+    fi
+    for entry in "${missing_files[@]}"; do
+        read -r destination path file <<<"$entry"
+        upload "$destination" "$path" "$file"
+    done
+}
+
+# $1: the folder
+publish() {
+    local name
+    [ -f "$1/SHA256SUMS" ] || fail "$1 has no release: 'release build' makes one"
+    require_programs jq
+    cd "$1" || exit
+    sha256sum --check --strict --quiet SHA256SUMS || fail "the files in $1 are not those that were built"
+    version=$(jq -r .version release.json)
+    # shellcheck disable=SC2034 # pack reads it
+    commit_seconds=$(jq -r .commitSeconds release.json)
+    write_logins
+    for name in image chart maven files; do
+        [ -z "${option[$name]}" ] || "plan_$name"
+    done
+    upload_missing
+    echo "Tenon $version is published."
+}
