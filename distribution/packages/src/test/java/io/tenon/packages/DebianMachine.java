@@ -11,22 +11,25 @@ import java.util.Map;
 
 /** A new Debian without Java, booted with systemd in namespaces of its own; its network is a loopback interface. */
 final class DebianMachine implements AutoCloseable {
-    /** Where the machine sees the packages of this build. */
+    /** Where the machine sees the packages. */
     static final String PACKAGES = "/mnt";
 
     private final ServerProcess container;
     private final long initPid;
 
-    /** @param folder gets the root file system and the log */
-    DebianMachine(Path folder) throws IOException {
+    /**
+     * @param folder   gets the root file system and the log
+     * @param packages the only folder of this machine that the new one sees
+     */
+    DebianMachine(Path folder, Path packages) throws IOException {
         Path root = folder.resolve("root");
         String mirror = Packages.requireDebianMirror();
-        CommandResult.of("mmdebstrap", "--quiet", "--variant=essential", "--include=systemd,adduser,libstdc++6,etcd-server,etcd-client",
+        CommandResult.of("mmdebstrap", "--quiet", "--variant=essential", "--include=systemd,adduser,procps,libstdc++6,etcd-server,etcd-client",
                 "--dpkgopt=force-unsafe-io", "--dpkgopt=path-exclude=/usr/share/locale/*", "--aptopt=Acquire::Retries \"3\"", "trixie", root.toString(),
                 mirror).ok();
         Files.writeString(root.resolve("etc/hosts"), "127.0.0.1 localhost\n");
         container = new ServerProcess(List.of("systemd-nspawn", "--directory", root.toString(), "--machine", "m" + ProcessHandle.current().pid(), "--boot",
-                "--private-network", "--register=no", "--keep-unit", "--console=passive", "--link-journal=no", "--bind-ro", Packages.TARGET + ":" + PACKAGES),
+                "--private-network", "--register=no", "--keep-unit", "--console=passive", "--link-journal=no", "--bind-ro", packages + ":" + PACKAGES),
                 Map.of(), folder.resolve("machine.log"));
         container.launch();
         initPid = Await.value("the machine's systemd", () -> ProcessHandle.of(container.pid()).orElseThrow(() -> new IllegalStateException(container.log()))

@@ -30,7 +30,7 @@ class DebianPackageIT {
     @BeforeAll
     static void boot() throws IOException {
         Packages.requireContainers("mmdebstrap", "systemd-nspawn");
-        booted = Optional.of(new DebianMachine(folder));
+        booted = Optional.of(new DebianMachine(folder, Packages.TARGET));
         booted.get().ok("test -z \"$(command -v java)\"; mkdir -p /opt; cp /usr/lib/systemd/system/etcd.service /opt");
         // The nodes end before the optimizing compiler pays.
         booted.get().ok("systemctl set-environment TENON_JAVA_OPTS=-XX:TieredStopAtLevel=1");

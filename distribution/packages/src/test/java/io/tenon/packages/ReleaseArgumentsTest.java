@@ -1,0 +1,33 @@
+package io.tenon.packages;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.tenon.servers.CommandResult;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Mistakes that the release script refuses at once. The folder "missing" does not exist, so nothing could be sent even without the checks. */
+class ReleaseArgumentsTest {
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            publish missing                                       | there is no default destination
+            publish missing --image team/tenon                    | --image has to be HOST/PATH
+            publish missing --image localhost/tenon:1             | without a tag
+            publish missing --maven https://me:secret@localhost/m | --maven must have no login
+            publish missing --files ftp://localhost/files         | --files has to begin with https://
+            publish missing --password=secret                     | unknown option --password
+            publish missing --maven=                              | --maven needs a value
+            build v1.0.0 missing                                  | --etcdctl has to name
+            build v1.0.0 src                                      | exists
+            set-version v1                                        | a version has three numbers
+            """)
+    void mistakeIsRefusedWithoutShowingAPassword(String arguments, String message) {
+        CommandResult refused = CommandResult.of(("../release/release " + arguments).split(" "));
+        assertEquals(1, refused.exitCode(), refused.output());
+        assertTrue(refused.err().contains(message), refused.output());
+        assertFalse(refused.output().contains("secret"), refused.output());
+    }
+}
