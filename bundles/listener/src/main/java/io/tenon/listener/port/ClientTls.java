@@ -21,6 +21,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLEngine;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * TLS on the client ports. A few threads of its own compute signatures and verify certificates, so that many handshakes at once leave the event loops to the
@@ -63,7 +65,7 @@ public record ClientTls(Tls tls, boolean namesCallers, ThreadPoolExecutor worker
         engine.setUseClientMode(false);
         engine.setSSLParameters(tls.serverParameters());
         engine.setHandshakeApplicationProtocolSelector((with, offered) -> protocol(offered));
-        var handler = new SslHandler(engine, false, workers);
+        var handler = new Decryption(engine, workers);
         handler.setHandshakeTimeoutMillis(handshakeTimeout.toMillis());
         return handler;
     }
@@ -76,6 +78,24 @@ public record ClientTls(Tls tls, boolean namesCallers, ThreadPoolExecutor worker
     @Override
     public void close() {
         workers.shutdown();
+    }
+
+    /** If a client leaves while a worker verifies it, the worker's failure finds no handler any more. Netty would log its stack trace as a warning. */
+    static final class Decryption extends SslHandler {
+        private static final Logger LOG = LoggerFactory.getLogger(ClientTls.class);
+
+        Decryption(SSLEngine engine, Executor workers) {
+            super(engine, false, workers);
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) throws Exception {
+            if (ctx.isRemoved()) {
+                LOG.debug("a handshake has failed after its connection was closed", cause);
+            } else {
+                super.exceptionCaught(ctx, cause);
+            }
+        }
     }
 
     /** A client that never sends anything costs only this handler. */
