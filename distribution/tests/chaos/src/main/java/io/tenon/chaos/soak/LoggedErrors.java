@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** Finds the lines of level error and above in the members' logs. No event of a run justifies one. One thread. */
+/** Finds the lines of level error and above, and unhandled exceptions, in the members' logs. No event of a run justifies one. One thread. */
 final class LoggedErrors {
-    private static final Pattern ERROR = Pattern.compile("\"level\":\"(error|fatal|panic)\"|^Exception in thread");
+    private static final Pattern ERROR = Pattern.compile("\"level\":\"(error|fatal|panic)\"|^Exception in thread|tail of the pipeline");
 
     private final Map<Path, Long> readBytes = new HashMap<>();
 

@@ -15,7 +15,7 @@ enum Quantity {
     /** The tolerance is one segment of the log. */
     DISK("Data directory, MiB", 64),
     BACKUP("Backup, MiB", 64),
-    LATENCY("Latency of the checking clients, faults included, ms", Double.POSITIVE_INFINITY),
+    LATENCY("Latency, faults included, ms", Double.POSITIVE_INFINITY),
     FAILURES("Requests that failed in a round", Double.POSITIVE_INFINITY);
 
     private static final int PARTS = 4;

@@ -80,6 +80,7 @@ final class SoakRun implements AutoCloseable {
             start();
             try (ClusterLoad load = new ClusterLoad(cluster, new LoadSettings(10, 100, 8, 3, 2, 3, plan.seed()))) {
                 rounds(load);
+                load.counts().forEach((outcome, times) -> System.out.printf(Locale.ROOT, "%,12d  %s%n", times, outcome));
             }
         } catch (IOException | RuntimeException | AssertionError failure) {
             // Await reports a timeout as an AssertionError.
