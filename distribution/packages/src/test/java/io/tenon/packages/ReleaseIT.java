@@ -185,7 +185,7 @@ class ReleaseIT {
                 jq -e '["libc6", "etcdctl", "openjdk", "grpc-core"] - [.components[].name] == []' downloads/*-oci.cdx.json
                 for name in api wire testkit servers embedded; do
                     unzip -Z1 "served/maven/io/tenon/tenon-$name/$1/"*-sources.jar | grep -c 'java$'
-                    unzip -Z1 "served/maven/io/tenon/tenon-$name/$1/"*-javadoc.jar | grep -c '^io/tenon/.*html$'
+                    unzip -Z1 "served/maven/io/tenon/tenon-$name/$1/"*-javadoc.jar | grep -c 'io/tenon/.*html$'
                 done
                 """, VERSION);
     }
@@ -197,7 +197,7 @@ class ReleaseIT {
 
     @Test
     void plainArchiveServesWithAnInstalledJava() {
-        bash("\"$JAVA_HOME/bin/jlink\" --add-modules java.se,jdk.management,jdk.naming.dns,jdk.net,jdk.unsupported --output downloads/java");
+        bash("\"$JAVA_HOME/bin/jlink\" --add-modules java.se,jdk.jfr,jdk.management,jdk.naming.dns,jdk.net,jdk.unsupported --output downloads/java");
         assertServes("tenon-" + VERSION + ".tar.gz", "JAVA_HOME=/mnt/java");
     }
 
