@@ -98,7 +98,8 @@ final class BackupBucket implements AutoCloseable {
                 public void row(int depth, byte[] key, byte[] value) {
                     if (inKeys && RowKeys.isTombstone(key)) {
                         digest.delete(parse(value).getKey());
-                    } else if (inKeys) {
+                    } else if (inKeys && value.length > 0) {
+                        // A row without a value is no key. It carries the revision of a snapshot that ends with a deletion.
                         digest.put(parse(value));
                     }
                 }
