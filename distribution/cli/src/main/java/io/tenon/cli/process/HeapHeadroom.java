@@ -5,7 +5,6 @@ import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,6 +23,12 @@ public final class HeapHeadroom {
     private static final int IDLE_INTERVALS = 20;
     /** G1 counts new objects as used, so a higher ratio would make the size erratic. */
     private static final int MAX_FREE_PERCENT = 88;
+    /** Up to this size of the old generation, a marking is cheap, and a few regions of garbage are a large part of the node's memory. */
+    private static final long SMALL_OLD_BYTES = 64 << 20;
+    private static final Ratios TIGHT = new Ratios(10, 20);
+    /** An idle member fills its young generation in less than the usual interval, and would then never get a periodic marking. */
+    private static final long TIGHT_INTERVAL_MILLIS = 60_000;
+    private static final String PERIODIC_INTERVAL = "G1PeriodicGCInterval";
     private static final String MIN_RATIO = "MinHeapFreeRatio";
     private static final String MAX_RATIO = "MaxHeapFreeRatio";
 
@@ -31,8 +36,8 @@ public final class HeapHeadroom {
     private final LongSupplier oldBytes;
     private long allocatedBytes;
     private int quietIntervals;
-    /** The ratios of the command line, while they are raised. */
-    private Optional<Ratios> configured = Optional.empty();
+    private final Ratios configured = Ratios.current();
+    private final long configuredIntervalMillis = Long.parseLong(Ratios.jvm().getVMOption(PERIODIC_INTERVAL).getValue());
 
     /** The limits of the free part of the heap, in percent. */
     record Ratios(int min, int max) {
@@ -92,16 +97,16 @@ public final class HeapHeadroom {
         boolean busy = allocatedBytesNow - allocatedBytes >= BUSY_BYTES;
         allocatedBytes = allocatedBytesNow;
         if (busy) {
-            Ratios least = configured.orElseGet(Ratios::current);
-            configured = Optional.of(least);
             long used = oldBytes.getAsLong();
-            new Ratios(Math.max(least.min, freePercent(youngBytes, used)), Math.max(least.max, freePercent(youngBytes * 3 / 2, used))).apply();
+            new Ratios(Math.max(configured.min, freePercent(youngBytes, used)), Math.max(configured.max, freePercent(youngBytes * 3 / 2, used))).apply();
         }
         quietIntervals = busy ? 0 : Math.min(quietIntervals + 1, IDLE_INTERVALS);
+        // The young generation takes all free regions, because its limit is in bytes and not a share of the heap.
+        boolean tight = quietIntervals == IDLE_INTERVALS && oldBytes.getAsLong() < SMALL_OLD_BYTES;
         if (quietIntervals == IDLE_INTERVALS) {
-            configured.ifPresent(Ratios::apply);
-            configured = Optional.empty();
+            (tight ? TIGHT : configured).apply();
         }
+        Ratios.jvm().setVMOption(PERIODIC_INTERVAL, Long.toString(tight ? Math.min(TIGHT_INTERVAL_MILLIS, configuredIntervalMillis) : configuredIntervalMillis));
     }
 
     private static int freePercent(long freeBytes, long usedBytes) {

@@ -2,7 +2,9 @@ package io.tenon.cli.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.sun.management.HotSpotDiagnosticMXBean;
 import io.tenon.cli.process.HeapHeadroom.Ratios;
+import java.lang.management.ManagementFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -10,19 +12,24 @@ import org.junit.jupiter.api.Test;
 class HeapHeadroomTest {
 
     private static final Ratios CONFIGURED = new Ratios(25, 45);
+    private static final String INTERVAL = "G1PeriodicGCInterval";
+    private static final HotSpotDiagnosticMXBean JVM = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
 
     private final Ratios ofThisJvm = Ratios.current();
     private long oldMiB = 128;
-    private final HeapHeadroom headroom = new HeapHeadroom(512L << 20, () -> oldMiB << 20, 0);
+    private HeapHeadroom headroom;
 
     @BeforeEach
     void configure() {
         CONFIGURED.apply();
+        JVM.setVMOption(INTERVAL, "120000");
+        headroom = new HeapHeadroom(512L << 20, () -> oldMiB << 20, 0);
     }
 
     @AfterEach
     void restore() {
         ofThisJvm.apply();
+        JVM.setVMOption(INTERVAL, "0");
     }
 
     @Test
@@ -44,5 +51,20 @@ class HeapHeadroomTest {
             headroom.adjust((100 + interval) << 20);
         }
         assertEquals(CONFIGURED, Ratios.current());
+    }
+
+    @Test
+    void smallIdleNodeHasATightHeapUntilItIsBusy() {
+        oldMiB = 20;
+        for (long interval = 1; interval < 23; interval++) {
+            headroom.adjust(interval << 20);
+        }
+        assertEquals(new Ratios(10, 20), Ratios.current());
+        assertEquals("60000", JVM.getVMOption(INTERVAL).getValue());
+
+        headroom.adjust(100 << 20);
+
+        assertEquals(new Ratios(88, 88), Ratios.current());
+        assertEquals("120000", JVM.getVMOption(INTERVAL).getValue());
     }
 }
