@@ -1,10 +1,10 @@
 package io.tenon.blackbox.manual;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.harness.ServerKind;
+import io.tenon.servers.Await;
 import io.tenon.servers.ServerAddresses;
 import io.tenon.servers.ServerProcess;
 import java.io.IOException;
@@ -38,6 +38,8 @@ class ReadmeIT {
                 "ETCD_LISTEN_PEER_URLS", addresses.peerUrl(), "ETCD_INITIAL_ADVERTISE_PEER_URLS", addresses.peerUrl());
         try (var node = new ServerProcess(List.of("bash", "-c", "cd \"$0\" && exec " + start.getLast(), folder.toString()), ports, folder.resolve("log"))) {
             node.start();
+            // The bundle history starts after clients are served, and a deletion before that may get no time. A person does not type that fast.
+            Await.until("the record of deletions", () -> terminal.attempt(folder, "tenon shell -c deleted").exitCode() == 0);
             terminal.run(folder, readme.take("Tenon"));
         }
         // JUnit warns of links that lead out of its folder.
@@ -53,14 +55,5 @@ class ReadmeIT {
     void pagesWithoutTestHaveNoCommands() throws IOException {
         assertEquals(List.of(), new ManualPage("docs/differences.md").remaining());
         assertEquals(List.of(), new ManualPage("docs/security.md").remaining());
-    }
-
-    @Test
-    void onlyAnEllipsisMatchesOtherOutput() {
-        assertTrue(Terminal.matches("…\ntook … s\n", "a\nb\ntook 3 s\n"));
-        assertTrue(Terminal.matches("", ""));
-        assertFalse(Terminal.matches("", "a warning\n"));
-        assertFalse(Terminal.matches("took …\n", "took 3 s\nan error\n"));
-        assertFalse(Terminal.matches("…\na.c\n", "abc\n"));
     }
 }

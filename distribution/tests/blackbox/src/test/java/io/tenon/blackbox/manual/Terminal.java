@@ -15,19 +15,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Runs blocks of the manual in Bash, with {@code tenon} and {@code etcdctl} on the path. Variables last from one command to the next, as in a terminal.
  *
  * <p>Every command has to succeed. In a {@code console} block, a command begins with {@code $} and is followed by its output, the standard error included.
- * There {@code …} stands for any text within a line, and a line that has only {@code …} for any number of lines.
+ * {@link SampleOutput} compares it.
  */
-final class Terminal {
-    private static final String ANY = "…";
-
+public final class Terminal {
     private final UnaryOperator<String> substitution;
     private final Map<String, String> environment;
 
@@ -36,11 +31,19 @@ final class Terminal {
      * @param substitution is applied to each block, to commands and output alike
      * @param variables    for all commands
      */
-    Terminal(Path folder, UnaryOperator<String> substitution, Map<String, String> variables) throws IOException {
+    public Terminal(Path folder, UnaryOperator<String> substitution, Map<String, String> variables) throws IOException {
         this.substitution = substitution;
         environment = new HashMap<>(variables);
         environment.put("PATH", ServerKind.image().resolve("bin") + ":" + EtcdPrograms.program("etcdctl").getParent() + ":" + System.getenv("PATH"));
         environment.put("SAVED_VARIABLES", Files.createFile(folder.resolve("variables")).toString());
+    }
+
+    /** Runs all {@code console} blocks below a heading of a page, and fails if there is none. */
+    public void runSamples(Path folder, String page, String section) throws IOException {
+        List<Block> samples = new ManualPage(page).remaining().stream()
+                .filter(block -> block.section().equals(section) && block.language().equals("console")).toList();
+        assertFalse(samples.isEmpty(), page + " has no sample in the section " + section);
+        samples.forEach(sample -> run(folder, sample));
     }
 
     /** Runs a block in a folder, and compares the output that it shows. */
@@ -56,7 +59,7 @@ final class Terminal {
             int end = step.indexOf('\n');
             String shown = substitution.apply(step.substring(end + 1));
             String printed = run(folder, step.substring(0, end));
-            assertTrue(matches(shown, printed), () -> "the page shows\n$ " + step + "but the command prints\n" + printed);
+            assertTrue(SampleOutput.matches(shown, printed), () -> "the page shows\n$ " + step + "but the command prints\n" + printed);
         }
     }
 
@@ -85,11 +88,5 @@ final class Terminal {
         assertTrue(block.needsRoot(), () -> "the block is not marked, so it has to run:\n" + block.text());
         CommandResult.of("bash", "-n", "-c", block.text()).ok();
         assertTrue(block.text().lines().anyMatch(command::equals), () -> command + " is missing in\n" + block.text());
-    }
-
-    /** Whether a command has printed what a page shows. */
-    static boolean matches(String shown, String printed) {
-        return Pattern.matches(shown.lines().map(line -> line.equals(ANY) ? "(?:.*\n)*"
-                : Stream.of(line.split(ANY, -1)).map(Pattern::quote).collect(Collectors.joining(".*", "", "\n"))).collect(Collectors.joining()), printed);
     }
 }
