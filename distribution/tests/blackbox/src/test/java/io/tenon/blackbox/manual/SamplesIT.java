@@ -1,0 +1,70 @@
+package io.tenon.blackbox.manual;
+
+import io.tenon.blackbox.EtcdServer;
+import io.tenon.blackbox.Etcdctl;
+import io.tenon.blackbox.InitialCluster;
+import io.tenon.blackbox.TenonServer;
+import io.tenon.servers.Await;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Compares the sample output of the pages that have no test of their own. */
+class SamplesIT {
+    @TempDir
+    private Path folder;
+    private Terminal terminal;
+
+    @Test
+    void oneMemberPrintsTheSamples() throws IOException {
+        try (var node = TenonServer.start(folder.resolve("default.etcd"), "--tenon-audit", "--tenon-protect=/app/",
+                "--tenon-backup-url=" + folder.resolve("backup"))) {
+            openTerminal(node);
+            awaitOutput("tenon shell -c top -c deleted -c backup", "at revision 1");
+            terminal.run(folder, "for key in api db web; do etcdctl put /app/$key v1; done; for n in 1 2 3 4 5; do etcdctl get --prefix /jobs/; done");
+            check("docs/load.md", "Who causes the load");
+            check("docs/operating.md", "Protection against mass deletes");
+            terminal.run(folder, "etcdctl del --prefix /app/; etcdctl put /app/api v2");
+            awaitOutput("cat default.etcd/member/tenon/audit/*.jsonl", "\"revision\":6");
+            check("docs/audit.md", "Audit log");
+            check("docs/shell.md", "`deleted` and `undelete`: keys that come back");
+            awaitOutput("tenon shell -c 'backup verify' -c backup", "to now (revision 6)");
+            check("docs/backup.md", "Turning it on");
+            check("docs/deploying.md", "Another storage engine on a running node");
+            check("docs/shell.md", "`diag`: what is missing");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void learnerBesideEtcdPrintsTheComparison() throws IOException {
+        InitialCluster first = InitialCluster.of("m1");
+        InitialCluster both = first.with("watch");
+        try (var etcd = EtcdServer.start(folder.resolve("m1.etcd"), first.flags("m1"))) {
+            Etcdctl.ok(etcd.endpoint(), "put", "greeting", "hello");
+            Etcdctl.ok(etcd.endpoint(), "member", "add", "watch", "--learner", "--peer-urls=" + both.urls().get("watch"));
+            try (var learner = TenonServer.start(folder.resolve("watch.etcd"), both.flags("watch", "--initial-cluster-state=existing"))) {
+                openTerminal(learner);
+                awaitOutput("tenon shell -c 'compare --now'", "all members have the same data");
+                check("docs/second-opinion.md", "From the first command to the first comparison");
+            }
+        }
+    }
+
+    private void openTerminal(TenonServer node) throws IOException {
+        terminal = new Terminal(folder, UnaryOperator.identity(), Map.of("ETCD_DATA_DIR", node.dataDirectory().toString(),
+                "ETCDCTL_ENDPOINTS", node.endpoint(), "ETCDCTL_COMMAND_TIMEOUT", "60s", "ETCDCTL_DIAL_TIMEOUT", "60s"));
+    }
+
+    private void awaitOutput(String command, String text) {
+        Await.value(text, () -> terminal.attempt(folder, command).output(), output -> output.contains(text));
+    }
+
+    private void check(String page, String section) throws IOException {
+        terminal.runSamples(folder, page, section);
+    }
+}
