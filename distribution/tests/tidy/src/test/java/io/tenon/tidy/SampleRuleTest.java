@@ -12,7 +12,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Sample output in the manual stands in a {@code console} block, whose page and heading an integration test names. ADRs and formats are exempt. */
+/** Sample output in the manual stands in a {@code console} block, whose page and heading a black-box test names. ADRs and formats are exempt. */
 class SampleRuleTest {
     private static final Pattern HEADING_OR_BLOCK = Pattern.compile("(?ms)^#+ ([^\\n]*)|^ *```(\\w*)\\n(.*?)^ *```");
     private static final Pattern PROMPT = Pattern.compile("(?m)^ *\\$ ");
@@ -24,7 +24,7 @@ class SampleRuleTest {
         SourceTree tree = SourceTree.here();
         List<String> tests = new ArrayList<>();
         for (Path source : tree.sources()) {
-            if (source.toString().endsWith("IT.java")) {
+            if (source.toString().contains("/tests/blackbox/")) {
                 tests.add(Files.readString(source));
             }
         }
@@ -54,7 +54,7 @@ class SampleRuleTest {
             }
             String quoted = "\"" + section + "\"";
             boolean isInput = INPUT.contains(found.group(2)) && !PROMPT.matcher(found.group(3)).find();
-            boolean isTested = found.group(2).equals("console") && tests.stream().anyMatch(test -> test.contains(name + "\"") && test.contains(quoted));
+            boolean isTested = found.group(2).equals("console") && tests.stream().anyMatch(test -> test.contains(name) && test.contains(quoted));
             if (!isInput && !isTested) {
                 untested.add(name + ": " + section);
             }

@@ -27,7 +27,6 @@ class KubernetesPageIT {
             plane.ok("-n", "shop", "create", "serviceaccount", "default");
             plane.ok("-n", "shop", "create", "configmap", "settings", "--from-literal=currency=EUR");
             plane.ok("-n", "shop", "create", "secret", "generic", "database", "--from-literal=password=example");
-            // The preview lists objects in the order of their creation, so the controllers start last.
             plane.startControllers();
             plane.await("the object that a controller adds", "-n", "shop", "get", "configmap/kube-root-ca.crt");
             plane.ok("delete", "namespace", "shop");
