@@ -28,6 +28,8 @@ public final class HeapHeadroom {
     private static final Ratios TIGHT = new Ratios(10, 20);
     /** An idle member fills its young generation in less than the usual interval, and would then never get a periodic marking. */
     private static final long TIGHT_INTERVAL_MILLIS = 60_000;
+    /** That of {@code conf/jvm.options}. */
+    private static final long USUAL_INTERVAL_MILLIS = 120_000;
     private static final String PERIODIC_INTERVAL = "G1PeriodicGCInterval";
     private static final String MIN_RATIO = "MinHeapFreeRatio";
     private static final String MAX_RATIO = "MaxHeapFreeRatio";
@@ -37,7 +39,7 @@ public final class HeapHeadroom {
     private long allocatedBytes;
     private int quietIntervals;
     private final Ratios configured = Ratios.current();
-    private final long configuredIntervalMillis = Long.parseLong(Ratios.jvm().getVMOption(PERIODIC_INTERVAL).getValue());
+    private final long configuredIntervalMillis = intervalMillis();
 
     /** The limits of the free part of the heap, in percent. */
     record Ratios(int min, int max) {
@@ -106,7 +108,15 @@ public final class HeapHeadroom {
         if (quietIntervals == IDLE_INTERVALS) {
             (tight ? TIGHT : configured).apply();
         }
-        Ratios.jvm().setVMOption(PERIODIC_INTERVAL, Long.toString(tight ? Math.min(TIGHT_INTERVAL_MILLIS, configuredIntervalMillis) : configuredIntervalMillis));
+        long from = tight ? USUAL_INTERVAL_MILLIS : TIGHT_INTERVAL_MILLIS;
+        // An operator's own interval stays.
+        if (configuredIntervalMillis == USUAL_INTERVAL_MILLIS && intervalMillis() == from) {
+            Ratios.jvm().setVMOption(PERIODIC_INTERVAL, Long.toString(tight ? TIGHT_INTERVAL_MILLIS : USUAL_INTERVAL_MILLIS));
+        }
+    }
+
+    private static long intervalMillis() {
+        return Long.parseLong(Ratios.jvm().getVMOption(PERIODIC_INTERVAL).getValue());
     }
 
     private static int freePercent(long freeBytes, long usedBytes) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.sun.management.HotSpotDiagnosticMXBean;
 import io.tenon.cli.process.HeapHeadroom.Ratios;
 import java.lang.management.ManagementFactory;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -66,5 +67,15 @@ class HeapHeadroomTest {
 
         assertEquals(new Ratios(88, 88), Ratios.current());
         assertEquals("120000", JVM.getVMOption(INTERVAL).getValue());
+    }
+
+    @Test
+    void intervalOfTheOperatorStays() {
+        oldMiB = 20;
+        JVM.setVMOption(INTERVAL, "3600000");
+
+        LongStream.range(1, 23).forEach(headroom::adjust);
+
+        assertEquals("3600000", JVM.getVMOption(INTERVAL).getValue());
     }
 }
