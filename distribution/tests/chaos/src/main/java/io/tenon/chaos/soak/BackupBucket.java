@@ -21,10 +21,12 @@ import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** MinIO with the encrypted backup of a run, and recoveries from it. One thread. */
 final class BackupBucket implements AutoCloseable {
@@ -75,7 +77,7 @@ final class BackupBucket implements AutoCloseable {
         if (result.exitCode() != 0) {
             return Optional.of(new Anomaly(Anomaly.Kind.WRONG_RECOVERY, "revision " + revision + " cannot be recovered: " + result.output().strip()));
         }
-        KeyspaceDigest.Sum found = sumOf(snapshot);
+        KeyspaceDigest.Sum found = sumOf(snapshot, revision);
         if (!found.equals(expected)) {
             return Optional.of(new Anomaly(Anomaly.Kind.WRONG_RECOVERY, snapshot + " has " + found + " instead of " + expected));
         }
@@ -83,7 +85,8 @@ final class BackupBucket implements AutoCloseable {
         return Optional.empty();
     }
 
-    private static KeyspaceDigest.Sum sumOf(Path snapshot) throws IOException {
+    private static KeyspaceDigest.Sum sumOf(Path snapshot, long revision) throws IOException {
+        AtomicLong newest = new AtomicLong();
         KeyspaceDigest digest = new KeyspaceDigest();
         try (BoltFile database = BoltFile.open(snapshot)) {
             database.read(new BoltVisitor() {
@@ -96,14 +99,22 @@ final class BackupBucket implements AutoCloseable {
 
                 @Override
                 public void row(int depth, byte[] key, byte[] value) {
-                    if (inKeys && RowKeys.isTombstone(key)) {
+                    if (!inKeys) {
+                        return;
+                    }
+                    newest.set(RowKeys.main(key));
+                    // This row is no key. It carries the revision of a snapshot that ends with a deletion.
+                    boolean isMarker = value.length == 0 && Arrays.equals(key, RowKeys.put(revision, 0));
+                    if (RowKeys.isTombstone(key)) {
                         digest.delete(parse(value).getKey());
-                    } else if (inKeys && value.length > 0) {
-                        // A row without a value is no key. It carries the revision of a snapshot that ends with a deletion.
+                    } else if (!isMarker) {
                         digest.put(parse(value));
                     }
                 }
             });
+        }
+        if (newest.get() != revision) {
+            throw new IOException("the newest row of " + snapshot + " has revision " + newest);
         }
         return digest.sum();
     }

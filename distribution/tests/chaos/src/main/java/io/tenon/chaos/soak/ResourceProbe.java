@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 /** Measures a member from the outside, without its own metrics. */
 final class ResourceProbe {
     private static final double KIB = 1024;
+    private static final int MAX_DISK_THREADS = 40;
     private static final Pattern HEAP = Pattern.compile("used (\\d+)K \\[0x(\\p{XDigit}+), 0x(\\p{XDigit}+)\\)");
     private static final Pattern MAPPING = Pattern.compile("(\\p{XDigit}+)-\\p{XDigit}+ ");
 
@@ -49,10 +50,10 @@ final class ResourceProbe {
         return kib;
     }
 
-    /** Without the kernel's pools for reads from the disk, which have a fixed limit, and grow and shrink by up to 40 threads within seconds. */
+    /** Without the kernel's pools for reads from the disk, which grow to their limit and shrink again within seconds. */
     private static double threads(MemberProcess member) {
-        return (double) CommandResult.of("ps", "-L", "-o", "comm=", "-p", Long.toString(member.pid())).ok().lines()
-                .filter(name -> !name.startsWith("tenon-disk-")).count();
+        List<String> names = CommandResult.of("ps", "-L", "-o", "comm=", "-p", Long.toString(member.pid())).ok().lines().toList();
+        return (double) (names.size() - Math.min(MAX_DISK_THREADS, names.stream().filter(name -> name.startsWith("tenon-disk-")).count()));
     }
 
     private static double entries(Path folder) throws IOException {

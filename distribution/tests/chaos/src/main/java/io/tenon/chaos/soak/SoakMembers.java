@@ -61,7 +61,8 @@ final class SoakMembers {
         commonFlags.addAll(certificates.memberFlags());
         commonFlags.addAll(List.of("--tenon-peers=" + cluster.members().stream().map(MemberProcess::peerUrl).collect(Collectors.joining(",")),
                 "--tenon-root-password-file=" + Files.writeString(folder.resolve("password"), password), "--bcrypt-cost=4",
-                "--auth-token=jwt,sign-method=HS256,ttl=" + period + ",priv-key=" + Files.writeString(folder.resolve("token.key"), UUID.randomUUID().toString()),
+                "--auth-token=jwt,sign-method=HS256,ttl=" + period + ",priv-key="
+                        + Files.writeString(folder.resolve("token.key"), UUID.randomUUID().toString()),
                 "--tenon-backup-keep=" + retention, "--tenon-backup-base-every=" + period, "--tenon-backup-verify-every=" + period,
                 "--tenon-recycle-bin-age=" + retention, "--snapshot-count=5000", "--max-wals=1", "--experimental-compact-hash-check-enabled",
                 "--enable-log-rotation", "--log-rotation-config-json={\"maxsize\": 1, \"maxbackups\": 50}"));
