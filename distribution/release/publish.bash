@@ -3,11 +3,13 @@
 : "${work:?}"
 declare -A option
 LOOPBACK='(localhost|127\.0\.0\.1)(:[0-9]+)?(/|$)'
-missing_tags=() missing_chart='' missing_files=()
+unnamed_images=() missing_tags=() missing_chart='' missing_files=()
 
 # The messages leave out the values, which may contain a password.
 check_destinations() {
     local name
+    [[ -z ${TENON_REGISTRY_LOGIN:-} || -z ${option[image]} || -z ${option[chart]} || ${option[image]%%/*} == "${option[chart]%%/*}" ]] ||
+        fail "--image and --chart must have the same host, because both get TENON_REGISTRY_LOGIN"
     for name in image chart maven files; do
         [ -n "${option[$name]}" ] || continue
         [[ ${option[$name]} != *[@?]* ]] || fail "--$name must have no login and no query; --help names the variables for logins"
@@ -46,7 +48,8 @@ needs_tls() {
 # Prints the manifest of a tag, or nothing if the registry says that it lacks the tag. $1: the name with the tag, the rest: options of skopeo
 inspect() {
     skopeo inspect --raw "${@:2}" --authfile "$work/registry-logins.json" "--tls-verify=$(needs_tls "$1")" "docker://$1" 2>"$work/error" ||
-        grep -qE 'reading manifest .*(manifest unknown|name unknown|not found)' "$work/error" || fail "cannot read $1: $(<"$work/error")"
+        grep -qE 'reading manifest .*(manifest unknown|name unknown|not found)' "$work/error" ||
+        fail "cannot read $1: $(<"$work/error"). Check the login; some registries also need the repository to be created first"
 }
 
 digest() {
@@ -73,6 +76,9 @@ plan_image() {
                 jq -r '.config.Labels | select(.["org.opencontainers.image.title"] == "Tenon") | .["org.opencontainers.image.version"]')
             [[ -n $published && $published != "$version" ]] || refuse_conflict "${option[image]}:$tag"
             if printf '%s\n' "$published" "$version" | sort --version-sort --check=quiet; then
+                # Version 0.1.0 has only the shared tags, and an operator may have to go back to it.
+                inspect "${option[image]}:$tag-tenon$published" >"$work/manifest"
+                [ -s "$work/manifest" ] || unnamed_images+=("${option[image]}:$tag-tenon$published")
                 missing_tags+=("$tag")
             else
                 echo "${option[image]}:$tag stays at the newer version $published"
@@ -192,6 +198,11 @@ plan_files() {
 # The image comes before the chart that names it.
 upload_missing() {
     local tag entry destination path file plain=()
+    for entry in "${unnamed_images[@]}"; do
+        skopeo copy --quiet --all --preserve-digests --authfile "$work/registry-logins.json" --{src,dest}-tls-verify="$(needs_tls "$entry")" \
+            "docker://${entry%-tenon*}" "docker://$entry"
+        echo "Kept the earlier image as $entry"
+    done
     for tag in "${missing_tags[@]}"; do
         skopeo copy --quiet --preserve-digests --authfile "$work/registry-logins.json" "--dest-tls-verify=$(needs_tls "${option[image]}")" \
             "oci:$work/image:$tag" "docker://${option[image]}:$tag"

@@ -140,6 +140,11 @@ class ReleaseIT {
     }
 
     @Test
+    void loginGoesToOneRegistryOnly() {
+        assertFails("the same host", publish(built, LOGIN, "--image", REGISTRY + "/tenon", "--chart", REGISTRY.replace("127.0.0.1", "localhost") + "/charts"));
+    }
+
+    @Test
     void wrongLoginIsReported() {
         assertFails("cannot read", publish(built, "other:" + PASSWORD, "--image", REGISTRY + "/denied"));
         assertFails("the status is 401", publish(built, "other:" + PASSWORD, "--maven", server.url("denied")));
@@ -164,6 +169,7 @@ class ReleaseIT {
         pushEmptyImage(image + ":v3.6.14", "99.0.0");
         List<String> printed = publish(built, LOGIN, "--image", image).ok().lines().toList();
         assertTrue(printed.contains("Uploaded " + image + ":v3.5.33") && !printed.contains("Uploaded " + image + ":v3.6.14"), printed.toString());
+        bash("skopeo inspect --config --tls-verify=false --creds \"$1\" \"docker://$2:v3.5.33-tenon0.0.1\" | grep -F '\"0.0.1\"'", LOGIN, image);
         pushEmptyImage(image + ":v3.5.33-tenon" + VERSION, VERSION);
         assertFails("other content", publish(built, LOGIN, "--image", image));
     }
