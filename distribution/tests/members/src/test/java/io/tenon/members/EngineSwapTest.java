@@ -13,6 +13,7 @@ import io.tenon.api.swap.SwapProgress;
 import io.tenon.api.swap.SwapRefusedException;
 import io.tenon.runtime.member.storage.ManifestUndecidedException;
 import io.tenon.runtime.member.swap.SwapRunner;
+import io.tenon.servers.Await;
 import io.tenon.spi.storage.EngineCorruptException;
 import io.tenon.spi.storage.EngineException;
 import io.tenon.spi.storage.SealedBatch;
@@ -25,6 +26,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.ref.WeakReference;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -407,5 +409,30 @@ class EngineSwapTest {
         cluster.fill("after", 3);
         cluster.converge();
         assertEquals(List.of(), member.failures);
+    }
+
+    @Test
+    void swapThatHasEndedKeepsNoEngineInMemory() throws Exception {
+        start(new MemoryEngine());
+        WeakReference<StorageEngine> broken = beginWithBrokenEngine();
+        untilOver(SwapPhase.FAILED);
+        assertOldEngineServes();
+
+        Await.until("the collection of the engine", () -> {
+            System.gc();
+            return broken.refersTo(null);
+        });
+        assertEquals(SwapPhase.FAILED, progress().phase());
+    }
+
+    private WeakReference<StorageEngine> beginWithBrokenEngine() throws SwapRefusedException {
+        StorageEngine engine = new InterceptedEngine(new BoltEngine(), new InterceptedEngine.Interceptor() {
+            @Override
+            public SealedBatch commit(SealedBatch batch, LogMark applied) {
+                throw new IllegalStateException("the engine is broken");
+            }
+        });
+        begin(engine);
+        return new WeakReference<>(engine);
     }
 }

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 
 /** The swaps of a booted node, one at a time. They begin on one thread; any thread may call the other methods. */
 public final class SwapRunner {
@@ -29,7 +30,9 @@ public final class SwapRunner {
     private static final long END_SECONDS = 60;
 
     private final NodeParts node;
-    private volatile Optional<EngineSwap> last = Optional.empty();
+    /** A swap that has ended is dropped: it would keep both sessions, their caches and the class loaders of their bundles. */
+    private final AtomicReference<Optional<EngineSwap>> running = new AtomicReference<>(Optional.empty());
+    private volatile Optional<SwapProgress> lastResult = Optional.empty();
 
     public SwapRunner(NodeParts node) {
         this.node = node;
@@ -103,9 +106,18 @@ public final class SwapRunner {
                 node.generations().lock().release();
             }
         }
-        last = swap;
-        swap.get().start();
-        return swap.get().progress();
+        return start(swap.get());
+    }
+
+    private SwapProgress start(EngineSwap swap) {
+        Optional<EngineSwap> started = Optional.of(swap);
+        running.set(started);
+        swap.ended().whenComplete((_, _) -> {
+            lastResult = Optional.of(swap.progress());
+            running.compareAndSet(started, Optional.empty());
+        });
+        swap.start();
+        return swap.progress();
     }
 
     /**
@@ -114,7 +126,7 @@ public final class SwapRunner {
      * @return false if there is none, or the new engine serves
      */
     public boolean end(String why) {
-        Optional<EngineSwap> now = last.filter(swap -> !swap.ended().isDone());
+        Optional<EngineSwap> now = running.get().filter(swap -> !swap.ended().isDone());
         now.ifPresent(swap -> {
             swap.cancel(why);
             await(swap);
@@ -137,12 +149,12 @@ public final class SwapRunner {
 
     /** The bundle of an engine stops: ends a swap that uses it. */
     public void leaves(StorageEngine engine) {
-        if (last.filter(swap -> swap.uses(engine)).isPresent()) {
+        if (running.get().filter(swap -> swap.uses(engine)).isPresent()) {
             end("the bundle of engine " + engine.id() + " was stopped");
         }
     }
 
     public Optional<SwapProgress> progress() {
-        return last.map(EngineSwap::progress);
+        return running.get().map(EngineSwap::progress).or(() -> lastResult);
     }
 }
