@@ -2,6 +2,7 @@ package io.tenon.chaos;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.tenon.chaos.machine.Sandbox;
 import io.tenon.chaos.machine.TestEnvironment;
