@@ -84,7 +84,7 @@ public final class SoakCommand implements Callable<Integer> {
     }
 
     private static Duration time(String option, String text, String min, String max) {
-        return Durations.parse(text).filter(Range.closed(Durations.parse(min).orElseThrow(), Durations.parse(max).orElseThrow())::contains)
+        return Durations.parse(text).filter(Range.closed(Durations.parse(min).orElseThrow(), Durations.parse(max).orElseThrow()))
                 .orElseThrow(() -> new IllegalArgumentException(option + " must be a time with a unit, from " + min + " to " + max + " (set to " + text + ")"));
     }
 

@@ -54,7 +54,7 @@ final class SoakMembers {
         tls = TlsChannelCredentials.newBuilder().trustManager(certificates.authority().toFile())
                 .keyManager(client.certificate().toFile(), client.key().toFile()).build();
         for (int count = 0; count < SIZE; count++) {
-            cluster.place(ServerKind.TENON, this::setup);
+            Files.createDirectories(cluster.place(ServerKind.TENON, this::setup).logFile().getParent());
         }
         String period = SoakPlan.flag(plan.period());
         String retention = SoakPlan.flag(plan.retention());
