@@ -246,6 +246,9 @@ final class Leader implements Role {
         member.out().append(to, member.term(), previous, entries, commit);
         progress.sentEntries(entries.size(), EntryWindow.payloadBytes(entries));
         progress.sentCommit(commit);
+        if (!entries.isEmpty() && member.options().has(RaftFeature.REPEAT_PROBES_EMPTY)) {
+            progress.repeatProbeEmpty();
+        }
     }
 
     /** The peer lacks entries that are not in memory: they are loaded, or the peer gets a snapshot when they are gone. */

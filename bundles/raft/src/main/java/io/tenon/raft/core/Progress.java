@@ -19,6 +19,8 @@ public final class Progress {
     private Phase phase = new Probing();
     /** True while no append may be sent before the peer responds. */
     private boolean paused;
+    /** True if a probe with the entries from {@code next} on is unanswered, and is to be repeated without them. Only while {@link Probing}. */
+    private boolean probeSent;
 
     /** How a leader sends to one peer. */
     public sealed interface Phase {
@@ -82,9 +84,9 @@ public final class Progress {
         return paused || phase instanceof SendingSnapshot;
     }
 
-    /** True when an append may carry entries; with a full window only empty ones may leave, which detect lost ones. */
+    /** True when an append may carry entries; with a full window or an unanswered probe only empty ones may leave, which detect lost ones. */
     public boolean mayCarryEntries() {
-        return !(phase instanceof Replicating replicating && replicating.inflights.isFull());
+        return !probeSent && !(phase instanceof Replicating replicating && replicating.inflights.isFull());
     }
 
     /** Notes an acknowledgement. False if it says nothing new. */
@@ -127,6 +129,7 @@ public final class Progress {
         }
         next = Math.max(Math.min(rejected, hint + 1), match + 1);
         sentCommit = Math.min(sentCommit, next - 1);
+        probeSent = false;
         resume();
         check();
         return true;
@@ -145,6 +148,7 @@ public final class Progress {
 
     private void enter(Phase newPhase) {
         phase = newPhase;
+        probeSent = false;
         paused = false;
     }
 
@@ -177,10 +181,15 @@ public final class Progress {
                 }
                 paused = replicating.inflights.isFull();
             }
-            case Probing _ -> paused |= count > 0;
+            case Probing _ -> paused |= count > 0 || probeSent;
             case SendingSnapshot sending ->
                     throw new IllegalStateException("append of " + count + " entries while snapshot " + sending.index() + " is on its way");
         }
+    }
+
+    /** If the last append was a probe, its repetitions have no entries. */
+    void repeatProbeEmpty() {
+        probeSent = phase instanceof Probing;
     }
 
     public void sentCommit(long commit) {

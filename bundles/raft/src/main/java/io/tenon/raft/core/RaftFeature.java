@@ -2,6 +2,11 @@ package io.tenon.raft.core;
 
 /** Options of a core; fixed for its life. */
 public enum RaftFeature {
+    /**
+     * A probe is repeated without its entries. Each answer to a heartbeat repeats it, and each linearizable read may cause a heartbeat, so a member that
+     * has just restarted would get the same megabyte dozens of times before any newer entry. A lost probe costs one more round trip.
+     */
+    REPEAT_PROBES_EMPTY,
     /** Committed entries are handed out only when they are durable here; without this, the outbox that stores them may hand them out too. */
     HAND_OUT_DURABLE_ONLY,
     /** A leader that removed or demoted itself steps down when the change is applied. */

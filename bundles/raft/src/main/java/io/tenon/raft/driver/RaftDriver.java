@@ -101,7 +101,7 @@ public final class RaftDriver implements Consensus {
     private static CoreOptions options(ConsensusStart start) {
         var limits = new CoreOptions.Limits(APPEND_BYTES, INFLIGHT_MESSAGES, 0, APPLYING_BYTES, Long.MAX_VALUE, CACHE_BYTES, 0);
         return new CoreOptions(start.id(), start.electionTicks(), 1, start.random().nextLong(), limits,
-                Set.of(RaftFeature.HAND_OUT_DURABLE_ONLY, RaftFeature.QUIET_COMMITS, RaftFeature.REPEAT_TIMEOUT_NOW));
+                Set.of(RaftFeature.HAND_OUT_DURABLE_ONLY, RaftFeature.QUIET_COMMITS, RaftFeature.REPEAT_PROBES_EMPTY, RaftFeature.REPEAT_TIMEOUT_NOW));
     }
 
     /** Reads only the entries behind the commit index; committed ones are paged in as they are applied. */

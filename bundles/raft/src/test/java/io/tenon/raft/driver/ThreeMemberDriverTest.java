@@ -537,4 +537,26 @@ class ThreeMemberDriverTest {
         driverHarness.settle();
         assertEquals(List.of(), driverHarness.sent(MessageType.PROPOSE), "once");
     }
+
+    @Test
+    void probeIsRepeatedWithoutEntriesUntilItIsAnswered() {
+        var driver = driverHarness.lead();
+        long term = driver.status().term();
+        assertEquals(List.of(1), sizesOfAppendsTo(2));
+
+        for (int heartbeat = 0; heartbeat < 3; heartbeat++) {
+            driver.receive(Message.of(MessageType.HEARTBEAT_RESPONSE, DriverHarness.SELF, 2, term));
+            driverHarness.settle();
+            assertEquals(List.of(0), sizesOfAppendsTo(2));
+        }
+
+        // The first probe was lost, and the peer accepts an empty one.
+        driver.receive(DriverHarness.accepted(2, term, 0));
+        driverHarness.settle();
+        assertEquals(List.of(1), sizesOfAppendsTo(2));
+    }
+
+    private List<Integer> sizesOfAppendsTo(long peer) {
+        return driverHarness.sent(MessageType.APPEND).stream().filter(append -> append.to() == peer).map(append -> append.entries().size()).toList();
+    }
 }

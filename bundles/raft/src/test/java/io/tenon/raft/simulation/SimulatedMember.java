@@ -84,7 +84,7 @@ final class SimulatedMember {
             throw new IllegalStateException("commit " + commit + " beyond durable " + last);
         }
         var state = new HardState(durableState.term(), durableState.vote(), commit);
-        var features = Set.of(RaftFeature.HAND_OUT_DURABLE_ONLY, RaftFeature.QUIET_COMMITS);
+        var features = Set.of(RaftFeature.HAND_OUT_DURABLE_ONLY, RaftFeature.QUIET_COMMITS, RaftFeature.REPEAT_PROBES_EMPTY);
         var options = new CoreOptions(id, ELECTION_TICKS, 1, random.nextLong(), LIMITS, features);
         Snapshot known = checkpoint.index() == 0 ? Snapshot.EMPTY : checkpoint;
         core = new RaftCore(options, new InitialState(state, checkpoint.confState(), checkpoint.index(), firstIndex, base, tail, known, rules));
