@@ -257,9 +257,9 @@ final class Leader implements Role {
         if (previous < log.firstIndex() && !followsSnapshot(previous)) {
             return sendSnapshot(to, progress);
         }
-        // The entry before the first is loaded with the others, for its term, unless that is known.
+        // The entry before the first is loaded with the others, for its term, unless that is known. An empty append needs no others.
         long from = followsSnapshot(previous) ? progress.next() : previous;
-        load(new Outbox.Load(to, from, log.base() + 1, member.options().limits().appendBytes()));
+        load(new Outbox.Load(to, from, progress.mayCarryEntries() ? log.base() + 1 : from + 1, member.options().limits().appendBytes()));
         return false;
     }
 

@@ -410,8 +410,19 @@ class RaftCoreTest {
     }
 
     @Test
-    void slowPeerIsServedFromTheLog() {
-        limits = new CoreOptions.Limits(1_000, 100, 0, Long.MAX_VALUE, 1_000, 0, 0);
+    void emptyAppendLoadsOneEntryOnly() {
+        limits = new CoreOptions.Limits(1_000, 1, 0, Long.MAX_VALUE, 1_000, 0, 0);
+        leadWithSlowPeer();
+        receive(accepted(3, 2, 11));
+        core.step(new Input.Loaded(take().loads().getFirst(), List.of(entry(2, 11), entry(2, 12))));
+        take();
+
+        receive(heartbeatAnswer(3, 2, ByteString.EMPTY));
+
+        assertEquals(List.of(new Outbox.Load(3, 12, 13, 1_000)), take().loads());
+    }
+
+    private void leadWithSlowPeer() {
         start(1, 2, 3);
         core.step(new Input.SnapshotTaken(new Snapshot(BASE, 1, ConfState.ofVoters(List.of(1L, 2L, 3L)), ByteString.EMPTY)));
         lead();
@@ -424,6 +435,12 @@ class RaftCoreTest {
             core.step(new Input.Propose(List.of(ByteString.copyFromUtf8("x"))));
         }
         take();
+    }
+
+    @Test
+    void slowPeerIsServedFromTheLog() {
+        limits = new CoreOptions.Limits(1_000, 100, 0, Long.MAX_VALUE, 1_000, 0, 0);
+        leadWithSlowPeer();
         receive(heartbeatAnswer(3, 2, ByteString.EMPTY));
         Outbox.Load load = take().loads().getFirst();
         assertEquals(new Outbox.Load(3, 11, 15, 1_000), load);
