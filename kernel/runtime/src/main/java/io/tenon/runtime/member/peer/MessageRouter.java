@@ -8,7 +8,9 @@ import io.tenon.spi.transport.PeerTransport;
 import io.tenon.spi.transport.PeerVersion;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -24,6 +26,8 @@ public final class MessageRouter implements MessageSink {
     private final BiConsumer<Message, Entry> onInapplicable;
     private final LongConsumer onUnreachable;
     private final LongPredicate admitted;
+    /** The last append to each member, if it was withheld. */
+    private final Map<Long, Message> withheld = new ConcurrentHashMap<>();
 
     /**
      * All callbacks run on the raft loop and return at once.
@@ -126,13 +130,20 @@ public final class MessageRouter implements MessageSink {
     }
 
     /** Consensus takes a withheld append for a lost one, and sends it again until the member answers the snapshot. */
-    private boolean withholds(PeerTransport transport, Message append) {
+    private boolean withholds(PeerTransport transport, Message sent) {
+        Message before = withheld.isEmpty() ? null : withheld.remove(sent.to());
+        // A probe is repeated without its entries. If the member accepted that, the leader would send it all later entries in vain.
+        boolean repeats = before != null && sent.entries().isEmpty() && sent.term() == before.term() && sent.index() == before.index();
+        Message append = repeats ? before : sent;
         Optional<PeerVersion> member = transport.version(append.to());
         if (member.isEmpty() || member.get().appliesAllEntries()) {
             return false;
         }
         Optional<Entry> entry = PeerCompatibility.lastInapplicable(member.get(), append.entries());
-        entry.ifPresent(inapplicable -> onInapplicable.accept(append, inapplicable));
+        entry.ifPresent(inapplicable -> {
+            withheld.put(append.to(), append);
+            onInapplicable.accept(append, inapplicable);
+        });
         return entry.isPresent();
     }
 }
