@@ -72,11 +72,16 @@ jobs:
         env:
           GH_TOKEN: ${{ github.token }}
         run: |
-          gh release view "$GITHUB_REF_NAME" >/dev/null || gh release create "$GITHUB_REF_NAME" --verify-tag --notes "Read docs/upgrading.md before you upgrade."
+          gh release view "$GITHUB_REF_NAME" >/dev/null ||
+            gh release create "$GITHUB_REF_NAME" --draft --verify-tag --notes "Read docs/upgrading.md before you upgrade."
           # After a new build, the files of an earlier attempt must not be replaced.
           if gh release download "$GITHUB_REF_NAME" --pattern SHA256SUMS --dir published; then
             cmp published/SHA256SUMS target/release/SHA256SUMS
           else
             gh release upload "$GITHUB_REF_NAME" target/release/SHA256SUMS
           fi
-          gh release upload "$GITHUB_REF_NAME" --clobber target/release/release.json target/release/tenon*
+          gh release view "$GITHUB_REF_NAME" --json assets --jq '.assets[] | select(.state == "uploaded") | .name' >uploaded
+          for file in target/release/*; do
+            grep -qxF "${file##*/}" uploaded || gh release upload "$GITHUB_REF_NAME" --clobber "$file"
+          done
+          gh release edit "$GITHUB_REF_NAME" --draft=false
