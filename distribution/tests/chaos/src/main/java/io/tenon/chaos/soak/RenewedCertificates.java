@@ -30,7 +30,7 @@ final class RenewedCertificates {
     private final Path folder;
     private final Duration lifetime;
     private final LocalAuthority authority;
-    /** Of the certificates that a member has shown. */
+    /** The expiry times of the certificates that a member has shown. */
     private final Set<Instant> expiries = new HashSet<>();
     private int renewals;
 
