@@ -556,6 +556,31 @@ class ThreeMemberDriverTest {
         assertEquals(List.of(1), sizesOfAppendsTo(2));
     }
 
+    @Test
+    void proposalDoesNotRepeatAnEmptyProbe() {
+        var driver = leadWithRepeatedProbe();
+        driver.propose(new RecordedProposal("p"));
+        driverHarness.settle();
+        assertEquals(List.of(), sizesOfAppendsTo(2));
+    }
+
+    @Test
+    void probeAfterARejectionHasEntries() {
+        var driver = leadWithRepeatedProbe();
+        driver.receive(new Message(MessageType.APPEND_RESPONSE, DriverHarness.SELF, 2, driver.status().term(), 0, 0, List.of(), 0, Snapshot.EMPTY, true, 0,
+                ByteString.EMPTY));
+        driverHarness.settle();
+        assertEquals(List.of(1), sizesOfAppendsTo(2));
+    }
+
+    private RaftDriver leadWithRepeatedProbe() {
+        var driver = driverHarness.lead();
+        driver.receive(Message.of(MessageType.HEARTBEAT_RESPONSE, DriverHarness.SELF, 2, driver.status().term()));
+        driverHarness.settle();
+        assertEquals(List.of(1, 0), sizesOfAppendsTo(2));
+        return driver;
+    }
+
     private List<Integer> sizesOfAppendsTo(long peer) {
         return driverHarness.sent(MessageType.APPEND).stream().filter(append -> append.to() == peer).map(append -> append.entries().size()).toList();
     }
