@@ -20,6 +20,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class WithheldAppendTest {
+    private final Entry unknown = new Entry(1, 6, EntryType.NORMAL,
+            InternalRaftRequest.newBuilder().setAuthStatus(AuthStatusRequest.getDefaultInstance()).build().toByteString());
     private final List<Message> carried = new ArrayList<>();
     private final List<Entry> inapplicable = new ArrayList<>();
     private final MessageRouter router = new MessageRouter(_ -> { }, (_, entry) -> inapplicable.add(entry), _ -> { }, _ -> true);
@@ -27,14 +29,23 @@ class WithheldAppendTest {
     @Test
     void emptyRepetitionOfAWithheldProbeIsWithheldToo() {
         router.transports(List.of(transportToEtcd34()));
-        Entry unknown = new Entry(1, 6, EntryType.NORMAL,
-                InternalRaftRequest.newBuilder().setAuthStatus(AuthStatusRequest.getDefaultInstance()).build().toByteString());
         Message afterSnapshot = appendAfter(9);
 
         router.send(List.of(appendAfter(5, unknown), appendAfter(5), appendAfter(5), afterSnapshot));
 
         assertEquals(List.of(afterSnapshot), carried);
         assertEquals(List.of(unknown, unknown, unknown), inapplicable, "each repetition may have to replace a snapshot that failed");
+    }
+
+    @Test
+    void otherAppendsAtTheSameIndexAreCarried() {
+        router.transports(List.of(transportToEtcd34()));
+        Message laterTerm = new Message(MessageType.APPEND, 2, 1, 2, 1, 5, List.of(), 5, Snapshot.EMPTY, false, 0, ByteString.EMPTY);
+        Message applicable = appendAfter(5, new Entry(1, 6, EntryType.NORMAL, ByteString.EMPTY));
+
+        router.send(List.of(appendAfter(5, unknown), applicable, appendAfter(5), appendAfter(5, unknown), laterTerm));
+
+        assertEquals(List.of(applicable, appendAfter(5), laterTerm), carried);
     }
 
     private static Message appendAfter(long index, Entry... entries) {
