@@ -97,7 +97,7 @@ class ArchiveIT {
                 mkdir -p "$1/packages/target" "$1/target"
                 cp -R archive "$1/packages"; cp target/libraries.json "$1/packages/target"; cp "../target/tenon-$2.tar.gz" "$1/target"
                 LC_ALL=C JAVA_HOME=$4 "$1/packages/archive/build" "$2" "$3" target/runtime/*/aot/*.aot
-                cmp "$1"/packages/target/*-linux-*.sha256 target/*-linux-*.sha256
+                cmp "$1"/packages/target/*-linux-*.sha256 target/tenon-"$2"-linux-*.sha256
                 """, "bash", folder + "/once more", Packages.VERSION, System.getProperty("tenon.time"), System.getProperty("java.home")).ok();
     }
 
