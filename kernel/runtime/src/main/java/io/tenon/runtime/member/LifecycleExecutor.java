@@ -2,6 +2,8 @@ package io.tenon.runtime.member;
 
 import io.tenon.runtime.member.bootstrap.StartRefusedException;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
@@ -80,6 +82,11 @@ public final class LifecycleExecutor {
     private void guarded(Step step) {
         try {
             step.run();
+        } catch (AccessDeniedException denied) {
+            onFailure.accept(denied.getFile() + ": permission denied; the files of a member have to belong to the user that runs it");
+        } catch (FileSystemException failure) {
+            // Without a reason, the message is only a path.
+            onFailure.accept(failure.getReason() == null ? failure.toString() : failure.getMessage());
         } catch (StartRefusedException | IOException refused) {
             onFailure.accept(refused.getMessage());
         } catch (RuntimeException | Error bug) {
