@@ -82,7 +82,8 @@ final class BundleUpdater {
     }
 
     private Optional<String> refusal(Optional<Bundle> bundle, BundleJar jar) {
-        return bundle.flatMap(FrameworkBundles::pin).or(() -> ImportCheck.complaint(jar, framework.offered(bundle)));
+        return bundle.flatMap(FrameworkBundles::pin).or(() -> ImportCheck.complaint(jar, framework.offered(bundle)))
+                .or(() -> bundle.flatMap(replaced -> FilterCheck.complaint(jar, replaced, framework.replaceable(), flags.config())));
     }
 
     private DeployOutcome install(BundleContent next) {
@@ -242,6 +243,9 @@ final class BundleUpdater {
         Duration took = took(update);
         LOG.info("bundle deployed bundle={} name={} version={} before={} took-ms={}", jar.symbolicName(), jar.name().text(), jar.version(),
                 update.previous.map(previous -> previous.jar().version().toString()).orElse(""), took.toMillis());
+        contents.ofImage(jar.symbolicName()).map(image -> image.jar().version()).filter(shipped -> shipped.compareTo(jar.version()) > 0)
+                .ifPresent(shipped -> LOG.warn("a deployed bundle is older than that of the installation name={} version={} shipped={}", jar.name().text(),
+                        jar.version(), shipped));
         String beside = framework.namesake(jar.name())
                 .map(other -> "; it is " + jar.symbolicName() + ", beside " + other.symbolicName() + " of the same name").orElse("");
         return new DeployOutcome.Done(jar.text() + " runs" + beside, took);

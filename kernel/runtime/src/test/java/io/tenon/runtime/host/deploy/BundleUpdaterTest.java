@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.api.config.BundleFlags;
+import io.tenon.api.config.DeclaredFlags;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.deploy.DeployOutcome;
 import io.tenon.runtime.host.deploy.BundleContent.Origin;
@@ -61,6 +62,7 @@ class BundleUpdaterTest {
     private BundleUpdater bundleUpdater;
     private final TrialVersions trialVersions = new TrialVersions();
     private final Node node = new Node();
+    private final List<BundleFlags> flagsBefore = List.copyOf(DeclaredFlags.bundles());
 
     /** Reports problems while a version of the bundle runs that it cannot use. */
     private final class Node implements NodeHealth {
@@ -124,6 +126,7 @@ class BundleUpdaterTest {
 
     @AfterEach
     void stopFramework() throws BundleException, InterruptedException {
+        DeclaredFlags.replace(flagsBefore);
         felix.stop();
         felix.waitForStop(0);
     }
@@ -311,6 +314,33 @@ class BundleUpdaterTest {
         }
         assertEquals("org.a 2.0.0 failed: the check of its flags takes longer than 2000 ms; 1.0.0 runs again", rolledBack(bundleUpdater.deploy(content(jar))));
         assertRuns("1.0.0", bundle);
+    }
+
+    private Path jarImporting(String name, String imported) {
+        Map<String, String> headers = TestJars.headers(name, "2.0.0");
+        headers.put(Constants.IMPORT_PACKAGE, imported + ";resolution:=optional");
+        return TestJars.write(temp.resolve(name + ".jar"), TestJars.bytes(headers));
+    }
+
+    @Test
+    void edgeWithoutFiltersIsRefusedOnlyWhileFlagAsksForOne() throws BundleException, IOException {
+        Path current = jarImporting(NAME, "io.tenon.api.call");
+        Bundle edge = ofImage(current, 4);
+        Path filter = jarImporting("org.filter", "io.tenon.spi.call");
+        ofImage(Files.copy(filter, temp.resolve("without-flags.jar")), 4);
+        BundleContent old = content(jar("1.0.0", TestActivators.Good.class));
+        assertTrue(bundleUpdater.deploy(old).isDone());
+        assertTrue(bundleUpdater.deploy(content(current)).isDone());
+        try (FileSystem entries = FileSystems.newFileSystem(filter)) {
+            Files.createDirectories(entries.getPath(BundleFlags.RESOURCE).getParent());
+            Files.writeString(entries.getPath(BundleFlags.RESOURCE), "[mail-server]\nhelp = x\nstarts = true");
+        }
+        assertTrue(bundleUpdater.deploy(content(filter)).isDone());
+        String reason = "does not fit: its calls would bypass --mail-server; remove the jar, or use a newer version";
+        assertEquals(new DeployOutcome.Refused("org.a 1.0.0 " + reason), bundleUpdater.deploy(old));
+        assertEquals(Optional.of(reason), bundleUpdater.load(old));
+        assertRuns("2.0.0", edge);
+        assertTrue(bundleUpdater.deploy(content(current)).isDone());
     }
 
     @Test
