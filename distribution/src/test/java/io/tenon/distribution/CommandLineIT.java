@@ -94,6 +94,24 @@ class CommandLineIT {
         assertTrue(said.startsWith("tenon: needs Java 999 or newer and found none. Install one"), said);
     }
 
+    @Test
+    void archiveUnpackedOverAnotherIsReportedWithRemedy() throws IOException {
+        Path script = Files.copy(ServerKind.image().resolve("bin/tenon"), Files.createDirectory(folder.resolve("bin")).resolve("tenon"));
+        Path lib = Files.createDirectory(folder.resolve("lib"));
+        Files.createFile(lib.resolve("tenon-launcher-0.1.0.jar"));
+        Files.createFile(lib.resolve("tenon-launcher-0.2.0.jar"));
+        CommandResult result = CommandResult.of("sh", script.toString(), "--version");
+        assertEquals(1, result.exitCode());
+        assertTrue(result.err().contains("-0.1.0.jar and lib/tenon-launcher-0.2.0.jar. Unpack the archive into an empty folder"), result.err());
+    }
+
+    @Test
+    void installationIsFoundThroughLinkedFolderAndWithCdpath() throws IOException {
+        Files.createSymbolicLink(folder.resolve("bin"), ServerKind.image().resolve("bin").toAbsolutePath());
+        String version = CommandResult.of("env", "--chdir", folder.toString(), "CDPATH=.", "bin/tenon", "--version").ok();
+        assertTrue(version.contains("Tenon Version: " + VERSION), version);
+    }
+
     /** Runs the command in an empty folder. */
     private CommandResult run(Map<String, String> environment, String... arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of("env", "--chdir", Files.createDirectories(folder.resolve("work")).toString(),
