@@ -63,7 +63,7 @@ final class V2Call {
     /** Must be called after the request was authorized or denied, and before it is answered. */
     private ClientCall describe() {
         Channel channel = (Channel) request.getConnectionMetaData().getConnection().getEndPoint().getTransport();
-        CallOrigin origin = channel.attr(CallOrigin.CHANNEL_KEY).get();
+        CallOrigin origin = CallOrigin.of(channel);
         var client = new Client(Client.Edge.V2, RequestAuthorizer.authenticatedUser(request), origin.certificate(), origin.host().orElse(Client.LOCAL_HOST),
                 origin.connection());
         Content asked = content.get();

@@ -40,7 +40,7 @@ record JsonClient(RequestSource requests, ResponseSink responseSink, RequestExec
 
     /** The connection as the client port has described it; no header has a part in it. */
     CallOrigin origin(OptionalLong deadlineNanos) {
-        return channel().attr(CallOrigin.CHANNEL_KEY).get().forCall(CallOrigin.Protocol.JSON, deadlineNanos);
+        return CallOrigin.of(channel()).forCall(CallOrigin.Protocol.JSON, deadlineNanos);
     }
 
     /** The event loop of the connection, which is the call's. */
