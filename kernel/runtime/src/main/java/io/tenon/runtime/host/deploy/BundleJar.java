@@ -26,9 +26,10 @@ import org.osgi.framework.Version;
  * @param needs  packages it imports, with their versions
  * @param offers packages it exports
  * @param flags  that it declares
+ * @param describesCalls whether it has {@link FilterCheck#HEADER}
  */
 record BundleJar(Path copy, String digest, BundleName name, Version version, List<ManifestClause> needs, List<ManifestClause> offers,
-                 Optional<BundleFlags> flags) {
+                 Optional<BundleFlags> flags, boolean describesCalls) {
 
     /** Reads the manifest, and every entry once with its checksum, so that damage is found here and not when a class is needed. */
     static BundleJar read(Path copy, String digest) throws InvalidJarException {
@@ -54,7 +55,7 @@ record BundleJar(Path copy, String digest, BundleName name, Version version, Lis
         try {
             return new BundleJar(copy, digest, BundleName.of(main::getValue, ""), Version.parseVersion(main.getValue(Constants.BUNDLE_VERSION)),
                     ManifestClause.parse(header(main, Constants.IMPORT_PACKAGE).orElse("")),
-                    ManifestClause.parse(header(main, Constants.EXPORT_PACKAGE).orElse("")), flags);
+                    ManifestClause.parse(header(main, Constants.EXPORT_PACKAGE).orElse("")), flags, Boolean.parseBoolean(main.getValue(FilterCheck.HEADER)));
         } catch (IllegalArgumentException malformed) {
             throw InvalidJarException.of("is no bundle: " + malformed.getMessage());
         }

@@ -62,7 +62,7 @@ final class BundleUpdater {
     DeployOutcome deploy(BundleContent next) {
         BundleJar jar = next.jar();
         Optional<Bundle> bundle = framework.find(jar.symbolicName());
-        Optional<String> refusal = refusal(bundle, jar);
+        Optional<String> refusal = refusal(bundle, next);
         if (refusal.isPresent()) {
             return new DeployOutcome.Refused(jar.text() + " " + refusal.get());
         }
@@ -81,9 +81,9 @@ final class BundleUpdater {
         return outcome;
     }
 
-    private Optional<String> refusal(Optional<Bundle> bundle, BundleJar jar) {
-        return bundle.flatMap(FrameworkBundles::pin).or(() -> ImportCheck.complaint(jar, framework.offered(bundle)))
-                .or(() -> bundle.flatMap(replaced -> FilterCheck.complaint(jar, replaced, framework.replaceable(), flags.config())));
+    private Optional<String> refusal(Optional<Bundle> bundle, BundleContent next) {
+        return bundle.flatMap(FrameworkBundles::pin).or(() -> ImportCheck.complaint(next.jar(), framework.offered(bundle)))
+                .or(() -> bundle.flatMap(replaced -> FilterCheck.complaint(next, replaced, framework.replaceable(), flags.config())));
     }
 
     private DeployOutcome install(BundleContent next) {
@@ -151,7 +151,7 @@ final class BundleUpdater {
     Optional<String> load(BundleContent next) {
         BundleJar jar = next.jar();
         Optional<Bundle> bundle = framework.find(jar.symbolicName());
-        Optional<String> refusal = refusal(bundle, jar);
+        Optional<String> refusal = refusal(bundle, next);
         if (refusal.isPresent()) {
             return refusal;
         }

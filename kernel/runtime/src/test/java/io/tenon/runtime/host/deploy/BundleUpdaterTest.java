@@ -316,17 +316,17 @@ class BundleUpdaterTest {
         assertRuns("1.0.0", bundle);
     }
 
-    private Path jarImporting(String name, String imported) {
+    private Path jarWithHeader(String name, String header, String value) {
         Map<String, String> headers = TestJars.headers(name, "2.0.0");
-        headers.put(Constants.IMPORT_PACKAGE, imported + ";resolution:=optional");
+        headers.put(header, value);
         return TestJars.write(temp.resolve(name + ".jar"), TestJars.bytes(headers));
     }
 
     @Test
     void edgeWithoutFiltersIsRefusedOnlyWhileFlagAsksForOne() throws BundleException, IOException {
-        Path current = jarImporting(NAME, "io.tenon.api.call");
+        Path current = jarWithHeader(NAME, FilterCheck.HEADER, "true");
         Bundle edge = ofImage(current, 4);
-        Path filter = jarImporting("org.filter", "io.tenon.spi.call");
+        Path filter = jarWithHeader("org.filter", Constants.IMPORT_PACKAGE, "io.tenon.spi.call;resolution:=optional");
         ofImage(Files.copy(filter, temp.resolve("without-flags.jar")), 4);
         BundleContent old = content(jar("1.0.0", TestActivators.Good.class));
         assertTrue(bundleUpdater.deploy(old).isDone());
@@ -336,11 +336,13 @@ class BundleUpdaterTest {
             Files.writeString(entries.getPath(BundleFlags.RESOURCE), "[mail-server]\nhelp = x\nstarts = true");
         }
         assertTrue(bundleUpdater.deploy(content(filter)).isDone());
-        String reason = "does not fit: its calls would bypass --mail-server; remove the jar, or use a newer version";
+        String reason = "does not fit: it does not describe its calls to filters, and the flags ask for that of org.filter; "
+                + "remove the jar, or use a newer version";
         assertEquals(new DeployOutcome.Refused("org.a 1.0.0 " + reason), bundleUpdater.deploy(old));
         assertEquals(Optional.of(reason), bundleUpdater.load(old));
         assertRuns("2.0.0", edge);
         assertTrue(bundleUpdater.deploy(content(current)).isDone());
+        assertTrue(bundleUpdater.deploy(new BundleContent(old.jar(), Origin.IMAGE, current)).isDone());
     }
 
     @Test

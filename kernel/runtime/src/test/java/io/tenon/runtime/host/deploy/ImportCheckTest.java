@@ -23,7 +23,7 @@ class ImportCheckTest {
     private static Optional<String> complaint(String imports, String exports) {
         BundleName name = new BundleName("org.x", "org.x", "");
         return ImportCheck.complaint(new BundleJar(Path.of("x"), "", name, Version.emptyVersion, ManifestClause.parse(imports), ManifestClause.parse(exports),
-                Optional.empty()),
+                Optional.empty(), false),
                 OFFERED);
     }
 
