@@ -52,6 +52,17 @@ class BuiltBundlesIT {
         assertTrue(checked >= 10, "only " + checked + " bundles found");
     }
 
+    /** Without this header, the kernel would let an old version replace the bundle and bypass the audit log (ADR 71). */
+    @Test
+    void edgesDeclareThatTheyDescribeCalls() throws IOException {
+        var sourceTree = SourceTree.here();
+        for (String edge : List.of("listener", "api-grpc", "api-json", "api-v2", "console", "shell")) {
+            try (var content = new JarFile(sourceTree.jar("bundles/" + edge).orElseThrow().toFile())) {
+                assertEquals("true", content.getManifest().getMainAttributes().getValue("Tenon-Describes-Calls"), edge);
+            }
+        }
+    }
+
     /** Maven cannot find out by itself what the image consists of. */
     @Test
     void imageContainsEveryBundle() throws IOException {
