@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import io.tenon.api.Reply;
 import io.tenon.api.config.Compat;
 import io.tenon.api.config.Flags;
@@ -91,12 +92,14 @@ class FaultyPeerTest {
                 HttpCalls calls = HttpCalls.of(tls, Duration.ofMillis(TIMEOUT_MILLIS))) {
             port.setSoTimeout(TIMEOUT_MILLIS);
             URI url = URI.create("https://127.0.0.1:" + port.getLocalPort());
-            calls.call(url, PeerRequest.get("/members"), Duration.ofMillis(TIMEOUT_MILLIS), into(results));
+            // A first GET would do without the JDK's client.
+            PeerRequest request = PeerRequest.post("/leases", "text/plain", ByteString.EMPTY);
+            calls.call(url, request, Duration.ofMillis(TIMEOUT_MILLIS), into(results));
             try (Socket connection = port.accept()) {
                 answer(connection, "whole");
                 assertEquals("whole", results.poll(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS));
 
-                calls.call(url, PeerRequest.get("/members"), Duration.ofSeconds(2), into(results));
+                calls.call(url, request, Duration.ofSeconds(2), into(results));
                 answer(connection, "wh");
                 assertEquals("UNAVAILABLE", results.poll(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS));
                 assertEquals(List.of(), readHead(connection), "the member closes the connection");

@@ -134,7 +134,10 @@ class PeerCertificatesTest {
             stream = false;
         }
         try (HttpCalls calls = HttpCalls.of(tls, TestNetwork.CONNECT_LIMIT)) {
-            assertEquals(stream, PeerCallsTest.call(calls, url, PeerRequest.get(RaftHandler.PROBING)).join().status() == 200);
+            // The first request has a connection of its own, and a repeated one uses the JDK's client.
+            for (String request : List.of("first", "repeated")) {
+                assertEquals(stream, PeerCallsTest.call(calls, url, PeerRequest.get(RaftHandler.PROBING)).join().status() == 200, request);
+            }
         }
         return stream;
     }

@@ -7,20 +7,25 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.api.consensus.Message;
 import io.tenon.api.consensus.MessageType;
+import io.tenon.spi.transport.PeerAnswer;
+import io.tenon.spi.transport.PeerRequest;
 import io.tenon.testkit.transport.RecordingInbox;
 import io.tenon.tls.Protocols;
 import io.tenon.tls.Tls;
 import io.tenon.tls.TlsSettings;
 import io.tenon.tls.TlsSettings.Access;
 import io.tenon.tls.TlsSettings.SelfMade;
+import io.tenon.transport.http.client.HttpCalls;
 import io.tenon.transport.http.client.PeerDialer;
 import io.tenon.transport.http.client.PeerHttpConnection;
 import io.tenon.transport.http.server.PeerPort.HandshakeListener;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -29,6 +34,9 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.BeforeEach;
@@ -157,6 +165,23 @@ class PeerTlsTest {
         assertEquals(200, status(server, Tls.of(bare)));
         SSLException refused = assertThrows(SSLException.class, () -> status(server, Tls.none()));
         assertTrue(refused.getMessage().contains("signed by unknown authority \"CN=ca\""), refused.getMessage());
+    }
+
+    /** A new JVM on a busy machine needs seconds for its first handshake, and a joining member asks each peer only once. The peer stays connected. */
+    @Test
+    void firstGetWaitsForHandshakeBeyondDialTimeout() throws Exception {
+        Tls tls = Tls.of(settings("member", MUTUAL));
+        Duration dialTimeout = Duration.ofMillis(200);
+        try (HttpCalls calls = HttpCalls.of(tls, dialTimeout);
+                ServerSocket peer = tls.serverContext().orElseThrow().getServerSocketFactory().createServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            URI url = URI.create("https://127.0.0.1:" + peer.getLocalPort());
+            CompletableFuture<PeerAnswer> answer = PeerCallsTest.call(calls, url, PeerRequest.get("/members"));
+            assertThrows(TimeoutException.class, () -> answer.get(dialTimeout.multipliedBy(5).toMillis(), TimeUnit.MILLISECONDS));
+            try (Socket connection = peer.accept()) {
+                connection.getOutputStream().write("HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n[]".getBytes(StandardCharsets.US_ASCII));
+                assertEquals("[]", answer.get().body().toStringUtf8());
+            }
+        }
     }
 
     /** A handshake without details cannot be checked. */

@@ -77,7 +77,12 @@ public final class PeerHttpConnection implements Closeable {
 
     @Override
     public void close() throws IOException {
-        socket.close();
+        try (socket) {
+            // With a timeout for reads, the JDK's TLS socket waits that long for the peer to close its side.
+            if (!socket.isClosed()) {
+                socket.setSoTimeout(0);
+            }
+        }
     }
 
     /** A body that comes in chunks. Does not close what it reads from. Not thread-safe. */
