@@ -71,7 +71,8 @@ prepare_train() {
 # $1: what happened, $2: file that tells more
 prepare_fail() {
     echo "tenon: $1; it said:" >&2
-    tail -n 5 "$2" >&2
+    # The JVM of the recorded member prints further lines after the cause.
+    { grep '^{"level":"error"' "$2" || cat "$2"; } | tail -n 5 >&2
     exit 1
 }
 
@@ -124,16 +125,17 @@ prepare() {
     prepare_await "$work" 3 "$third" "$PREPARE_SERVES"
     prepare_load "$work" 3 txn-mixed 256
     prepare_train "$work" follower 3 3 1
-    # A leader that ends hands over to one that is left.
-    for other in "$first" "$second"; do
-        kill "$other"
-        wait "$other" 2>/dev/null
-    done
+    # A leader that ends hands over, but on a busy machine that may time out. So the last member also gets a longer log than the first one, and only it
+    # can win an election between the two.
+    kill "$first"
+    wait "$first" 2>/dev/null
+    prepare_load "$work" 3 put 256 50
+    kill "$second"
+    wait "$second" 2>/dev/null
     members=" $third"
-    prepare_await "$work" 3 "$third" 'became leader at term'
-    # The last member has the longer log, so it leads this one.
     rm "$work/1.log"
     prepare_member "$work" 1 new
+    prepare_await "$work" 3 "$third" 'became leader at term'
     prepare_await "$work" 1 "$member" "$PREPARE_SERVES"
     # Large values are compressed.
     prepare_load "$work" 3 put 4096
