@@ -14,7 +14,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -66,7 +68,7 @@ final class UpdateRounds {
     }
 
     private static void assertNothingIsLeft(String bundle, BundleLeaks.Figures before, BundleLeaks.Figures after) {
-        String figures = bundle + ": " + before + ", then " + after;
+        String figures = bundle + ": " + before + ", then " + after + "; the threads are " + BundleLeaks.threadsByName();
         if (ROUNDS > EARLY) {
             assertTrue(after.atMost(before), figures);
         } else {
@@ -87,13 +89,15 @@ final class UpdateRounds {
         static final int SPARE_THREADS = 2;
         /** Threads of this process's clients and of the JVM, whose number varies. */
         private static final List<String> OF_CLIENTS = List.of("vert", "process reaper", "HttpClient-", "ForkJoinPool", "grpc-", "jetcd");
+        /** The limits of the kernel's pools for slow reads. A pause of the process fills them, so only threads beyond these limits count. */
+        private static final Map<String, Integer> MAX_READ_THREADS = Map.of("tenon-disk-N", 16, "tenon-disk-urgent-N", 24);
         private static final long LOOK_MILLIS = 50;
 
         private final Map<String, List<WeakReference<ClassLoader>>> generations = new LinkedHashMap<>();
 
         /**
          * @param loaders        in memory for one bundle
-         * @param threads        of the process, without those of clients
+         * @param threads        of the process, without those of clients and of slow reads
          * @param metaspaceBytes of the process
          */
         record Figures(long loaders, int threads, long metaspaceBytes) {
@@ -181,9 +185,15 @@ final class UpdateRounds {
         }
 
         private static int countThreads() {
+            return threadsByName().entrySet().stream().mapToInt(pool -> Math.max(0, pool.getValue() - MAX_READ_THREADS.getOrDefault(pool.getKey(), 0))).sum();
+        }
+
+        /** Each number in a name is replaced by N. */
+        static Map<String, Integer> threadsByName() {
             ThreadMXBean threads = ManagementFactory.getThreadMXBean();
-            return (int) Stream.of(threads.getThreadInfo(threads.getAllThreadIds())).filter(Objects::nonNull).map(ThreadInfo::getThreadName)
-                    .filter(name -> OF_CLIENTS.stream().noneMatch(name::startsWith)).count();
+            return Stream.of(threads.getThreadInfo(threads.getAllThreadIds())).filter(Objects::nonNull).map(ThreadInfo::getThreadName)
+                    .filter(name -> OF_CLIENTS.stream().noneMatch(name::startsWith))
+                    .collect(Collectors.toMap(name -> name.replaceAll("\\d+", "N"), _ -> 1, Integer::sum, TreeMap::new));
         }
 
         private static long metaspaceBytes() {
