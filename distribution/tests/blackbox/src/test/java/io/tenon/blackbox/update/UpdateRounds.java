@@ -44,6 +44,7 @@ final class UpdateRounds {
         BundleLeaks.Figures before = new BundleLeaks.Figures(1, Integer.MAX_VALUE, Long.MAX_VALUE);
         long stallBefore = load.longestMillis();
         long answered = load.answered();
+        int threadsInUse = BundleLeaks.countThreads();
         long startNanos = System.nanoTime();
         for (int round = 1; round <= ROUNDS; round++) {
             bundleLeaks.remember(node, bundle);
@@ -53,7 +54,7 @@ final class UpdateRounds {
             assertTrue(node.isActive(), bundle + " in round " + round);
             stalls.add(load.longestMillis());
             if (round == early) {
-                before = ROUNDS > EARLY ? bundleLeaks.measure(node, bundle) : bundleLeaks.current(node, bundle);
+                before = ROUNDS > EARLY ? bundleLeaks.measure(node, bundle) : bundleLeaks.current(node, bundle).withThreadsAtLeast(threadsInUse);
                 load.longestMillis(); // garbage collections delay clients
             }
         }
@@ -89,8 +90,9 @@ final class UpdateRounds {
         static final int SPARE_THREADS = 2;
         /** Threads of this process's clients and of the JVM, whose number varies. */
         private static final List<String> OF_CLIENTS = List.of("vert", "process reaper", "HttpClient-", "ForkJoinPool", "grpc-", "jetcd");
-        /** The limits of the kernel's pools for slow reads. A pause of the process fills them, so only threads beyond these limits count. */
-        private static final Map<String, Integer> MAX_READ_THREADS = Map.of("tenon-disk-N", 16, "tenon-disk-urgent-N", 24);
+        /** The kernel's pool for slow reads. A pause of the process fills it, so only threads beyond its limit count. */
+        private static final String READ_THREADS = "tenon-disk-N";
+        private static final int MAX_READ_THREADS = 16;
         private static final long LOOK_MILLIS = 50;
 
         private final Map<String, List<WeakReference<ClassLoader>>> generations = new LinkedHashMap<>();
@@ -106,6 +108,11 @@ final class UpdateRounds {
             boolean atMost(Figures before) {
                 return loaders <= before.loaders && threads <= before.threads + SPARE_THREADS
                         && (compilerProfiles() || metaspaceBytes * 100 <= before.metaspaceBytes * 101);
+            }
+
+            /** Right after an update, the pools of the new version have not started all the threads that the load needs. */
+            Figures withThreadsAtLeast(int minThreads) {
+                return new Figures(loaders, Math.max(threads, minThreads), metaspaceBytes);
             }
 
             boolean hasOnlySpareBeyond(Figures before) {
@@ -185,7 +192,8 @@ final class UpdateRounds {
         }
 
         private static int countThreads() {
-            return threadsByName().entrySet().stream().mapToInt(pool -> Math.max(0, pool.getValue() - MAX_READ_THREADS.getOrDefault(pool.getKey(), 0))).sum();
+            Map<String, Integer> threads = threadsByName();
+            return threads.values().stream().mapToInt(Integer::intValue).sum() - Math.min(MAX_READ_THREADS, threads.getOrDefault(READ_THREADS, 0));
         }
 
         /** Each number in a name is replaced by N. */
