@@ -2,6 +2,7 @@
 # Sourced by bin/tenon: runs a cluster for a moment. The JVM of the member that joins last, follows and then leads keeps the classes it has loaded.
 PREPARE_SECONDS=120
 PREPARE_REQUESTS=60000
+PREPARE_MAX_ATTEMPTS=3
 # "tenon-bench train" refuses members with other names.
 PREPARE_NAME=tenon-prepare-
 PREPARE_SHORT_RUN=-XX:TieredStopAtLevel=1
@@ -46,11 +47,24 @@ prepare_await() {
     done
 }
 
+# Runs tenon-bench, and again if it fails: on a busy machine the cluster may be without a leader for a moment. $1: folder, $2: what a failure means, then
+# the arguments of the command
+prepare_bench() {
+    bench_log=$1/load.log
+    failure=$2
+    shift 2
+    attempt=1
+    until "$home/bin/tenon-bench" "$@" >"$bench_log" 2>&1; do
+        [ "$attempt" -lt "$PREPARE_MAX_ATTEMPTS" ] || prepare_fail "$failure" "$bench_log"
+        attempt=$((attempt + 1))
+        sleep 2
+    done
+}
+
 # $1: folder, $2: which member, $3: which load, $4: bytes of a value, $5: requests, if not 200
 prepare_load() {
-    "$home/bin/tenon-bench" "$3" --endpoints "$(prepare_url "$2" 2379)" --cacert "$1/$2/fixtures/client/cert.pem" --clients 10 --key-space 100 \
-        --value-size "$4" --total "${5:-200}" --warmup 0 --seconds "$PREPARE_SECONDS" >"$1/load.log" 2>&1 ||
-        prepare_fail "the cluster that was to be learned from does not answer" "$1/load.log"
+    prepare_bench "$1" "the cluster that was to be learned from does not answer" "$3" --endpoints "$(prepare_url "$2" 2379)" \
+        --cacert "$1/$2/fixtures/client/cert.pem" --clients 10 --key-space 100 --value-size "$4" --total "${5:-200}" --warmup 0 --seconds "$PREPARE_SECONDS"
 }
 
 # With --full: the load of a control plane, long enough for the JVM to find its hot methods. $1: folder, $2: the role, then the members to call
@@ -72,7 +86,7 @@ prepare_train() {
 prepare_fail() {
     echo "tenon: $1; it said:" >&2
     # The JVM of the recorded member prints further lines after the cause.
-    { grep '^{"level":"error"' "$2" || cat "$2"; } | tail -n 5 >&2
+    { grep -E '^[{]"level":"(error|fatal)"' "$2" || cat "$2"; } | tail -n 5 >&2
     exit 1
 }
 
@@ -141,8 +155,7 @@ prepare() {
     prepare_load "$work" 3 put 4096
     prepare_train "$work" leader 3 3 1
     pages=$(prepare_metrics_url 3)
-    "$home/bin/tenon-bench" scrape "$pages/readyz" "$pages/health" "$pages/metrics" >"$work/load.log" 2>&1 ||
-        prepare_fail "the cluster that was to be learned from shows no metrics" "$work/load.log"
+    prepare_bench "$work" "the cluster that was to be learned from shows no metrics" scrape "$pages/readyz" "$pages/health" "$pages/metrics"
     for other in "$third" "$member"; do
         kill "$other"
         # It dies of the signal, which a shell would tell.
