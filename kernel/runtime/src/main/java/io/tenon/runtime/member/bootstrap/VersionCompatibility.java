@@ -19,6 +19,8 @@ import org.slf4j.LoggerFactory;
 final class VersionCompatibility {
     private static final Logger LOG = LoggerFactory.getLogger(VersionCompatibility.class);
     private static final Duration LIMIT = Duration.ofSeconds(5);
+    /** A new JVM on a busy machine may need all of the limit for its TLS handshakes. A longer limit would delay each join beside a silent peer. */
+    private static final int MAX_ATTEMPTS = 2;
     private static final int MAJOR = 3;
 
     private final int ownMinor;
@@ -32,8 +34,10 @@ final class VersionCompatibility {
     void check(List<ClusterMember> members) throws StartRefusedException {
         List<URI> bases = members.stream().flatMap(member -> PeerAddresses.urls(member).stream()).toList();
         List<String> versions = new ArrayList<>();
-        for (BlockingPeerCalls.Response response : peerCalls.ask(bases, "/version", LIMIT)) {
-            versions.add(version(response));
+        for (int attempt = 0; attempt < MAX_ATTEMPTS && versions.isEmpty() && !peerCalls.givenUp(); attempt++) {
+            for (BlockingPeerCalls.Response response : peerCalls.ask(bases, "/version", LIMIT)) {
+                versions.add(version(response));
+            }
         }
         if (versions.isEmpty()) {
             throw new StartRefusedException("incompatible with current running cluster: none of its members reports a version");

@@ -295,10 +295,18 @@ final class FirstStartTest {
         assertThrows(StartRefusedException.class, () -> join(Map.of()));
     }
 
+    /** On a busy machine, the TLS handshake of the first request may exceed its time. */
+    @Test
+    void joinAsksForVersionAgainIfNoPeerAnswers() throws StartRefusedException {
+        calls.answering(M1 + "/members", MEMBERS).answering(M1 + "/version", VERSION).failingOnce.add(M1 + "/version");
+        assertEquals("f74c15fc7ff3553a", Long.toHexString(join(Map.of()).identity().memberId()));
+    }
+
     /** Peer ports that answer what a test says; the others are down. */
     private static final class ScriptedPeerCalls implements PeerCalls {
         private final Map<String, PeerAnswer> answers = new HashMap<>();
         final List<String> asked = new ArrayList<>();
+        final List<String> failingOnce = new ArrayList<>();
         private Optional<Runnable> unanswered = Optional.empty();
 
         ScriptedPeerCalls answering(String address, String body) {
@@ -323,7 +331,7 @@ final class FirstStartTest {
             asked.add(address);
             if (unanswered.isPresent()) {
                 unanswered.get().run();
-            } else if (answers.containsKey(address)) {
+            } else if (answers.containsKey(address) && !failingOnce.remove(address)) {
                 reply.accept(answers.get(address));
             } else {
                 reply.refuse(Refusal.unknown("connection refused"));
