@@ -124,6 +124,15 @@ class PeerCertificatesTest {
         }
     }
 
+    @Test
+    void minimumTlsVersionAppliesToAllCalls() throws IOException {
+        TestNetwork network = new TestNetwork(List.of(1L), "https", tls(authority.certificate(), Map.of("tls-max-version", "TLS1.2")));
+        try (TestNetwork.Member _ = network.serve(1)) {
+            assertTrue(reaches(network.url(1), Map.of()));
+            assertFalse(reaches(network.url(1), Map.of("tls-min-version", "TLS1.3")));
+        }
+    }
+
     private static boolean reaches(URI url, Map<String, String> flags) throws IOException {
         Tls tls = tls(authority.certificate(), flags);
         boolean stream;

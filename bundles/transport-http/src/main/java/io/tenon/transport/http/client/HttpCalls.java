@@ -262,7 +262,7 @@ public final class HttpCalls implements PeerCalls, AutoCloseable {
         if (client.isEmpty()) {
             HttpClient.Builder builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
                     .followRedirects(HttpClient.Redirect.NEVER).connectTimeout(connectLimit).executor(executor).proxy(HttpClient.Builder.NO_PROXY)
-                    .sslContext(tls.clientContext());
+                    .sslContext(tls.clientContext()).sslParameters(tls.clientParameters());
             client = Optional.of(builder.build());
         }
         return client.get();
