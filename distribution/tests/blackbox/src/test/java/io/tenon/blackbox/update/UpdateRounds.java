@@ -90,9 +90,8 @@ final class UpdateRounds {
         static final int SPARE_THREADS = 2;
         /** Threads of this process's clients and of the JVM, whose number varies. */
         private static final List<String> OF_CLIENTS = List.of("vert", "process reaper", "HttpClient-", "ForkJoinPool", "grpc-", "jetcd");
-        /** The kernel's pool for slow reads. A pause of the process fills it, so only threads beyond its limit count. */
-        private static final String READ_THREADS = "tenon-disk-N";
-        private static final int MAX_READ_THREADS = 16;
+        /** The limits of the kernel's pools for slow reads. A pause of the process fills them, so only threads beyond these limits count. */
+        private static final Map<String, Integer> MAX_READ_THREADS = Map.of("tenon-disk-N", 16, "tenon-disk-urgent-N", 24);
         private static final long LOOK_MILLIS = 50;
 
         private final Map<String, List<WeakReference<ClassLoader>>> generations = new LinkedHashMap<>();
@@ -192,8 +191,7 @@ final class UpdateRounds {
         }
 
         private static int countThreads() {
-            Map<String, Integer> threads = threadsByName();
-            return threads.values().stream().mapToInt(Integer::intValue).sum() - Math.min(MAX_READ_THREADS, threads.getOrDefault(READ_THREADS, 0));
+            return threadsByName().entrySet().stream().mapToInt(pool -> Math.max(0, pool.getValue() - MAX_READ_THREADS.getOrDefault(pool.getKey(), 0))).sum();
         }
 
         /** Each number in a name is replaced by N. */
