@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import io.tenon.servers.LocalAuthority.Issued;
 import io.tenon.servers.LocalAuthority;
 import io.tenon.spi.transport.PeerAddress;
@@ -143,10 +144,9 @@ class PeerCertificatesTest {
             stream = false;
         }
         try (HttpCalls calls = HttpCalls.of(tls, TestNetwork.CONNECT_LIMIT)) {
-            // The first request has a connection of its own, and a repeated one uses the JDK's client.
-            for (String request : List.of("first", "repeated")) {
-                assertEquals(stream, PeerCallsTest.call(calls, url, PeerRequest.get(RaftHandler.PROBING)).join().status() == 200, request);
-            }
+            assertEquals(stream, PeerCallsTest.call(calls, url, PeerRequest.get(RaftHandler.PROBING)).join().status() == 200);
+            // Unlike a first GET, a POST uses the JDK's client.
+            assertEquals(stream, PeerCallsTest.call(calls, url, PeerRequest.post("/none", "text/plain", ByteString.EMPTY)).join().status() == 404);
         }
         return stream;
     }

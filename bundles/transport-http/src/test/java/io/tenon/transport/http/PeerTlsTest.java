@@ -167,14 +167,18 @@ class PeerTlsTest {
         assertTrue(refused.getMessage().contains("signed by unknown authority \"CN=ca\""), refused.getMessage());
     }
 
-    /** A new JVM on a busy machine needs seconds for its first handshake, and a joining member asks each peer only once. The peer stays connected. */
+    /** A new JVM on a busy machine needs seconds for its first handshake, and may fail its first attempt. The peer stays connected after its answer. */
     @Test
-    void firstGetWaitsForHandshakeBeyondDialTimeout() throws Exception {
+    void getWaitsForHandshakeUntilItsUrlHasAnswered() throws Exception {
         Tls tls = Tls.of(settings("member", MUTUAL));
         Duration dialTimeout = Duration.ofMillis(200);
         try (HttpCalls calls = HttpCalls.of(tls, dialTimeout);
                 ServerSocket peer = tls.serverContext().orElseThrow().getServerSocketFactory().createServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             URI url = URI.create("https://127.0.0.1:" + peer.getLocalPort());
+            CompletableFuture<PeerAnswer> failed = PeerCallsTest.call(calls, url, PeerRequest.get("/members"));
+            peer.accept().close();
+            assertEquals(0, failed.get().status());
+
             CompletableFuture<PeerAnswer> answer = PeerCallsTest.call(calls, url, PeerRequest.get("/members"));
             assertThrows(TimeoutException.class, () -> answer.get(dialTimeout.multipliedBy(5).toMillis(), TimeUnit.MILLISECONDS));
             try (Socket connection = peer.accept()) {

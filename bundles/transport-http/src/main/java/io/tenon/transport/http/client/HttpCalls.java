@@ -58,7 +58,7 @@ public final class HttpCalls implements PeerCalls, AutoCloseable {
     private static final int NO_CONTENT = 204;
     private static final int THREADS = 2;
     /** Far more than the paths of all peers of a cluster. */
-    private static final int MAX_ASKED_URLS = 1024;
+    private static final int MAX_ANSWERED_URLS = 1024;
     private static final Duration BODY_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration IDLE = Duration.ofSeconds(30);
     private static final Duration STOP = Duration.ofSeconds(2);
@@ -70,7 +70,7 @@ public final class HttpCalls implements PeerCalls, AutoCloseable {
     private final Duration connectLimit;
     private final ThreadPoolExecutor executor;
     private final HostResolver hostResolver = new HostResolver();
-    private final Set<String> askedUrls = ConcurrentHashMap.newKeySet();
+    private final Set<String> answeredUrls = ConcurrentHashMap.newKeySet();
     private Optional<HttpClient> client = Optional.empty();
     private boolean closed;
 
@@ -192,20 +192,20 @@ public final class HttpCalls implements PeerCalls, AutoCloseable {
      * True if a request does without the JDK's client. That client refuses host names with an underscore, and takes longer to load than a member needs to
      * start; so rare requests, which every starting member makes, do not use it. It has no socket files either.
      *
-     * <p>That client also counts the TLS handshake in its time to connect, which a new JVM on a busy machine exceeds. A starting member asks each of its
-     * questions once, so only a repeated one uses the client, whose connections save further handshakes.
+     * <p>That client also counts the TLS handshake in its time to connect, which a new JVM on a busy machine exceeds. So a GET uses the client, whose
+     * connections save further handshakes, only when its URL has answered before.
      */
     private boolean isDirect(URI base, PeerRequest request) {
         return base.getHost() == null || SocketFile.of(base).isPresent()
-                || request.method().equals("GET") && request.body().isEmpty() && ("http".equals(base.getScheme()) || markAsked(base + request.path()));
+                || request.method().equals("GET") && request.body().isEmpty()
+                && ("http".equals(base.getScheme()) || !answeredUrls.contains(base + request.path()));
     }
 
-    /** True if the URL was not marked before. */
-    private boolean markAsked(String url) {
-        if (askedUrls.size() >= MAX_ASKED_URLS) {
-            askedUrls.clear();
+    private void markAnswered(String url) {
+        if (answeredUrls.size() >= MAX_ANSWERED_URLS) {
+            answeredUrls.clear();
         }
-        return askedUrls.add(url);
+        answeredUrls.add(url);
     }
 
     private CompletableFuture<PeerAnswer> direct(URI base, PeerRequest request, Duration limit) throws IOException {
@@ -215,7 +215,9 @@ public final class HttpCalls implements PeerCalls, AutoCloseable {
         try {
             hostResolver.execute(() -> {
                 try {
-                    answer.complete(ask(peerDialer.connect(socket, base), request, limit));
+                    PeerAnswer given = ask(peerDialer.connect(socket, base), request, limit);
+                    markAnswered(base + request.path());
+                    answer.complete(given);
                 } catch (IOException | RuntimeException failure) {
                     answer.completeExceptionally(failure);
                 }
