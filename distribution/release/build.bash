@@ -39,12 +39,26 @@ run_maven() {
 
 collect_packages() {
     local target=$sources/distribution/packages/target
-    cp "$target/tenon-$version"-linux-*.{tar.gz,cdx.json} "$target/tenon-$version-oci.tar" "$target/tenon_$version"_*.deb \
-        "$sources/distribution/target/tenon-$version.tar.gz" "$built"
+    cp "$target/tenon-$version"-linux-*.{tar.gz,cdx.json} "$target/tenon-$version-oci.tar" "$target/tenon_$version"_*.deb "$built"
     cp -RL "$target/runtime/tenon-$version/licenses" "$work/tenon-$version-licenses"
     cp -RL "$target/runtime/tenon-$version/runtime/legal" "$work/tenon-$version-licenses/openjdk"
     chmod -R u+w "$work/tenon-$version-licenses"
     pack "$work" "tenon-$version-licenses" "$built/tenon-$version-licenses.tar.gz"
+}
+
+# Maven's own archive without a runtime lacks the licences of the libraries, and does not trust the files of root.
+build_plain_archive() {
+    local full=$sources/distribution/packages/target/runtime/tenon-$version home=$work/plain/tenon-$version
+    mkdir -p "$home"
+    tar -c -C "$full" --exclude ./runtime --exclude ./aot . | tar -x -C "$home"
+    jq 'del(.components[] | select(.name == "openjdk"))' "$full/tenon.cdx.json" >"$home/tenon.cdx.json"
+    sed -i '/^openjdk:/d' "$home/licenses/README"
+    pack "$work/plain" "tenon-$version" "$built/tenon-$version.tar.gz"
+}
+
+# The sources include the Compose file and the template of a bundle.
+pack_sources() {
+    git -C "$sources" -c tar.umask=022 archive --prefix "tenon-$version-sources/" "$commit" | gzip -n >"$built/tenon-$version-sources.tar.gz"
 }
 
 # The image has the components of the archive, packages of Debian, and etcdctl.
@@ -79,6 +93,8 @@ collect_maven_artifacts() {
         folder=$work/tenon-$version-maven/io/tenon/$name/$version
         install -D -m 644 "$sources/${module%:*}/target/published.pom" "$folder/$name-$version.pom"
         grep -q '<packaging>pom</packaging>' "$folder/$name-$version.pom" || cp "$sources/${module%:*}/target/$name-$version"*.jar "$folder"
+        # This jar contains the server's libraries.
+        [ "$name" != tenon-embedded ] || cp "$built/tenon-$version-licenses.tar.gz" "$folder/$name-$version-licenses.tar.gz"
         for file in "$folder"/*; do
             for algorithm in md5 sha1 sha256; do
                 "${algorithm}sum" <"$file" | cut -d ' ' -f 1 >"$file.$algorithm"
@@ -99,8 +115,10 @@ build() {
     [ -w "$(dirname "$2")" ] || fail "cannot write to $(dirname "$2")"
     build_chart
     build_site
+    pack_sources
     run_maven
     collect_packages
+    build_plain_archive
     list_image_components
     collect_maven_artifacts
     jq -n --arg version "$version" --arg commit "$commit" --argjson commitSeconds "$commit_seconds" --arg url "${option[url]}" \

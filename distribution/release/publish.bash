@@ -74,7 +74,9 @@ plan_image() {
             # All releases share this tag, and it follows the newest.
             published=$(inspect "${option[image]}:$tag" --config |
                 jq -r '.config.Labels | select(.["org.opencontainers.image.title"] == "Tenon") | .["org.opencontainers.image.version"]')
-            [[ -n $published && $published != "$version" ]] || refuse_conflict "${option[image]}:$tag"
+            [[ -n $published && $published != "$version" ]] ||
+                fail "${option[image]}:$tag has an image that belongs to no other release, so nothing was uploaded. If an earlier attempt has" \
+                    "published it, publish the folder of that attempt. Otherwise delete the tag, or name another repository"
             if printf '%s\n' "$published" "$version" | sort --version-sort --check=quiet; then
                 # Version 0.1.0 has only the shared tags, and an operator may have to go back to it.
                 inspect "${option[image]}:$tag-tenon$published" >"$work/manifest"

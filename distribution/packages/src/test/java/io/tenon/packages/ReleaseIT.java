@@ -91,7 +91,7 @@ class ReleaseIT {
         return List.of("docker-registry", "serve", Files.writeString(Files.createTempFile(folder, "registry", ".yml"), """
                 version: 0.1
                 http: {addr: "%s"}
-                storage: {filesystem: {rootdirectory: %s/registry}}
+                storage: {filesystem: {rootdirectory: %s/registry}, delete: {enabled: true}}
                 %s
                 """.formatted(REGISTRY, folder, settings)).toString());
     }
@@ -174,11 +174,20 @@ class ReleaseIT {
         assertFails("other content", publish(built, LOGIN, "--image", image));
     }
 
+    @Test
+    void imageOfACheckoutIsNamedAsTheObstacle() {
+        String image = REGISTRY + "/checkout";
+        pushEmptyImage(image + ":v3.6.14", VERSION);
+        assertFails("delete the tag", publish(built, LOGIN, "--image", image));
+        bash("skopeo delete --tls-verify=false --creds \"$1\" \"docker://$2:v3.6.14\"", LOGIN, image);
+        publish(built, LOGIN, "--image", image).ok();
+    }
+
     private static void pushEmptyImage(String name, String version) {
         bash("""
-                umoci init --layout "empty-$2"; umoci new --image "empty-$2:a"
-                umoci config --image "empty-$2:a" --config.label org.opencontainers.image.title=Tenon --config.label "org.opencontainers.image.version=$2"
-                skopeo copy --dest-tls-verify=false --dest-creds "$3" "oci:empty-$2:a" "docker://$1"
+                cd "$(mktemp -d -p .)"; umoci init --layout empty; umoci new --image empty:a
+                umoci config --image empty:a --config.label org.opencontainers.image.title=Tenon --config.label "org.opencontainers.image.version=$2"
+                skopeo copy --dest-tls-verify=false --dest-creds "$3" oci:empty:a "docker://$1"
                 """, name, version, LOGIN);
     }
 
@@ -187,7 +196,10 @@ class ReleaseIT {
         bash("""
                 tar -xOf downloads/*-site.tar.gz "tenon-$1-site/index.html" | grep -c Tenon
                 tar -xOf downloads/*-licenses.tar.gz "tenon-$1-licenses/texts/MPL-2.0.txt" | grep Mozilla
-                tar -tf downloads/*-linux-*.tar.gz | grep 'licenses/notices/software.amazon.awssdk.s3-.*/NOTICE'
+                for archive in downloads/*-linux-*.tar.gz "downloads/tenon-$1.tar.gz" "served/maven/io/tenon/tenon-embedded/$1/"*-licenses.tar.gz; do
+                    tar -tf "$archive" | grep 'licenses/notices/software.amazon.awssdk.s3-.*/NOTICE'
+                done
+                tar -tf downloads/*-sources.tar.gz "tenon-$1-sources/distribution/"{packages/compose/compose.yaml,template/pom.xml}
                 jq -e '["libc6", "etcdctl", "openjdk", "grpc-core"] - [.components[].name] == []' downloads/*-oci.cdx.json
                 for name in api wire testkit servers embedded; do
                     unzip -Z1 "served/maven/io/tenon/tenon-$name/$1/"*-sources.jar | grep -c 'java$'
