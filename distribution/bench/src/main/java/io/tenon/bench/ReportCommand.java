@@ -207,13 +207,18 @@ final class ReportCommand implements Callable<Integer> {
                 systemFact("cpuinfo", "model name").orElse(System.getProperty("os.arch")), memoryKib / 1048576.0, System.getProperty("os.name"));
     }
 
-    /** The first line that the server prints for {@code --version}. */
     private static String version(String server) throws IOException, InterruptedException {
         List<String> words = new ArrayList<>(List.of(server.substring(server.indexOf('=') + 1).strip().split("\\s+")));
         words.add("--version");
         Process process = ChildProcess.builder(words).redirectErrorStream(true).start();
-        Optional<String> first = process.inputReader().readAllLines().stream().filter(line -> !line.isBlank()).findFirst();
+        List<String> printed = process.inputReader().readAllLines();
         process.waitFor();
-        return first.orElse("unknown version");
+        return versionIn(printed);
+    }
+
+    /** The first line of {@code --version}, or Tenon's own version and commit: its first line names the version of etcd that it imitates. */
+    static String versionIn(List<String> printed) {
+        List<String> ofTenon = printed.stream().dropWhile(line -> !line.startsWith("Tenon Version:")).limit(2).toList();
+        return ofTenon.isEmpty() ? printed.stream().filter(line -> !line.isBlank()).findFirst().orElse("unknown version") : String.join(", ", ofTenon);
     }
 }

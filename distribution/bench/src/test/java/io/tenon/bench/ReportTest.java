@@ -20,6 +20,13 @@ class ReportTest {
     }
 
     @Test
+    void tenonIsNamedByItsOwnVersionAndCommit() {
+        assertEquals("Tenon Version: 0.2.0, Git SHA: 1a2b",
+                ReportCommand.versionIn(List.of("etcd Version: 3.5.33", "Tenon Version: 0.2.0", "Git SHA: 1a2b", "Java Version: 25")));
+        assertEquals("etcd Version: 3.5.30", ReportCommand.versionIn(List.of("etcd Version: 3.5.30", "Git SHA: 3c4d")));
+    }
+
+    @Test
     void newSectionReplacesOnlyItsNamesake() {
         FiguresPage page = FiguresPage.parse("# Head\n\n## One\n\nold\n\n## Two\n\nkept\n");
         page.put("One", "new\n");
