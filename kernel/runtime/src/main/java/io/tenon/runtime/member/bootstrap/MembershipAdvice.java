@@ -38,7 +38,7 @@ public final class MembershipAdvice {
 
     /** The member has no log, and its flags give it an id that the running cluster has removed. */
     String removedWithoutData(long id) {
-        return "member " + MemberIds.hex(id) + " has already been bootstrapped, and " + REMOVED + ". Add it again: " + addition("");
+        return "member " + MemberIds.hex(id) + " has already been bootstrapped, and " + REMOVED + ". Add it again: " + additionInUnknownRole();
     }
 
     /** The member would bootstrap a cluster, although a running one waits for it. */
@@ -57,8 +57,13 @@ public final class MembershipAdvice {
                 ? "--force-new-cluster cannot use the data-dir of a removed member. To make a cluster from its data: tenon util snapshot save FILE --data-dir "
                         + config.dataDirectory() + config.walDirectory().map(wal -> " --wal-dir " + wal).orElse("")
                         + "; tenon util snapshot restore FILE --data-dir NEW"
-                : "data-dir used by this member must be removed. To join again (skip the first step if the member was added again): " + addition("");
+                : "data-dir used by this member must be removed. To join again (skip the first step if the member was added again): " + additionInUnknownRole();
         return reason + "; " + remedy;
+    }
+
+    /** A removed member does not know whether it had a vote. Adding a voter by mistake stops a cluster of one member until the new one runs. */
+    private String additionInUnknownRole() {
+        return addition(" --learner") + "; if it is to vote: etcdctl member promote ID";
     }
 
     private String addition(String options) {

@@ -10,12 +10,20 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** The comparison of a member's flags with the peer URLs that its cluster has. */
+/** The advice for a removed member, and for one whose flags differ from the peer URLs that its cluster has. */
 final class MembershipAdviceTest {
     private static final ClusterMember SELF = ClusterMember.ofBootstrap(0xab, "m0", List.of("http://127.0.0.1:7001"));
 
     private static Optional<String> warning(String flag, String url) {
         return new MembershipAdvice(Flags.parse(Map.of(flag, url))).changedPeerUrls(SELF);
+    }
+
+    @Test
+    void removedMemberReturnsAsALearner() {
+        var advice = new MembershipAdvice(Flags.parse(Map.of("name", "watch", "initial-advertise-peer-urls", "http://127.0.0.1:7001")));
+        for (String text : List.of(advice.removed(MembershipAdvice.REMOVED), advice.removedWithoutData(0xab))) {
+            assertTrue(text.contains("etcdctl member add watch --learner --peer-urls http://127.0.0.1:7001;") && text.endsWith("member promote ID"), text);
+        }
     }
 
     @Test
