@@ -2,6 +2,7 @@ package io.tenon.spi.storage.session;
 
 import io.tenon.spi.storage.EngineCorruptException;
 import io.tenon.spi.storage.EngineException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 
 /** Errors of a store with what the operator can do about them, in the same words for every engine. */
@@ -31,8 +32,10 @@ public final class StoreErrors {
      * @param what was tried: "commit to", "open"
      */
     public static EngineException failed(String what, Path folder, Throwable cause) {
-        return new EngineException("cannot " + what + " the store in " + folder + ": " + cause.getMessage()
-                + "; check free space, permissions and health of the disk", cause);
+        // The message of this exception is only the file's name. The usual cause is a tool that was run as root.
+        String advice = cause instanceof AccessDeniedException ? ": permission denied; the files of a member have to belong to the user that runs it"
+                : "; check free space, permissions and health of the disk";
+        return new EngineException("cannot " + what + " the store in " + folder + ": " + cause.getMessage() + advice, cause);
     }
 
     /** Another process has the store open. */
