@@ -107,6 +107,11 @@ choose_heap() {
     [ "$heap" -gt 30720 ] && heap=30720
     [ "$heap" -gt $((memory / 2048)) ] && heap=$((memory / 2048))
     heap=${TENON_HEAP:-${heap}m}
+    # The JVM knows 1g, but neither the 1Gi of Kubernetes nor the 1GiB and 1GB of Tenon's flags.
+    case $heap in
+        *[kKmMgGtT]i[bB]) heap=${heap%??} ;;
+        *[kKmMgGtT][ibB]) heap=${heap%?} ;;
+    esac
 }
 
 # Sets heap_mib to heap in MiB.

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +33,13 @@ class HeapTest {
         assertHeap("1024m", Map.of("proc/meminfo", "MemTotal:        4194304 kB\n"));
         assertHeap("256m", Map.of("proc/meminfo", "MemTotal:         786432 kB\n"));
         assertHeap("128m", Map.of("proc/meminfo", "MemTotal:         262144 kB\n"));
+    }
+
+    @Test
+    void heapTakesTheUnitsOfKubernetesAndOfFlags() throws IOException {
+        for (String size : List.of("2G", "2Gi", "2GiB", "2GB")) {
+            assertEquals("2G", run("TENON_HEAP=" + size + "; choose_heap", Map.of("proc/meminfo", GIB_16)).ok(), size);
+        }
     }
 
     @Test
