@@ -3,6 +3,7 @@ package io.tenon.chaos.soak;
 import io.tenon.chaos.history.Anomaly;
 import io.tenon.chaos.history.HistoryChecker;
 import io.tenon.chaos.history.Operation;
+import io.tenon.chaos.history.Outcome;
 import io.tenon.chaos.history.RoundHistory;
 import io.tenon.chaos.history.WallClock;
 import io.tenon.chaos.load.ClusterLoad;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -211,7 +213,9 @@ final class SoakRun implements AutoCloseable {
         double[] millis = operations.stream().mapToDouble(operation -> (operation.toNanos() - operation.fromNanos()) / 1e6).sorted().toArray();
         double median = millis[millis.length / 2];
         double p99 = millis[millis.length * 99 / 100];
-        long failed = operations.stream().filter(operation -> operation.revision().isEmpty()).count();
+        Map<String, Long> reasons = operations.stream().flatMap(operation -> failureOf(operation).stream())
+                .collect(Collectors.groupingBy(reason -> reason, TreeMap::new, Collectors.counting()));
+        long failed = reasons.values().stream().mapToLong(Long::longValue).sum();
         long failedInKubernetes = kubernetes.failed() - reportedKubernetesFailures;
         reportedKubernetesFailures += failedInKubernetes;
         page.add(Quantity.LATENCY, "median", minute, median);
@@ -220,6 +224,15 @@ final class SoakRun implements AutoCloseable {
         page.add(Quantity.FAILURES, "Kubernetes", minute, (double) failedInKubernetes);
         System.out.printf(Locale.ROOT, "%s   minute %.0f of %d: %,d operations, median %.0f ms, p99 %.0f ms; %,d failed, and %,d in Kubernetes%n",
                 WallClock.now(), minute, plan.duration().toMinutes(), operations.size(), median, p99, failed, failedInKubernetes);
+        reasons.forEach((reason, times) -> System.out.printf(Locale.ROOT, "%s     %,d: %s%n", WallClock.now(), times, reason));
+    }
+
+    private static Optional<String> failureOf(Operation operation) {
+        return switch (operation.outcome()) {
+            case Outcome.Failed failed -> Optional.of(failed.reason());
+            case Outcome.Unknown unknown -> Optional.of(unknown.reason());
+            case Outcome.Done _, Outcome.Refused _ -> Optional.empty();
+        };
     }
 
     private void checkTimers() {
