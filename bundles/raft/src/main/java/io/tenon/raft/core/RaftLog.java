@@ -168,8 +168,8 @@ final class RaftLog {
             // A leader sends only a commit index that this member has acknowledged. The question is etcd's text.
             throw new IllegalStateException("commit " + index + " beyond last " + lastIndex() + ", commit so far " + commit
                     + ". Was the raft log corrupted, truncated, or lost? Replace this member. With managed membership, only empty its data "
-                    + "directory. Otherwise: etcdctl member remove, etcdctl member add, and a start with an empty data directory and "
-                    + "--initial-cluster-state existing. If the member has a --wal-dir, empty that too");
+                    + "directory. Otherwise: etcdctl member remove, etcdctl member add (a learner with --learner), and a start with an empty data "
+                    + "directory and --initial-cluster-state existing. If the member has a --wal-dir, empty that too");
         }
         commit = Math.max(commit, index);
     }

@@ -63,7 +63,7 @@ public final class MembershipAdvice {
 
     /** A removed member does not know whether it had a vote. Adding a voter by mistake stops a cluster of one member until the new one runs. */
     private String additionInUnknownRole() {
-        return addition(" --learner") + "; if it is to vote: etcdctl member promote ID";
+        return addition(" --learner") + "; if it is to vote: etcdctl member promote ID. If the cluster has too many learners, add a voter without --learner";
     }
 
     private String addition(String options) {

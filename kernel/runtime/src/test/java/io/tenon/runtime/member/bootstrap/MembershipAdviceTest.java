@@ -22,7 +22,8 @@ final class MembershipAdviceTest {
     void removedMemberReturnsAsALearner() {
         var advice = new MembershipAdvice(Flags.parse(Map.of("name", "watch", "initial-advertise-peer-urls", "http://127.0.0.1:7001")));
         for (String text : List.of(advice.removed(MembershipAdvice.REMOVED), advice.removedWithoutData(0xab))) {
-            assertTrue(text.contains("etcdctl member add watch --learner --peer-urls http://127.0.0.1:7001;") && text.endsWith("member promote ID"), text);
+            assertTrue(text.contains("etcdctl member add watch --learner --peer-urls http://127.0.0.1:7001;"), text);
+            assertTrue(text.contains("member promote ID") && text.contains("too many learners"), text);
         }
     }
 
