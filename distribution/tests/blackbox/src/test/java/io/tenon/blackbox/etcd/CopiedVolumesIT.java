@@ -14,6 +14,7 @@ import io.tenon.servers.FreePorts;
 import io.tenon.servers.ServerProcess;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.ConnectException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -76,9 +77,12 @@ class CopiedVolumesIT {
         return Await.value("an answer", () -> new Etcdctl(member).run("get", "key", "--print-value-only"), result -> result.exitCode() == 0).out().strip();
     }
 
+    /** A member may log its finding before it has opened the port. */
     private static String read(String url) throws IOException {
         try (InputStream page = URI.create(url).toURL().openStream()) {
             return new String(page.readAllBytes(), StandardCharsets.UTF_8);
+        } catch (ConnectException notOpen) {
+            return notOpen.toString();
         }
     }
 
