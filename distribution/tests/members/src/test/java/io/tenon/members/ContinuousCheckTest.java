@@ -88,6 +88,16 @@ class ContinuousCheckTest {
     }
 
     @Test
+    void shortestIntervalLeavesASecondBetweenPasses() throws Exception {
+        damaged = new DamagedMember(folder, new MvStoreEngine(), 0);
+        startCheck(new Schedule(Duration.ofNanos(1), false));
+        damaged.cluster.until("a pass", () -> metric(PASSES) > 0);
+        long before = metric(PASSES);
+        damaged.cluster.advanceSlowly(Duration.ofMillis(3_500));
+        assertEquals(3, metric(PASSES) - before);
+    }
+
+    @Test
     void compactionStartsAPassAtFullSpeedWithHashCheck() throws Exception {
         damaged = new DamagedMember(folder, new MvStoreEngine(), LARGE_MIB);
         startCheck(Schedule.of(Flags.parse(Map.of("tenon-storage-check-interval", "0s", "experimental-compact-hash-check-enabled", "true"))));

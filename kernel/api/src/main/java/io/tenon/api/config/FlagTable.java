@@ -276,7 +276,7 @@ public final class FlagTable {
         served(Group.TENON, "tenon-bundles", COMMA_LIST, "", "comma-separated bundles of the installation that run in addition to the profile");
         served(Group.TENON, "tenon-require-auth", BOOL, "false", "end the start if authentication is off; ETCD_ROOT_PASSWORD turns this on");
         served(Group.TENON, "tenon-cache-bytes", INT, "0", "page cache of the storage engine in bytes (0: the engine's default)");
-        served(Group.TENON, "tenon-storage-check-interval", DURATION, "1h", "pause between two checks of all stored values for damage (0s: no regular checks)");
+        served(Group.TENON, "tenon-storage-check-interval", DURATION, "1h", "pause of 1s or more between checks of the store for damage (0s: no regular ones)");
         row(Group.COMMAND, "config-file", TEXT, "", "YAML configuration file; all other flags and variables are ignored", Standing.COMMAND, Versions.ALL);
         row(Group.COMMAND, "version", BOOL, "false", "print the version and exit", Standing.COMMAND, Versions.ALL);
         row(Group.COMMAND, "help", BOOL, "false", "print this and exit", Standing.COMMAND, Versions.ALL);

@@ -43,6 +43,8 @@ public final class ContinuousCheck implements Loop, MetricSource {
     private static final long MAX_SAVE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final long ENGINE_RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long FAILURE_RETRY_NANOS = TimeUnit.MINUTES.toNanos(1);
+    /** A pass over a small store reads too little for the throttle to slow it down. */
+    private static final long MIN_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
     /** Keeps differences of times far from an overflow. */
     private static final Duration MAX_TIME = Duration.ofDays(3650);
 
@@ -69,7 +71,7 @@ public final class ContinuousCheck implements Loop, MetricSource {
     /**
      * When passes begin.
      *
-     * @param interval         from the end of a pass to the next one; not positive for no regular passes
+     * @param interval         from the end of a pass to the next one, which is at least a second later; not positive for no regular passes
      * @param afterCompactions each compaction is followed by a pass at full speed, because etcd reads all rows for the hash of a compaction
      */
     public record Schedule(Duration interval, boolean afterCompactions) {
@@ -217,7 +219,8 @@ public final class ContinuousCheck implements Loop, MetricSource {
         LOG.atLevel(passes.sum() == 0 ? Level.INFO : Level.DEBUG).log("checked the stored values up to revision={}", running.lastRevision);
         pass = Optional.empty();
         completedAtNanos = nowNanos;
-        nextPassAtNanos = nowNanos + (running.continued ? 0 : Math.clamp(TimeUnit.NANOSECONDS.convert(schedule.interval), 0, MAX_TIME.toNanos()));
+        long pauseNanos = Math.clamp(TimeUnit.NANOSECONDS.convert(schedule.interval), MIN_PAUSE_NANOS, MAX_TIME.toNanos());
+        nextPassAtNanos = nowNanos + (running.continued ? 0 : pauseNanos);
         checkedCompaction = OptionalLong.of(Math.max(checkedCompaction.orElse(0), running.compaction));
         if (progressSaved) {
             progressSaved = false;
