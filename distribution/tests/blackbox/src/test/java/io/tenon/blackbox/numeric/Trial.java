@@ -81,7 +81,7 @@ record Trial(ServerKind kind, Path folder) {
         try {
             server.awaitReady(TIMEOUT);
         } catch (IllegalStateException notReady) {
-            return server.isAlive() ? Outcome.fault("the start hangs") : new Outcome(Set.of(Effect.REFUSED_START), server.log());
+            return server.isAlive() ? Outcome.fault(notReady.getMessage()) : new Outcome(Set.of(Effect.REFUSED_START), server.log());
         }
         try {
             Set<Effect> effects = new Workload(server, addresses, expected).run();
