@@ -76,7 +76,8 @@ plan_image() {
                 jq -r '.config.Labels | select(.["org.opencontainers.image.title"] == "Tenon") | .["org.opencontainers.image.version"]')
             [[ -n $published && $published != "$version" ]] ||
                 fail "${option[image]}:$tag has an image that belongs to no other release, so nothing was uploaded. If an earlier attempt has" \
-                    "published it, publish the folder of that attempt. Otherwise delete the tag, or name another repository"
+                    "published it, publish the folder of that attempt. Otherwise name another repository, or delete the tag. Note that" \
+                    "\"skopeo delete\" also deletes all other tags of the same image"
             if printf '%s\n' "$published" "$version" | sort --version-sort --check=quiet; then
                 # Version 0.1.0 has only the shared tags, and an operator may have to go back to it.
                 inspect "${option[image]}:$tag-tenon$published" >"$work/manifest"
