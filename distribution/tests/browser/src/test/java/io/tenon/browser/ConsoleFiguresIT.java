@@ -15,9 +15,12 @@ import io.tenon.wire.etcdserverpb.LeaseGrantRequest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +36,8 @@ class ConsoleFiguresIT {
     private static final List<String> DOCUMENTED = List.of("cluster", "key", "storage");
     private static final String DEPLOYMENT = "/registry/deployments/shop/web";
     private static final int ROUNDS = 9;
+    private static final String SWAPPED = "Swapped from mvstore to rocksdb";
+    private static final Pattern SWAP_STEP = Pattern.compile("(copying|verifying) \\d+ % of|" + SWAPPED);
     /** From the change of the address to the frame after the one that has the rows. */
     private static final String TIME_TO_ROWS = """
             const former = document.querySelector('main > *');
@@ -159,12 +164,20 @@ class ConsoleFiguresIT {
         browser.find("select[name=engine]").sendKeys("rocksdb");
         browser.click("Dry run");
         browser.click("Begin the swap");
-        Await.value("a swap that has come some way", browser::text, text -> text.matches(".*( [2-9]\\d % of |Swapped).*"));
+        awaitSwapStep(browser, ".* [2-9]\\d % of|" + SWAPPED);
         screenshot(browser, "storage");
-        browser.awaitText("Swapped from mvstore to rocksdb");
+        awaitSwapStep(browser, SWAPPED);
         print("swap", browser.find(".notice.good").getText());
         print("failed requests per second, highest", browser.run("return import('/chart.js').then(chart => chart.loadSamples())"
                 + ".then(samples => Math.max(...samples.map(sample => sample.failed)))"));
+    }
+
+    /** The time of a swap depends on the machine, so only each step of its progress has a time limit. */
+    private static void awaitSwapStep(Browser browser, String wantedPattern) {
+        Set<String> seen = new HashSet<>();
+        while (seen.stream().noneMatch(step -> step.matches(wantedPattern))) {
+            Await.value("progress of the swap", browser::text, text -> SWAP_STEP.matcher(text).results().anyMatch(step -> seen.add(step.group())));
+        }
     }
 
     private void measureWatch(Browser browser, ConsoleNode node) {
