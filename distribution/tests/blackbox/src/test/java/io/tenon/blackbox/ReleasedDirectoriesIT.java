@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,6 +31,12 @@ import org.junit.jupiter.params.provider.CsvSource;
  * are never written again. In each, the member and its directory are named after the storage engine.
  */
 class ReleasedDirectoriesIT {
+    /**
+     * Revision 73 of the backup only deletes, so etcdutl took the release's snapshot for one of revision 72. The snapshot now ends with an empty row of
+     * revision 73. This hash is the release's CRC, continued with the 17 bytes of that row's key.
+     */
+    private static final Map<Integer, String> CORRECTED_HASHES = Map.of(73, "af1f203c, 73, 73");
+
     @TempDir
     private Path folder;
 
@@ -64,17 +71,16 @@ class ReleasedDirectoriesIT {
         }
     }
 
-    /** The continuous backup of the mvstore member. Each build recovers its base, a revision in the middle and the last one. */
+    /** The continuous backup of the mvstore member. Each build recovers its base, a revision in the middle, one that only deletes, and the last one. */
     @Test
     void backupOfTheNewestReleaseGivesItsRevisions() throws IOException {
         Path backup = unpack("f4b029e7", "backup");
         List<String> hashes = Files.readAllLines(Path.of("src/test/resources/released/f4b029e7/backup-hashes.txt")).stream()
                 .filter(line -> !line.startsWith("#")).toList();
-        int step = TestEffort.of(37, 1);
-        for (int revision : IntStream.iterate(1, next -> next <= 75, next -> next + step).toArray()) {
+        for (int revision : TestEffort.LONG ? IntStream.rangeClosed(1, 75).toArray() : new int[] {1, 38, 73, 75}) {
             Path snapshot = folder.resolve(revision + ".db");
             TenonUtil.ok("backup", "restore", backup, "--revision=" + revision, "--output", snapshot);
-            assertEquals(hashes.get(revision - 1), TenonUtil.ok("hashkv", snapshot).strip());
+            assertEquals(CORRECTED_HASHES.getOrDefault(revision, hashes.get(revision - 1)), TenonUtil.ok("hashkv", snapshot).strip());
         }
     }
 
