@@ -64,7 +64,9 @@ plan_image() {
     local tag expected published
     mkdir "$work/image"
     tar -xf "tenon-$version-oci.tar" -C "$work/image" --no-same-owner
-    jq -r '.manifests[] | "\(.annotations["org.opencontainers.image.ref.name"]) \(.digest)"' "$work/image/index.json" >"$work/tags"
+    # The tags with Tenon's version come first: the advice to delete a shared tag must not be given for the image of a published release.
+    jq -r '[.manifests[] | "\(.annotations["org.opencontainers.image.ref.name"]) \(.digest)"] | sort_by(contains("-tenon") | not)[]' \
+        "$work/image/index.json" >"$work/tags"
     while read -r tag expected; do
         inspect "${option[image]}:$tag" >"$work/manifest"
         if [ ! -s "$work/manifest" ]; then

@@ -178,9 +178,19 @@ class ReleaseIT {
     void imageOfACheckoutIsNamedAsTheObstacle() {
         String image = REGISTRY + "/checkout";
         pushEmptyImage(image + ":v3.6.14", VERSION);
-        assertFails("delete the tag", publish(built, LOGIN, "--image", image));
+        assertFails("also deletes all other tags", publish(built, LOGIN, "--image", image));
         bash("skopeo delete --tls-verify=false --creds \"$1\" \"docker://$2:v3.6.14\"", LOGIN, image);
         publish(built, LOGIN, "--image", image).ok();
+    }
+
+    @Test
+    void secondBuildOfAVersionDoesNotAskToDeleteTheFirst() {
+        String image = REGISTRY + "/rebuilt";
+        for (String tag : List.of("v3.5.33", "v3.6.14")) {
+            pushEmptyImage(image + ":" + tag, VERSION);
+            pushEmptyImage(image + ":" + tag + "-tenon" + VERSION, VERSION);
+        }
+        assertFails("other content", publish(built, LOGIN, "--image", image));
     }
 
     private static void pushEmptyImage(String name, String version) {
