@@ -8,8 +8,8 @@ import java.nio.file.Path;
 /** Errors for files that cannot be used. Each message names the file and what the operator can do. */
 final class LogErrors {
     private static final String REPLACE = "Nothing was changed. If other members serve, remove this member from the cluster and add it again with an "
-            + "empty data directory. Otherwise run \"tenon util recover\" with the data directory and your backups. If the member has a --wal-dir, empty "
-            + "that too when you add it again, and give it to recover. See docs/recovery.md.";
+            + "empty data directory (a learner with --learner). Otherwise run \"tenon util recover\" with the data directory and your backups. If the "
+            + "member has a --wal-dir, empty that too when you add it again, and give it to recover. See docs/recovery.md.";
 
     private LogErrors() {
     }

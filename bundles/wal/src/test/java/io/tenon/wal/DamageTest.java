@@ -106,7 +106,7 @@ class DamageTest {
             byte[] damaged = whole.clone();
             Arrays.fill(damaged, sector, sector + 512, (byte) 0);
             Files.write(walHarness.segment(0, 0), damaged);
-            assertRefused(walHarness::open, "tenon util recover");
+            assertRefused(walHarness::open, "(a learner with --learner). Otherwise run \"tenon util recover\"");
             assertEquals(-1, Arrays.mismatch(damaged, Files.readAllBytes(walHarness.segment(0, 0))), "a refused log is not touched");
         }
     }

@@ -47,6 +47,7 @@ class RememberedDamageTest {
     private void assertStartRefused() {
         String message = assertThrows(StartRefusedException.class, damaged::restart).getMessage();
         assertTrue(message.contains("has reported damage before") && message.contains("tenon util recover") && message.contains("--wal-dir"), message);
+        assertTrue(message.contains("a learner with --learner"), message);
     }
 
     private void assertStoppedAndRefused() {

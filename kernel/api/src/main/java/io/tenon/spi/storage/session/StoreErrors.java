@@ -55,7 +55,7 @@ public final class StoreErrors {
 
     private static String withRemedy(String damage, Path store) {
         return damage + "; the store " + store + " is damaged: check the disk. If other members serve, remove this member and add it again with an empty "
-                + "data directory. Otherwise restore a snapshot, a backup or this directory with \"tenon util recover\". If the member has a --wal-dir, empty "
-                + "that too when you add it again, and give it to recover. See docs/recovery.md";
+                + "data directory (a learner with --learner). Otherwise restore a snapshot, a backup or this directory with \"tenon util recover\". If the "
+                + "member has a --wal-dir, empty that too when you add it again, and give it to recover. See docs/recovery.md";
     }
 }

@@ -58,7 +58,8 @@ public final class ImportedConfState {
         }
         if (database.index() < snapshot.index() || database.index() < log.recovery().firstIndex() - 1) {
             throw new IOException("it stands at index " + database.index() + ", but the log beside it begins behind a snapshot at "
-                    + Math.max(snapshot.index(), log.recovery().firstIndex() - 1) + "; remove the member and add it again, or restore it from a backup");
+                    + Math.max(snapshot.index(), log.recovery().firstIndex() - 1)
+                    + "; remove the member and add it again (a learner with --learner), or restore it from a backup");
         }
         if (database.index() > log.recovery().lastIndex()) {
             throw new IOException("it stands at index " + database.index() + ", but the log beside it ends at " + log.recovery().lastIndex()
@@ -124,7 +125,7 @@ public final class ImportedConfState {
         for (long id : refused) {
             if (certain.contains(id)) {
                 throw new IOException("it does not name member " + MemberIds.hex(id) + ", which the log beside it does; restore the member from a "
-                        + "backup, or remove it and add it again");
+                        + "backup, or remove it and add it again (a learner with --learner)");
             }
             LOG.info("a member in the log was refused by the cluster, and does not count member={}", MemberIds.hex(id));
         }

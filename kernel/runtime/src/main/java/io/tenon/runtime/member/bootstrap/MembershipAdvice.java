@@ -64,7 +64,8 @@ public final class MembershipAdvice {
     /** A removed member does not know whether it had a vote. Adding a voter by mistake stops a cluster of one member until the new one runs. */
     private String additionInUnknownRole() {
         return addition(" --learner") + "; if it is to vote: etcdctl member promote ID. If the cluster has too many learners, a learner has to wait "
-                + "for a free place; only a member that is to vote may be added without --learner";
+                + "for a free place; only a member that is to vote may be added without --learner, and only beside two or more voters, because a single "
+                + "voter would stop serving until this member runs";
     }
 
     private String addition(String options) {

@@ -164,7 +164,7 @@ final class DirectoryCheck {
             throw new StartRefusedException("the store in " + data.engines() + " is missing or empty, and the log in " + data.wal()
                     + (log.beginsWithRestore() ? " begins with a restored snapshot" : " begins at entry " + log.recovery().firstIndex())
                     + ", so it does not have all data. A copy of a member needs member/tenon as well as member/wal and member/snap. If other members "
-                    + "serve, remove this member and add it again. Otherwise run: " + recovery());
+                    + "serve, remove this member and add it again (a learner with --learner). Otherwise run: " + recovery());
         }
     }
 

@@ -7,9 +7,9 @@ import io.tenon.spi.log.LogRecovery;
 
 /** Checks that log and engine are consistent before a node starts. */
 public final class RecoveryCheck {
-    private static final String REMEDY = "If other members serve, remove this member and add it again with an empty data directory. Otherwise run "
-            + "\"tenon util recover\" with the data directory and your backups. If the member has a --wal-dir, empty that too when you add it again, "
-            + "and give it to recover. See docs/recovery.md";
+    private static final String REMEDY = "If other members serve, remove this member and add it again with an empty data directory (a learner with "
+            + "--learner). Otherwise run \"tenon util recover\" with the data directory and your backups. If the member has a --wal-dir, empty that too "
+            + "when you add it again, and give it to recover. See docs/recovery.md";
 
     private RecoveryCheck() {
     }

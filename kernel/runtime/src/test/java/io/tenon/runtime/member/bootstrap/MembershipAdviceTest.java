@@ -24,6 +24,7 @@ final class MembershipAdviceTest {
         for (String text : List.of(advice.removed(MembershipAdvice.REMOVED), advice.removedWithoutData(0xab))) {
             assertTrue(text.contains("etcdctl member add watch --learner --peer-urls http://127.0.0.1:7001;"), text);
             assertTrue(text.contains("member promote ID") && text.contains("too many learners"), text);
+            assertTrue(text.contains("without --learner, and only beside two or more voters"), text);
         }
     }
 
