@@ -15,29 +15,34 @@ final class KeyIntervals {
     private static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
 
     private final List<Interval> intervals;
+    private final PermissionTree tree;
 
     /** {@code [from, toExclusive)}. */
-    private record Interval(ByteString from, ByteString toExclusive) {
+    record Interval(ByteString from, ByteString toExclusive) {
 
         boolean reaches(ByteString key) {
             return toExclusive.isEmpty() || ORDER.compare(toExclusive, key) >= 0;
         }
 
-        /** As in etcd, the key of a range is checked even if the range's end is not after it. */
+        boolean endsAfter(ByteString key) {
+            return toExclusive.isEmpty() || ORDER.compare(key, toExclusive) < 0;
+        }
+
         boolean contains(Interval other) {
-            return ORDER.compare(from, other.from) <= 0 && (toExclusive.isEmpty() || ORDER.compare(other.from, toExclusive) < 0)
+            return ORDER.compare(from, other.from) <= 0
                     && (toExclusive.isEmpty() || !other.toExclusive.isEmpty() && ORDER.compare(toExclusive, other.toExclusive) >= 0);
         }
     }
 
-    private KeyIntervals(List<Interval> intervals) {
+    private KeyIntervals(List<Interval> intervals, PermissionTree tree) {
         this.intervals = List.copyOf(intervals);
+        this.tree = tree;
     }
 
     /** True if one interval has all of these keys. Key and end are as in requests. */
     boolean covers(ByteString key, ByteString rangeEnd) {
         Interval asked = interval(key, rangeEnd);
-        return intervals.stream().anyMatch(interval -> interval.contains(asked));
+        return asked.endsAfter(key) ? intervals.stream().anyMatch(interval -> interval.contains(asked)) : tree.allows(key, rangeEnd);
     }
 
     /** An empty end means one key, a zero byte as the end means all keys from this one on. */
@@ -57,6 +62,7 @@ final class KeyIntervals {
         }
 
         KeyIntervals build() {
+            PermissionTree tree = new PermissionTree(parts);
             parts.sort(Comparator.comparing(Interval::from, ORDER));
             List<Interval> merged = new ArrayList<>();
             for (Interval part : parts) {
@@ -66,7 +72,7 @@ final class KeyIntervals {
                     merged.add(part);
                 }
             }
-            return new KeyIntervals(merged);
+            return new KeyIntervals(merged, tree);
         }
 
         private static Interval union(Interval first, Interval next) {
