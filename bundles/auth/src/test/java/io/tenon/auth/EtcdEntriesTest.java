@@ -31,6 +31,8 @@ import io.tenon.wire.etcdserverpb.RequestHeader;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Entries that members of etcd log: each has the same effect here as in etcd, or none in both. None stops the member. */
@@ -62,6 +64,20 @@ class EtcdEntriesTest {
         assertEquals("READWRITE app/-app0, READWRITE app/-appz, READ app/-appz", permissions(node));
         grant(node, Permission.Type.WRITE, "app/", "app0");
         assertEquals("WRITE app/-app0, READWRITE app/-appz, READ app/-appz", permissions(node));
+    }
+
+    /** etcd has no fixed order in a role of this size, but all members of Tenon need the same. */
+    @Test
+    void largeRoleKeepsOrderOfGrantsForOneKey() {
+        AuthNode node = roleOf("r");
+        List<String> ends = IntStream.range(0, 40).mapToObj(number -> "z" + number * 7 % 40).toList();
+        for (String end : ends) {
+            grant(node, Permission.Type.READ, "b", end);
+            grant(node, Permission.Type.READ, "a", end);
+        }
+        grant(node, Permission.Type.WRITE, "a", "z0");
+        String expected = Stream.of("a", "b").flatMap(key -> ends.stream().map(end -> "READ " + key + "-" + end)).collect(Collectors.joining(", "));
+        assertEquals(expected.replaceFirst("READ", "WRITE"), permissions(node));
     }
 
     /** As in etcd 3.5.16, which uses Go's base64. */
