@@ -4,6 +4,7 @@ import static io.tenon.chaos.MixedCluster.ETCD;
 import static io.tenon.chaos.MixedCluster.TENON;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnknownFieldSet;
 import io.grpc.Status;
@@ -12,6 +13,9 @@ import io.tenon.chaos.member.StoredRows;
 import io.tenon.harness.RawCalls.Reply;
 import io.tenon.harness.RawCalls;
 import io.tenon.testkit.TestEffort;
+import io.tenon.wire.etcdserverpb.AuthRoleGetRequest;
+import io.tenon.wire.etcdserverpb.AuthRoleGetResponse;
+import io.tenon.wire.etcdserverpb.AuthRoleGrantPermissionRequest;
 import io.tenon.wire.etcdserverpb.AuthStatusRequest;
 import io.tenon.wire.etcdserverpb.AuthStatusResponse;
 import io.tenon.wire.etcdserverpb.AuthUserAddRequest;
@@ -45,6 +49,8 @@ class AuthDifferenceIT {
     /** For the test's own requests, which need permissions at any revision. */
     private static final String ROOT = TokenSigner.token("root", 1);
     private static final int HEADER = 1;
+    /** In a larger role, etcd does not keep the order of the permissions for one key: see docs/differences.md. */
+    private static final int MAX_PERMISSIONS = 12;
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path folder;
@@ -61,7 +67,7 @@ class AuthDifferenceIT {
             Random choice = new Random(SEED);
             StringBuilder since = new StringBuilder();
             for (int i = 1; i <= CALLS; i++) {
-                Request asked = calls.next();
+                Request asked = nextComparable(calls, tenon);
                 RawCalls member = choice.nextBoolean() ? etcd : tenon;
                 Reply reply = ask(member, asked, revision(tenon) - choice.nextInt(5) / 4);
                 since.append(member == etcd ? "etcd " : "Tenon ").append(reply.verdict()).append(" to ").append(asked).append('\n');
@@ -90,7 +96,7 @@ class AuthDifferenceIT {
             RandomAuthCalls calls = new RandomAuthCalls(SEED);
             Random choice = new Random(SEED);
             for (int i = 0; i < CALLS; i++) {
-                Request asked = calls.next();
+                Request asked = nextComparable(calls, tenon);
                 if (asked.method().startsWith("Lease") && asked.user().isEmpty()) {
                     // Forbidden since 3.5.28, which may be newer than the etcd of this test.
                     continue;
@@ -99,6 +105,30 @@ class AuthDifferenceIT {
                 String call = "call " + i + " of seed " + SEED + ", revision " + revision + ", " + asked;
                 assertEquals(answer(ask(etcd, asked, revision)), answer(ask(tenon, asked, revision)), call);
             }
+        }
+    }
+
+    /** Leaves out grants to a role that has {@link #MAX_PERMISSIONS}. */
+    private static Request nextComparable(RandomAuthCalls calls, RawCalls member) {
+        while (true) {
+            Request asked = calls.next();
+            if (!(asked.request() instanceof AuthRoleGrantPermissionRequest grant) || permissions(member, grant.getNameBytes()) < MAX_PERMISSIONS) {
+                return asked;
+            }
+        }
+    }
+
+    /** Returns 0 for an unknown role. */
+    private static int permissions(RawCalls member, ByteString role) {
+        Reply reply = member.call("Auth/RoleGet", AuthRoleGetRequest.newBuilder().setRoleBytes(role).build(), ROOT);
+        if (reply.verdict().endsWith("role name not found")) {
+            return 0;
+        }
+        assertEquals("OK ", reply.verdict());
+        try {
+            return AuthRoleGetResponse.parseFrom(reply.first()).getPermCount();
+        } catch (InvalidProtocolBufferException unreadable) {
+            throw new AssertionError(unreadable);
         }
     }
 

@@ -18,6 +18,9 @@ public interface ClusterValues {
     /** True if all members answer alike to one more learner: see {@link KnownDifference#UPDATED_LEARNER}. */
     boolean agreesOnLearners();
 
+    /** True if no member has {@link KnownDifference#UNCHECKED_PARTS_OF_TRANSACTION}. */
+    boolean checksWholeTransactions();
+
     /** The id of a member that was added and never starts, or an unused id. */
     long stranger(int number);
 

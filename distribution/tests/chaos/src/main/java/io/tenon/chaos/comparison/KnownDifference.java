@@ -29,6 +29,11 @@ public enum KnownDifference {
     DELETION_AFTER_NESTED_PUT(Treatment.AVOIDED),
     /** A range with a limit and a sort target other than the key, but no sort order: etcd sorts only the first keys, and Tenon all of them. */
     LIMIT_WITHOUT_SORT_ORDER(Treatment.AVOIDED),
+    /**
+     * etcd applies a transaction without the permission for a nested one before 3.5.28, and without those for the previous value and the lease of a put
+     * before 3.5.30. Scripts avoid this only if a member is that old.
+     */
+    UNCHECKED_PARTS_OF_TRANSACTION(Treatment.AVOIDED),
     /** While an alarm is raised, members apply requests without checking permissions, except those that have started since. */
     ALARM_SINCE_START(Treatment.AVOIDED);
 

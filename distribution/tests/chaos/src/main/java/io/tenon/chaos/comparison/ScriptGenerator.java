@@ -166,7 +166,7 @@ final class ScriptGenerator {
     private Script.Action act(Subject subject) {
         RequestUser requestUser = withUsers ? RequestUser.any(random) : RequestUser.NOBODY;
         return switch (subject) {
-            case KEYS -> by(requestUser, keys.any());
+            case KEYS -> checkedByAll(requestUser, keys.any());
             case COMPACTION -> by(requestUser, keys.compact());
             case LEASES -> by(requestUser, leases.any());
             case USERS -> by(requestUser, users.any());
@@ -174,7 +174,7 @@ final class ScriptGenerator {
             case ALARMS -> by(requestUser, cluster.alarm());
             case MEMBERS -> by(requestUser, cluster.members());
             case DOWNGRADE -> by(requestUser, cluster.downgrade());
-            case LOCKS -> by(requestUser, new LockRequests(random).any());
+            case LOCKS -> checkedByAll(requestUser, new LockRequests(random).any());
             case WATCHES -> by(requestUser, new WatchRequests(random).any());
             case UPKEEP -> by(requestUser, cluster.upkeep());
             case HARM -> new CrashingRequests(random, keys).any(requestUser);
@@ -184,6 +184,10 @@ final class ScriptGenerator {
             }
             case EXPIRY, PROCESSES -> throw new IllegalStateException(subject + " is no kind of request");
         };
+    }
+
+    private Script.Action checkedByAll(RequestUser requestUser, RequestTemplate<MethodCall> requestTemplate) {
+        return by(requestUser, withUsers ? UncheckedPermissions.avoid(requestUser, requestTemplate) : requestTemplate);
     }
 
     private static Script.Action by(RequestUser requestUser, RequestTemplate<MethodCall> requestTemplate) {
@@ -262,8 +266,8 @@ final class ScriptGenerator {
                 case UNKNOWN_ALARM_TYPE -> alarm(AlarmRequest.AlarmAction.ACTIVATE_VALUE, random.one(3, 77, -1));
                 case PUT_BESIDE_DELETION_FROM_KEY -> twice();
                 case UNREADABLE_RANGE_BESIDE_WRITES -> random.percent(50) ? unreadable() : keys.transactionAtAnyMoment();
-                case UPDATED_LEARNER, NESTED_PUT_WITHOUT_SPACE, DELETION_AFTER_NESTED_PUT, LIMIT_WITHOUT_SORT_ORDER, ALARM_SINCE_START ->
-                        throw new IllegalStateException(why + " is harmless");
+                case UPDATED_LEARNER, NESTED_PUT_WITHOUT_SPACE, DELETION_AFTER_NESTED_PUT, LIMIT_WITHOUT_SORT_ORDER, UNCHECKED_PARTS_OF_TRANSACTION,
+                        ALARM_SINCE_START -> throw new IllegalStateException(why + " is harmless");
             }, Optional.of(why));
         }
 

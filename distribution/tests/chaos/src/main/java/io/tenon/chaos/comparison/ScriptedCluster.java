@@ -45,6 +45,8 @@ final class ScriptedCluster implements ClusterValues, AutoCloseable {
     private static final Set<String> COMPARED_BUCKETS = Set.of("auth", "authUsers", "authRoles", "lease", "alarm", "cluster");
     /** {@link io.tenon.chaos.comparison.KnownDifference#UPDATED_LEARNER}. */
     private static final int LEARNERS_STAY = 31;
+    /** {@link io.tenon.chaos.comparison.KnownDifference#UNCHECKED_PARTS_OF_TRANSACTION}. */
+    private static final int WHOLE_TRANSACTIONS_CHECKED = 30;
 
     /** A running member. */
     private record MemberLink(RawCalls client, RawCalls patient, long id, int patch) {
@@ -262,6 +264,11 @@ final class ScriptedCluster implements ClusterValues, AutoCloseable {
     @Override
     public boolean agreesOnLearners() {
         return strangers.stream().noneMatch(updated::contains) || members().stream().noneMatch(member -> isBefore(LEARNERS_STAY, member));
+    }
+
+    @Override
+    public boolean checksWholeTransactions() {
+        return members().stream().noneMatch(member -> isBefore(WHOLE_TRANSACTIONS_CHECKED, member));
     }
 
     @Override

@@ -20,7 +20,8 @@ import org.junit.jupiter.api.Test;
 
 class ScriptTest {
     private static final int SEEDS = 300;
-    private static final ClusterValues SCENE = new SceneAt(100, 40);
+    private static final ClusterValues SCENE = new SceneAt(100, 40, true);
+    private static final ClusterValues WITH_OLD_ETCD = new SceneAt(100, 40, false);
 
     @Test
     void sameSeedGivesSameRequests() {
@@ -50,6 +51,18 @@ class ScriptTest {
                         || range.getRevision() >= SCENE.compacted() && range.getRevision() <= SCENE.revision(), range::toString));
             }
         });
+    }
+
+    @Test
+    void usersSendUncheckedPartsOnlyIfAllMembersCheckThem() {
+        List<Script.Send> ofUsers = ofAllSeeds().filter(send -> send.harms().isEmpty() && send.requestUser().user().equals("ann")).toList();
+        assertEquals(0, ofUsers.stream().filter(send -> hasUncheckedPart(send.requestTemplate().in(WITH_OLD_ETCD))).count());
+        assertTrue(ofUsers.stream().filter(send -> hasUncheckedPart(send.requestTemplate().in(SCENE))).count() > 10);
+    }
+
+    private static boolean hasUncheckedPart(MethodCall call) {
+        return call.message() instanceof TxnRequest transaction && Stream.concat(transaction.getSuccessList().stream(), transaction.getFailureList().stream())
+                .anyMatch(operation -> operation.hasRequestTxn() || operation.getRequestPut().getPrevKv() || operation.getRequestPut().getLease() != 0);
     }
 
     private static boolean endsEtcd(MethodCall call) {
@@ -93,7 +106,7 @@ class ScriptTest {
                 .map(Script.Send.class::cast).toList();
     }
 
-    private record SceneAt(long revision, long compacted) implements ClusterValues {
+    private record SceneAt(long revision, long compacted, boolean checksWholeTransactions) implements ClusterValues {
 
         @Override
         public long member(int number) {
