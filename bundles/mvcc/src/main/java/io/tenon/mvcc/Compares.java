@@ -60,6 +60,11 @@ final class Compares {
             });
             return Optional.ofNullable(first[0]);
         }
+
+        /** etcd skips only the ranges of the outermost transaction, so with such a range the entry has no effect in any release. */
+        boolean hasUnreadableNestedRange(MvccView before) {
+            return nested.stream().anyMatch(inner -> inner.unreadable(before).isPresent());
+        }
     }
 
     TakenBranch choose(TxnRequest txn) {

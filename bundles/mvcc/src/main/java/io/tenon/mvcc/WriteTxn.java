@@ -104,7 +104,7 @@ final class WriteTxn {
         Compares.TakenBranch branch = new Compares(before).choose(request);
         branch.forEach(this::checkChange);
         unreadable = branch.unreadable(before);
-        if (unreadable.isPresent() && context.ports().membership().release().atLeast(Compat.V3_7)) {
+        if (unreadable.isPresent() && (branch.hasUnreadableNestedRange(before) || context.ports().membership().release().atLeast(Compat.V3_7))) {
             throw unreadable.get().asException();
         }
         TxnResponse.Builder response = run(branch);

@@ -2,6 +2,7 @@ package io.tenon.mvcc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
@@ -124,6 +125,30 @@ class MvccTest {
                 }
             }
         }
+    }
+
+    /** As in etcd 3.5.16 and 3.5.30. */
+    @Test
+    void unreadableNestedRangeStopsTransaction() {
+        for (Compat release : Compat.values()) {
+            for (boolean answered : new boolean[] {true, false}) {
+                MvccNode some = MvccNode.start();
+                some.state.release(release);
+                some.put("a", "1");
+                some.put("a", "2");
+                some.compactNow(3);
+                Map.of(inside(pinned(2)), Refusals.COMPACTED, inside(inside(pinned(99))), Refusals.FUTURE_REVISION,
+                        pinned(2).toBuilder().mergeFrom(inside(pinned(99))).build(), Refusals.COMPACTED).forEach((transaction, refusal) -> {
+                            InternalRaftRequest entry = InternalRaftRequest.newBuilder().setTxn(transaction).build();
+                            assertEquals(refusal, assertThrows(RefusedException.class, () -> some.state.applyUnpublished(entry, answered)).refusal());
+                        });
+                assertEquals(3, some.mvcc.revision(), release + " answered " + answered);
+            }
+        }
+    }
+
+    private static TxnRequest inside(TxnRequest nested) {
+        return TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestTxn(nested)).build();
     }
 
     private static TxnRequest pinned(long revision) {
