@@ -71,9 +71,8 @@ public final class HashKvCommand implements Callable<Integer> {
     }
 
     private StoredHash ofSnapshot(ProgressLine progress) throws IOException {
-        SnapshotFile.of(place).check(progress);
         // This checks all pages; the code below reads some of them again.
-        SnapshotStatus.of(place, progress);
+        SnapshotFile.of(place).checkedStatus(progress);
         progress.begin("hashing");
         try (SnapshotView view = SnapshotView.open(place)) {
             return StoredHash.of(view, revision);

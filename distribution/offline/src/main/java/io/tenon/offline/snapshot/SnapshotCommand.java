@@ -62,8 +62,7 @@ public final class SnapshotCommand extends CommandGroup {
         public Integer call() throws IOException {
             OutputFormat format = Util.format(command);
             ProgressLine progress = ProgressLine.onTerminal();
-            SnapshotFile.of(file).check(progress);
-            command.commandLine().getOut().println(format.text(SnapshotStatus.of(file, progress).figures()));
+            command.commandLine().getOut().println(format.text(SnapshotFile.of(file).checkedStatus(progress).figures()));
             return 0;
         }
     }

@@ -71,6 +71,20 @@ public record SnapshotFile(Path path, long databaseBytes, boolean hashed) {
         }
     }
 
+    /**
+     * Checks the SHA-256 and all pages. Unlike {@link #check}, which a recovery uses, this refuses a complete database whose SHA-256 is cut off.
+     *
+     * @throws CommandException the file is truncated or damaged
+     */
+    SnapshotStatus checkedStatus(ProgressLine progress) throws IOException {
+        check(progress);
+        SnapshotStatus status = SnapshotStatus.of(path, progress);
+        if (!hashed && !SnapshotTrailer.isBareDatabase(databaseBytes)) {
+            throw new CommandException(path + " is truncated or extended: its " + databaseBytes + " bytes are neither whole pages nor pages with a SHA-256");
+        }
+        return status;
+    }
+
     /** Whether a wrong or missing SHA-256 matters. */
     public enum HashCheck {
         REQUIRED, SKIPPED

@@ -44,11 +44,26 @@ class DamagedSnapshotTest {
         Path damaged = folder.resolve("damaged.db");
         Random random = new Random(1);
         for (int i = 0; i < CASES; i++) {
-            Files.write(damaged, Arrays.copyOf(whole, i == 0 ? 0 : random.nextInt(whole.length)));
-            assertEquals(1, call("snapshot", "status", damaged).exit());
+            int length = i == 0 ? 0 : random.nextInt(whole.length - SnapshotTrailer.BYTES);
+            Files.write(damaged, Arrays.copyOf(whole, length));
+            assertEquals(1, call("snapshot", "status", damaged).exit(), length + " of " + whole.length + " bytes");
             assertEquals(1, call("hashkv", damaged).exit());
             assertEquals(1, call("snapshot", "restore", damaged, "--skip-hash-check", "--data-dir", folder.resolve("data")).exit());
             assertFalse(Files.exists(folder.resolve("data")));
+        }
+    }
+
+    /** Without any byte of its hash, the file is like a database from a data directory. */
+    @Test
+    void truncatedHashIsReported() throws IOException {
+        byte[] whole = Files.readAllBytes(TestSnapshots.snapshot(folder));
+        Path damaged = folder.resolve("damaged.db");
+        for (int cut = 1; cut <= SnapshotTrailer.BYTES + 1; cut++) {
+            Files.write(damaged, Arrays.copyOf(whole, whole.length - cut));
+            int expected = cut == SnapshotTrailer.BYTES ? 0 : 1;
+            assertEquals(expected, call("snapshot", "status", damaged).exit(), cut + " bytes are missing");
+            assertEquals(expected, call("hashkv", damaged).exit(), cut + " bytes are missing");
+            assertEquals(1, call("snapshot", "restore", damaged, "--data-dir", folder.resolve("data")).exit());
         }
     }
 
