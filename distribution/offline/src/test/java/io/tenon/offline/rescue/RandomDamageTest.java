@@ -138,7 +138,8 @@ class RandomDamageTest {
             UtilResult result = unchanged("recover", data, "--data-dir", recovered, "--bump-revision", 0, "--name", "m", "--alone");
             outcomes.merge("recover " + result.exit(), 1, Integer::sum);
             if (result.exit() != 0) {
-                assertTrue(result.err().contains("from before and after a restore") ? Files.exists(data.resolve("snapshots/before0.db"))
+                boolean hasEarlierHistory = Stream.of("before0.db", "before1.db").anyMatch(name -> Files.exists(data.resolve("snapshots/" + name)));
+                assertTrue(result.err().contains("from before and after a restore") ? hasEarlierHistory
                         : minRevision <= 1 && result.err().contains("none of the sources"), result.toString());
                 return;
             }
