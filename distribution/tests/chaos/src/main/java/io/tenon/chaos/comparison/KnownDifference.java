@@ -34,6 +34,8 @@ public enum KnownDifference {
      * before 3.5.30. Scripts avoid this only if a member is that old.
      */
     UNCHECKED_PARTS_OF_TRANSACTION(Treatment.AVOIDED),
+    /** A transaction that writes, and has a range that its user may not read: the member that got the request refuses it, and the others apply it. */
+    DENIED_RANGE_BESIDE_WRITES(Treatment.AVOIDED),
     /** While an alarm is raised, members apply requests without checking permissions, except those that have started since. */
     ALARM_SINCE_START(Treatment.AVOIDED);
 
