@@ -47,6 +47,13 @@ class TransactionPermissionsTest {
     }
 
     @Test
+    void deniedRangeStopsAnAllowedPut() {
+        TxnRequest writes = TxnRequest.newBuilder().addSuccess(put(WRITABLE, false, 0)).build();
+        assertOnlyFirstIsAllowed(writes,
+                writes.toBuilder().addSuccess(0, RequestOp.newBuilder().setRequestRange(RangeRequest.newBuilder().setKey(WRITABLE))).build());
+    }
+
+    @Test
     void putsAndDeletionsNeedWrite() {
         assertOnlyFirstIsAllowed(put(WRITABLE, false, 0), put(READABLE, false, 0));
         assertOnlyFirstIsAllowed(delete(WRITABLE, false), delete(READABLE, false));

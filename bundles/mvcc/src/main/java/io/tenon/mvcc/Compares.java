@@ -45,8 +45,9 @@ final class Compares {
 
         /**
          * Why one of the ranges that will run cannot be read at the revision that it names. A transaction that only reads is then refused. In one that
-         * writes, etcd up to 3.6 skips the ranges on members where no client waits, so all members but one make the changes: the effect of such an entry
-         * must not depend on its ranges, and they are checked before it is logged. From 3.7 on every member checks them, and the entry has no effect.
+         * writes, etcd up to 3.6 skips the outermost ranges on members where no client waits, so all members but one make the changes: the effect of such
+         * an entry must not depend on these ranges, and they are checked before it is logged. From 3.7 on every member checks them, and the entry has no
+         * effect.
          *
          * @param before the state before the transaction
          */

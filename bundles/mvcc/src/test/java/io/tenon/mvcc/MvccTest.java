@@ -147,6 +147,16 @@ class MvccTest {
         }
     }
 
+    @Test
+    void readableNestedRangeDoesNotStopTransactionBefore37() {
+        MvccNode some = MvccNode.start();
+        some.state.release(Compat.V3_5);
+        some.put("a", "1");
+        TxnRequest transaction = inside(pinned(2)).toBuilder().addSuccess(pinned(99).getSuccess(1)).build();
+        assertEquals(Refusals.FUTURE_REVISION, some.state.applyUnpublished(InternalRaftRequest.newBuilder().setTxn(transaction).build(), true));
+        assertEquals(3, some.mvcc.revision());
+    }
+
     private static TxnRequest inside(TxnRequest nested) {
         return TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestTxn(nested)).build();
     }

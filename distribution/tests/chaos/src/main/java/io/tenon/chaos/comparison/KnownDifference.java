@@ -15,7 +15,7 @@ public enum KnownDifference {
     PUT_BESIDE_DELETION_FROM_KEY(Treatment.TENON_REFUSES),
     /**
      * A transaction that writes, and reads at a compacted or future revision: the member that got the request applies nothing of it, and the others
-     * all but the reads. Fixed in 3.7.
+     * all but the reads, unless such a range is in a nested transaction. Fixed in 3.7.
      */
     UNREADABLE_RANGE_BESIDE_WRITES(Treatment.TENON_ALONE_IS_ASKED),
     /**
