@@ -17,8 +17,6 @@
   </licenses>
 
   <modules>
-    <!-- The testkit needs it. -->
-    <module>distribution/servers</module>
     <module>kernel</module>
     <module>bundles</module>
     <module>distribution/classpath</module>
@@ -80,8 +78,14 @@
     <test.log>WARN</test.log>
     <!-- Tests that go on for minutes are tagged; the profile of that name runs them too, and gives others more cases to try. -->
     <test.long>false</test.long>
-    <test.forks>2</test.forks>
-    <test.left.out>long</test.left.out>
+    <!-- JVMs for the tests of a module. Two modules are built at a time, and each further JVM has to warm up, so only modules with long tests have more. -->
+    <test.forks>1</test.forks>
+    <!-- System tests are about the programs around the server: see CONTRIBUTING.md. The profile of that name runs them, and no other tests. -->
+    <test.left.out>long,system</test.left.out>
+    <test.system.skip>true</test.system.skip>
+    <!-- Failsafe does not read skipTests. -->
+    <skipTests>false</skipTests>
+    <skipITs>${skipTests}</skipITs>
     <!-- The quick profile has fewer cases tried, and of the integration tests those alone that are tagged smoke. -->
     <test.quick>false</test.quick>
     <test.integration/>
@@ -91,8 +95,9 @@
     <test.jvm>--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED -Xmx1g -XX:+UseSerialGC -Dtest.log=${test.log} ${test.compiler}</test.jvm>
     <!-- Most tests and their servers end before the optimizing compiler pays, which would take a third of the processor time. The long profile has it. -->
     <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
-    <!-- A tenth less processor time for each start of a server: it compiles no methods ahead of their use, and maps its AOT cache at a fixed address. -->
-    <test.server>${test.compiler} -XX:-AOTReplayTraining -XX:ArchiveRelocationMode=0</test.server>
+    <!-- A seventh less processor time for each start of a server: it compiles methods later, none ahead of their use, and maps its AOT cache at a fixed address. -->
+    <test.thresholds>-XX:Tier3InvocationThreshold=600 -XX:Tier3MinInvocationThreshold=300 -XX:Tier3CompileThreshold=3000 -XX:Tier3BackEdgeThreshold=10000</test.thresholds>
+    <test.server>${test.compiler} ${test.thresholds} -XX:-AOTReplayTraining -XX:ArchiveRelocationMode=0</test.server>
 
     <!-- The reason for each version is in docs/adr/0001-dependencies.md. -->
     <felix.framework.version>7.0.5</felix.framework.version>
@@ -107,6 +112,7 @@
     <bnd.version>7.3.0</bnd.version>
     <pax.exam.version>4.14.0</pax.exam.version>
     <rocksdb.version>11.8.1</rocksdb.version>
+    <accp.version>2.5.0</accp.version>
     <jline.version>3.30.6</jline.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>
@@ -118,6 +124,7 @@
       <!-- Kernel -->
       <dependency><groupId>io.tenon</groupId><artifactId>tenon-api</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tenon</groupId><artifactId>tenon-wire</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.tenon</groupId><artifactId>tenon-member</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tenon</groupId><artifactId>tenon-runtime</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tenon</groupId><artifactId>tenon-servers</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tenon</groupId><artifactId>tenon-launcher</artifactId><version>${project.version}</version></dependency>
@@ -140,6 +147,7 @@
       <dependency><groupId>io.tenon</groupId><artifactId>tenon-listener</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tenon</groupId><artifactId>tenon-membership</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tenon</groupId><artifactId>tenon-backup</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.tenon</groupId><artifactId>tenon-raft-priority</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tenon</groupId><artifactId>tenon-backup-directory</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-grpc</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-bolt</artifactId><version>${project.version}</version></dependency>
@@ -189,6 +197,10 @@
       <dependency><groupId>com.google.guava</groupId><artifactId>failureaccess</artifactId><version>1.0.3</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>4.7.7</version></dependency>
       <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><version>1.16.0</version></dependency>
+      <dependency>
+        <groupId>software.amazon.cryptools</groupId><artifactId>AmazonCorrettoCryptoProvider</artifactId><version>${accp.version}</version>
+        <classifier>linux-x86_64</classifier>
+      </dependency>
       <dependency><groupId>com.h2database</groupId><artifactId>h2-mvstore</artifactId><version>2.4.240</version></dependency>
       <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>${rocksdb.version}</version></dependency>
       <dependency><groupId>org.eclipse.jetty</groupId><artifactId>jetty-server</artifactId><version>${jetty.version}</version></dependency>
@@ -284,9 +296,8 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.5.6</version>
+          <version>3.6.1</version>
           <configuration>
-            <!-- Unit tests share nothing, and most keep one core busy. -->
             <forkCount>${test.forks}</forkCount>
             <argLine>${test.jvm}</argLine>
             <excludedGroups>${test.left.out}</excludedGroups>
@@ -303,8 +314,9 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.5.6</version>
+          <version>3.6.1</version>
           <configuration>
+            <forkCount>${test.forks}</forkCount>
             <groups>${test.integration}</groups>
             <argLine>${test.jvm}</argLine>
             <excludedGroups>${test.left.out}</excludedGroups>
@@ -440,6 +452,7 @@
             <phase>pre-integration-test</phase>
             <goals><goal>exec</goal></goals>
             <configuration>
+              <skip>${test.system.skip}</skip>
               <executable>${project.basedir}/distribution/tests/programs/fetch-kubernetes</executable>
               <arguments>
                 <argument>${test.programs}</argument>
@@ -455,6 +468,7 @@
             <phase>pre-integration-test</phase>
             <goals><goal>exec</goal></goals>
             <configuration>
+              <skip>${test.system.skip}</skip>
               <executable>${project.basedir}/distribution/tests/programs/fetch-deployment-tools</executable>
               <arguments>
                 <argument>${test.programs}</argument>
@@ -470,6 +484,7 @@
             <phase>pre-integration-test</phase>
             <goals><goal>exec</goal></goals>
             <configuration>
+              <skip>${test.system.skip}</skip>
               <executable>${project.basedir}/distribution/tests/programs/fetch-s3</executable>
               <arguments>
                 <argument>${test.programs}</argument>
@@ -491,8 +506,6 @@
       <id>compilers-apart</id>
       <activation><jdk>(,25)</jdk></activation>
       <properties>
-        <!-- With more than one, Surefire loads test classes into Maven itself. -->
-        <test.forks>1</test.forks>
         <!-- That of the toolchain. -->
         <build.java>java</build.java>
       </properties>
@@ -669,8 +682,6 @@
           **/*$*, **/Random*Test, **/*FuzzTest, **/*ModelTest, **/*DifferenceTest, **/*StressTest, **/*Damage*Test, **/*CrashTest, **/PowerFailureTest,
           **/KilledProcessTest, **/SpaceTest, **/FailoverTimeTest, **/TreeEditTest, io/tenon/members/**, io/tenon/offline/**, io/tenon/simulator/**
         </surefire.excludes>
-        <!-- Both cores are busy with two modules, and each further JVM has to warm up. -->
-        <test.forks>1</test.forks>
         <maven.javadoc.skip>true</maven.javadoc.skip>
         <!-- The training takes longer than it saves in one start. -->
         <aot.phase>none</aot.phase>
@@ -700,8 +711,28 @@
       </properties>
     </profile>
     <profile>
+      <id>system</id>
+      <properties>
+        <test.integration>system</test.integration>
+        <test.left.out>long</test.left.out>
+        <test.system.skip>false</test.system.skip>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-surefire-plugin</artifactId>
+              <configuration><skipTests>true</skipTests></configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+    <profile>
       <id>long</id>
       <properties>
+        <test.system.skip>false</test.system.skip>
         <test.long>true</test.long>
         <test.left.out>none</test.left.out>
         <test.compiler>-XX:TieredStopAtLevel=4</test.compiler>

@@ -16,9 +16,11 @@
   <description>Parent of the kernel's modules: bundles, unless they say otherwise.</description>
 
   <modules>
+    <module>servers</module>
     <module>wire</module>
     <module>api</module>
     <module>testkit</module>
+    <module>member</module>
     <module>runtime</module>
     <module>launcher</module>
   </modules>

@@ -12,7 +12,7 @@
 
   <artifactId>tenon-runtime</artifactId>
   <name>Tenon kernel: runtime</name>
-  <description>Runs the node: slots, proposal pipeline, apply loop, storage coordinator. Exports nothing.</description>
+  <description>The microkernel: hosts a member in an OSGi framework, with slots and supervised updates. Exports nothing.</description>
 
   <properties>
     <bundle.name>io.tenon.runtime</bundle.name>
@@ -20,6 +20,12 @@
   </properties>
 
   <dependencies>
+    <!-- Its classes are copied into this bundle (bnd.bnd), so the server does not get its jar. -->
+    <dependency>
+      <groupId>io.tenon</groupId>
+      <artifactId>tenon-member</artifactId>
+      <scope>provided</scope>
+    </dependency>
     <dependency>
       <groupId>io.tenon</groupId>
       <artifactId>tenon-api</artifactId>
@@ -68,4 +74,19 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <!-- bnd writes the jar itself. Otherwise it would copy the member's classes to target/classes, where they would hide newer ones from the compiler. -->
+        <groupId>biz.aQute.bnd</groupId>
+        <artifactId>bnd-maven-plugin</artifactId>
+        <extensions>true</extensions>
+        <executions>
+          <execution><id>manifest</id><phase>none</phase></execution>
+          <execution><id>bundle</id><goals><goal>jar</goal></goals></execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -32,6 +32,11 @@ public interface Reconfiguration {
      */
     void progress(Reply<LeaderProgress> reply);
 
+    /** Begins to move leadership to this voter. A follower asks its leader. No answer comes; the status of consensus shows the result. */
+    default void transferLeadership(long target) {
+        throw new UnsupportedOperationException("this kernel cannot transfer leadership for a bundle");
+    }
+
     /**
      * A leader's view.
      *

@@ -62,17 +62,7 @@ public final class BootstrapCheck {
     }
 
     private static Set<String> resolved(List<URI> urls, UnaryOperator<String> resolve) {
-        var resolved = new TreeSet<String>();
-        for (URI url : urls) {
-            if (SocketFile.of(url).isPresent()) {
-                resolved.add(url.toString());
-                continue;
-            }
-            String authority = String.valueOf(url.getRawAuthority());
-            String port = authority.substring(authority.lastIndexOf(':') + 1);
-            resolved.add(url.getScheme() + "://" + resolve.apply(UrlList.host(url)) + ":" + port);
-        }
-        return resolved;
+        return urls.stream().map(url -> UrlAddress.resolved(url, resolve)).collect(Collectors.toCollection(TreeSet::new));
     }
 
     private static String joined(List<URI> urls) {

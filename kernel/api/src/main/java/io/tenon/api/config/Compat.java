@@ -7,7 +7,9 @@ import java.util.regex.Pattern;
 
 /** The etcd version that this node follows: reported versions, error codes and defaults. */
 public enum Compat {
-    V3_5("3.5.33", "3.5.0"), V3_6("3.6.14", "3.6.0"), V3_7("3.7.1", "3.7.0");
+    V3_5("3.5.33", "3.5.0"), V3_6("3.6.14", "3.6.0"), V3_7("3.7.1", "3.7.0"),
+    /** Reports the development version that Tenon was compared with, so that no client expects what only the release has. */
+    V3_8("3.8.0-alpha.0", "3.8.0");
 
     private static final Pattern VERSION = Pattern.compile("(\\d{1,9})\\.(\\d{1,9})(\\..*)?");
 
@@ -58,6 +60,11 @@ public enum Compat {
     public static Optional<Compat> ofCluster(String clusterVersion) {
         long asked = minorOf(clusterVersion);
         return Arrays.stream(values()).filter(compat -> minorOf(compat.clusterVersion) >= asked).findFirst();
+    }
+
+    /** The version whose {@link #minorVersion} is exactly this text; empty if there is none. */
+    public static Optional<Compat> ofMinor(String minorVersion) {
+        return Arrays.stream(values()).filter(compat -> compat.minorVersion().equals(minorVersion)).findFirst();
     }
 
     /** True for the version of a cluster that is older than all of these. */

@@ -25,6 +25,7 @@ public record FileKey(String section, String name) {
             "peer-cert-allowed-hostname", new FileKey(PEER, "allowed-hostname"),
             "peer-cert-allowed-cn", new FileKey(PEER, "allowed-cn"),
             "peer-skip-client-san-verification", new FileKey(PEER, "skip-client-san-verification"),
+            "discovery-user", new FileKey(DISCOVERY, "username"),
             "experimental-snapshot-catchup-entries", new FileKey("", "experimental-snapshot-catch-up-entries"));
 
     /** The keys that have others below them. */
@@ -50,9 +51,11 @@ public record FileKey(String section, String name) {
         return flag.startsWith(prefix) ? Optional.of(new FileKey(section, flag.substring(prefix.length()))) : Optional.empty();
     }
 
-    /** As it is written in the file, on one line. */
+    /** As it is written in the file, on one line. etcd has the keys of the discovery client in further sections. */
     @Override
     public String toString() {
-        return section.isEmpty() ? name : section + ": " + name;
+        String inner = !section.equals(DISCOVERY) || name.equals("token") ? "" : name.matches("username|password") ? "client: auth: "
+                : name.matches("cert|key|cacert|insecure-.*") ? "client: secure: " : "client: ";
+        return section.isEmpty() ? name : section + ": " + inner + name;
     }
 }

@@ -95,8 +95,8 @@ public record Flag(String name, FlagKind kind, String defaultValue, String help,
 
     /** The etcd versions that have this flag with this default. Tenon accepts it in all of them. */
     public enum Versions {
-        ALL(Compat.V3_5, Compat.V3_7), ONLY_3_5(Compat.V3_5, Compat.V3_5), UNTIL_3_6(Compat.V3_5, Compat.V3_6),
-        FROM_3_6(Compat.V3_6, Compat.V3_7);
+        ALL(Compat.V3_5, Compat.V3_8), ONLY_3_5(Compat.V3_5, Compat.V3_5), UNTIL_3_6(Compat.V3_5, Compat.V3_6),
+        FROM_3_6(Compat.V3_6, Compat.V3_8), UNTIL_3_7(Compat.V3_5, Compat.V3_7), FROM_3_6_TO_3_7(Compat.V3_6, Compat.V3_7), ONLY_3_6(Compat.V3_6, Compat.V3_6);
 
         private final Compat first;
         private final Compat last;

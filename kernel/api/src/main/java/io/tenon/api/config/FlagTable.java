@@ -59,7 +59,7 @@ public final class FlagTable {
     public static Map<String, Flag> of(Compat compat) {
         var flags = new LinkedHashMap<String, Flag>();
         for (Flag row : ROWS) {
-            flags.merge(row.name(), row, (before, next) -> next.versions().include(compat) ? next : before);
+            flags.merge(row.name(), row, (before, next) -> next.versions().include(compat) || next.versions().areBefore(compat) ? next : before);
         }
         DeclaredFlags.flags().forEach(declared -> flags.put(declared.flag().name(), declared.flag()));
         return flags;
@@ -99,7 +99,7 @@ public final class FlagTable {
         served(Group.MEMBER, "listen-peer-urls", URLS, "http://localhost:2380", "URLs to listen on for peers: http, https, unix or unixs");
         served(Group.MEMBER, "listen-client-urls", URLS, "http://localhost:2379", "URLs to listen on for clients, gRPC and HTTP: http, https, unix or unixs");
         served(Group.MEMBER, "listen-client-http-urls", TEXT, "", "URLs to listen on for HTTP only; the client URLs then serve gRPC only");
-        served(Group.MEMBER, "max-snapshots", UINT, "5", "snapshot files to keep (0 keeps all)");
+        row(Group.MEMBER, "max-snapshots", UINT, "5", "snapshot files to keep (0 keeps all)", Standing.SERVED, Versions.UNTIL_3_7);
         served(Group.MEMBER, "max-wals", UINT, "5", "released WAL files to keep (0 keeps all)");
         served(Group.MEMBER, "socket-reuse-port", BOOL, "false", "set SO_REUSEPORT on listeners");
         served(Group.MEMBER, "socket-reuse-address", BOOL, "false", "set SO_REUSEADDR on listeners (always set)");
@@ -125,7 +125,8 @@ public final class FlagTable {
         served(Group.CLUSTERING, "pre-vote", BOOL, "true", "add a PreVote phase to elections, so that a returning member does not disrupt the leader");
         served(Group.CLUSTERING, "enable-v2", BOOL, "false", "serve the v2 API from the start; etcd does so up to 3.5, Tenon in every version");
         row(Group.CLUSTERING, "v2-deprecation", PHASE, "not-yet", "v2 deprecation phase; v2 data is always kept", Standing.NO_EFFECT, Versions.ONLY_3_5);
-        row(Group.CLUSTERING, "v2-deprecation", PHASE, "write-only", "v2 deprecation phase; v2 data is always kept", Standing.NO_EFFECT, Versions.FROM_3_6);
+        row(Group.CLUSTERING, "v2-deprecation", PHASE, "write-only", "v2 deprecation phase; v2 data is always kept", Standing.NO_EFFECT,
+                Versions.FROM_3_6_TO_3_7);
     }
 
     /** v3 discovery. */
@@ -253,6 +254,8 @@ public final class FlagTable {
         renamed(Group.CLUSTERING, "downgrade-check-time", DURATION, "5s", "interval at which the leader checks whether a downgrade is complete");
         renamed(Group.MEMBER, "memory-mlock", BOOL, "false", "lock the process's memory with mlock, so that it is not swapped");
         renamed(Group.MONITORING, "warning-apply-duration", DURATION, "100ms", "log a warning for a request that takes longer to apply");
+        row(Group.EXPERIMENTAL, EXPERIMENTAL + "warning-unary-request-duration", DURATION, "300ms", "log a warning for a call that takes longer to answer",
+                Standing.SERVED, Versions.ONLY_3_6);
         row(Group.MONITORING, "warning-unary-request-duration", DURATION, "300ms", "log a warning for a call that takes longer to answer", Standing.SERVED,
                 Versions.FROM_3_6);
         renamed(Group.STORAGE, "bootstrap-defrag-threshold-megabytes", UINT, "0", "defragment at start if that frees this many megabytes (0: never)");
@@ -270,7 +273,7 @@ public final class FlagTable {
     }
 
     private static void tenon() {
-        served(Group.TENON, "tenon-compat", TEXT, "3.5", "etcd version to follow: 3.5, 3.6 or 3.7 (default: that of the data directory and the cluster)");
+        served(Group.TENON, "tenon-compat", TEXT, "3.5", "etcd version to follow: 3.5 to 3.8 (default: that of the data directory and the cluster)");
         served(Group.TENON, "tenon-storage-engine", TEXT, "mvstore", "storage engine of a new data directory; an existing one keeps its engine");
         served(Group.TENON, "profile", TEXT, "full", "which bundles to run: a section of conf/profiles.conf");
         served(Group.TENON, "tenon-bundles", COMMA_LIST, "", "comma-separated bundles of the installation that run in addition to the profile");

@@ -58,23 +58,11 @@ final class FlagValues {
         return new BadFlagException(Reason.MALFORMED, "invalid value \"" + value + "\" for flag -" + name + ": " + reason);
     }
 
+    /** All such flags have texts as their values, so each value has one notation. */
     private static void checkDefault(Flag flag, String value) {
-        if (!sameValue(flag, value)) {
+        if (!value.equals(flag.defaultValue())) {
             throw BadFlagException.refused("--" + flag.name() + "=" + Secrets.shown(flag.name(), value) + " is not available in this version of Tenon (only the default, "
-                    + (flag.defaultValue().isEmpty() ? "empty" : flag.defaultValue()) + ")" + (flag.wayOut().isEmpty() ? "" : ": " + flag.wayOut()));
-        }
-    }
-
-    private static boolean sameValue(Flag flag, String value) {
-        try {
-            return switch (flag.kind()) {
-                case BOOL -> FlagKind.bool(value) == FlagKind.bool(flag.defaultValue());
-                case INT, UINT, UINT32 -> FlagKind.number(value) == FlagKind.number(flag.defaultValue());
-                case DURATION -> GoDuration.parse(value).equals(GoDuration.parse(flag.defaultValue()));
-                case TEXT, URLS, STATE, FALLBACK, PROXY, PHASE, COMMA_LIST -> value.equals(flag.defaultValue());
-            };
-        } catch (Malformed e) {
-            throw malformed(flag.name(), value, e.getMessage());
+                    + (flag.defaultValue().isEmpty() ? "empty" : flag.defaultValue()) + "): " + flag.wayOut());
         }
     }
 

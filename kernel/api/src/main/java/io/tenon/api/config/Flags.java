@@ -63,7 +63,7 @@ public final class Flags {
         LogChoice.of(all);
         DiscoveryChoice.of(all);
         Compaction compaction = CompactionFlags.parse(values);
-        LeaseOptions leases = leases(values);
+        LeaseOptions leases = leases(all);
         requireValidCertificates(values);
         // After the others: etcd compares these URLs only when it opens the ports.
         ClientPortChoice.of(all);
@@ -123,12 +123,7 @@ public final class Flags {
     /** The value of {@code --tenon-compat}, which decides the defaults of other flags. */
     public static Compat compat(Map<String, String> given) {
         String version = given.getOrDefault("tenon-compat", "3.5");
-        return switch (version) {
-            case "3.5" -> Compat.V3_5;
-            case "3.6" -> Compat.V3_6;
-            case "3.7" -> Compat.V3_7;
-            default -> throw BadFlagException.refused("--tenon-compat must be 3.5, 3.6 or 3.7 (set to " + version + ")");
-        };
+        return Compat.ofMinor(version).orElseThrow(() -> BadFlagException.refused("--tenon-compat must be 3.5, 3.6, 3.7 or 3.8 (set to " + version + ")"));
     }
 
     private static Urls urls(FlagValues values) {
@@ -204,11 +199,9 @@ public final class Flags {
                 !values.bool("unsafe-no-fsync"), values.count("max-snapshots"), values.count("max-wals"));
     }
 
-    private static LeaseOptions leases(FlagValues values) {
-        Map<String, Boolean> gates = FeatureGates.parse(values.text("feature-gates"));
-        boolean checkpoint = values.bool("enable-lease-checkpoint") || gates.getOrDefault(FeatureGates.LEASE_CHECKPOINT, false);
-        boolean persist = values.bool("enable-lease-checkpoint-persist")
-                || gates.getOrDefault(FeatureGates.LEASE_CHECKPOINT_PERSIST, false);
+    private static LeaseOptions leases(Map<String, String> flags) {
+        boolean checkpoint = FeatureGates.isOn(FeatureGates.LEASE_CHECKPOINT, flags);
+        boolean persist = FeatureGates.isOn(FeatureGates.LEASE_CHECKPOINT_PERSIST, flags);
         if (persist && !checkpoint) {
             throw BadFlagException.refused(
                     "setting experimental-enable-lease-checkpoint-persist requires experimental-enable-lease-checkpoint");

@@ -51,7 +51,7 @@ public record GivenFlags(Map<String, String> given, Compat compat) {
     }
 
     private Optional<Notice> notice(Flag flag, String value) {
-        return deprecation(flag).map(text -> new Notice(text, flag.name(), "")).or(() -> noticeByStanding(flag, value));
+        return deprecation(flag).filter(_ -> flag.versions().include(compat)).map(text -> new Notice(text, flag.name(), "")).or(() -> noticeByStanding(flag, value));
     }
 
     /** The warnings of etcd about flags that are deprecated without a replacement. Scripts search the log for these words. */

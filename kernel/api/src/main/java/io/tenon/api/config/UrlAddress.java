@@ -3,7 +3,9 @@ package io.tenon.api.config;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.net.UnknownHostException;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -37,6 +39,21 @@ public record UrlAddress(String host, int port) {
     public InetSocketAddress resolve() {
         var named = new InetSocketAddress(host, port);
         return named.isUnresolved() ? named : new InetSocketAddress(InetAddress.ofLiteral(named.getAddress().getHostAddress()), port);
+    }
+
+    /** The IP address of a host, or its name if it has none. Blocks while the name is looked up. */
+    public static String lookUp(String host) {
+        try {
+            return InetAddress.getByName(host).getHostAddress();
+        } catch (UnknownHostException unknown) {
+            return host;
+        }
+    }
+
+    /** A text that is equal for URLs whose hosts have one address. The URL of a socket file, and one without host and port, stay as they are. */
+    public static String resolved(URI url, UnaryOperator<String> lookUp) {
+        return of(url).filter(_ -> SocketFile.of(url).isEmpty()).map(address -> url.getScheme() + "://" + lookUp.apply(address.host) + ":" + address.port)
+                .orElseGet(url::toString);
     }
 
     /** The host, even if the port is invalid; empty if there is none, as for a socket file. */

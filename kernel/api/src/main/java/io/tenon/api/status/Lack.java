@@ -1,7 +1,7 @@
 package io.tenon.api.status;
 
 /**
- * Something that the node needs and lacks at the moment.
+ * Something that the node needs and lacks at the moment. A bundle registers one as a service while it delays the opening of the client ports.
  *
  * @param missing the missing part
  * @param waits   the parts that wait for it

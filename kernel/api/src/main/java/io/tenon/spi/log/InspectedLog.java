@@ -1,6 +1,7 @@
 package io.tenon.spi.log;
 
 import io.tenon.api.consensus.Entry;
+import io.tenon.spi.storage.EngineSession;
 import java.util.List;
 import org.osgi.annotation.versioning.ProviderType;
 
@@ -22,6 +23,13 @@ public interface InspectedLog extends AutoCloseable {
      * entry.
      */
     boolean beginsWithRestore();
+
+    /**
+     * Refuses a log that has only the record of its snapshot, as etcd 3.8 writes it, if the version of this store keeps data in the snapshot's file.
+     * {@link #open} refuses such a log until this has passed.
+     */
+    default void requireSnapshotFile(EngineSession store) throws LogException {
+    }
 
     /** As {@link LogSession#read}. */
     List<Entry> read(long fromIndex, long toIndexExclusive, long maxBytes) throws LogException;

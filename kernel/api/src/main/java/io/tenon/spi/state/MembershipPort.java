@@ -6,6 +6,7 @@ import io.tenon.api.cluster.ClusterMember;
 import io.tenon.api.config.Compat;
 import io.tenon.api.consensus.ConfChange;
 import io.tenon.api.consensus.ConfState;
+import io.tenon.wire.etcdserverpb.InternalRaftRequest;
 import io.tenon.wire.etcdserverpb.Request;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +15,11 @@ import java.util.Set;
 
 /** Membership for the kernel. Called on the apply loop unless said otherwise. */
 public interface MembershipPort {
+    /** The refusal, before any change, of an entry whose effect depends on an answer of the peers. The kernel applies the entry again later. */
+    Refusal UNDECIDED = Refusal.unknown("the effect of the entry is not known yet");
+
+    /** The rules that etcd has from 3.7 on. Each member of etcd applies them by the version of its program, not by that of the cluster. */
+    enum PeerRule { CHECKS_REVISIONS_OF_RANGES, CHECKS_PERMISSIONS_OF_RANGES, ORDERS_PERMISSIONS_BY_END }
 
     /** Checks a committed change against the members, and applies it. */
     Outcome applyConfChange(ApplyContext context, ConfChange change);
@@ -45,6 +51,11 @@ public interface MembershipPort {
      */
     default Compat release() {
         return Compat.V3_5;
+    }
+
+    /** Whether the other members apply a transaction by this rule. Ask only if its effect depends on that (ADR 79). May throw {@link #UNDECIDED}. */
+    default boolean peersFollow(PeerRule rule, ApplyContext context, InternalRaftRequest request) {
+        return rule == PeerRule.CHECKS_PERMISSIONS_OF_RANGES || release().atLeast(Compat.V3_7);
     }
 
     /**

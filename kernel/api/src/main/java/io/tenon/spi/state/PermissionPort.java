@@ -13,6 +13,11 @@ public interface PermissionPort {
      */
     void check(ApplyContext context, RequestKind kind, InternalRaftRequest request);
 
+    /** True if the user is known to have the permissions for a request that is not logged yet. Called on the apply loop. */
+    default boolean permits(RequestKind kind, InternalRaftRequest request) {
+        return false;
+    }
+
     /**
      * The header for proposals of the node itself that need permissions; empty with auth off. It expires with the next change of permissions:
      * a caller that is refused for that gets a new one. Thread-safe.

@@ -23,6 +23,11 @@ public record PeerRequest(String method, String path, String query, Map<String, 
         return new PeerRequest("POST", path, "", Map.of("Content-Type", contentType), body);
     }
 
+    /** True if a member of etcd may have sent it. Its questions have no other mark than that of Go's HTTP client. */
+    public boolean mayBeFromEtcd() {
+        return header("User-Agent").startsWith("Go-http-client");
+    }
+
     /** The value of a header; empty when it is missing. */
     public String header(String name) {
         return headers.entrySet().stream().filter(header -> header.getKey().equalsIgnoreCase(name)).map(Map.Entry::getValue)

@@ -1,5 +1,6 @@
 package io.tenon.spi.transport;
 
+import com.google.protobuf.Message;
 import io.tenon.wire.etcdserverpb.InternalRaftRequest;
 import io.tenon.wire.etcdserverpb.Request;
 import java.util.Optional;
@@ -44,7 +45,17 @@ public record PeerVersion(Program program, int major, int minor) {
         if (isBefore(5)) {
             return !isNewIn35(request);
         }
-        return !request.hasV2() || (isBefore(7) && isConvertedBy36(request.getV2()));
+        return isBefore(7) ? !request.hasV2() || isConvertedBy36(request.getV2()) : !request.hasV2() && isUtf8(request);
+    }
+
+    /** Whether all strings outside of lists, where clients choose none, are valid UTF-8. From 3.7 on, etcd cannot parse an entry with another one. */
+    public static boolean isUtf8(Message message) {
+        // Java decodes other bytes to replacement characters, so a field that is set to its own text changes.
+        return message.getAllFields().entrySet().stream().allMatch(field -> switch (field.getValue()) {
+            case String text -> message.toBuilder().setField(field.getKey(), text).build().toByteString().equals(message.toByteString());
+            case Message inner -> isUtf8(inner);
+            default -> true;
+        });
     }
 
     private boolean isBefore(int minorOf3) {

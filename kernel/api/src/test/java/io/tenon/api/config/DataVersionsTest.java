@@ -37,7 +37,8 @@ class DataVersionsTest {
         assertEquals(Optional.of(Compat.V3_5), Compat.ofCluster("3.5.0"));
         assertEquals(Optional.of(Compat.V3_6), Compat.ofCluster("3.6.0"));
         assertEquals(Optional.of(Compat.V3_7), Compat.ofCluster("3.7"));
-        for (String newer : new String[] {"3.8.0", "3.10.0", "4.0.0", "", "three"}) {
+        assertEquals(Optional.of(Compat.V3_8), Compat.ofCluster(Compat.V3_8.serverVersion()));
+        for (String newer : new String[] {"3.9.0", "3.10.0", "4.0.0", "", "three"}) {
             assertEquals(Optional.empty(), Compat.ofCluster(newer), newer);
         }
     }

@@ -141,7 +141,7 @@ class FlagErrorsTest {
                     case TEXT, URLS, STATE, FALLBACK, PHASE, COMMA_LIST -> "else";
                     case PROXY -> "on";
                 };
-                var given = Map.of("tenon-compat", compat == Compat.V3_5 ? "3.5" : compat == Compat.V3_6 ? "3.6" : "3.7", flag.name(), other);
+                var given = Map.of("tenon-compat", compat.minorVersion(), flag.name(), other);
                 assertThrows(BadFlagException.class, () -> Flags.parse(given), flag.name());
             });
         }

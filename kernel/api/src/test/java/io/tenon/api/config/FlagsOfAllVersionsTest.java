@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** A node accepts the flags of every etcd version, whichever it follows. */
 class FlagsOfAllVersionsTest {
-    private static final List<String> VERSIONS = List.of("3.5", "3.6", "3.7");
+    private static final List<String> VERSIONS = List.of("3.5", "3.6", "3.7", "3.8");
 
     private static NodeConfig parse(String version, String flag, String value) {
         return Flags.parse(new HashMap<>(Map.of("tenon-compat", version, flag, value)));
@@ -72,7 +72,8 @@ class FlagsOfAllVersionsTest {
     void refusedFlagsNameTheAlternative() {
         for (Compat compat : Compat.values()) {
             for (Flag flag : FlagTable.of(compat).values()) {
-                assertEquals(flag.standing() == Standing.DEFAULT_ONLY && !OF_OTHERS.contains(flag.name()), !flag.wayOut().isEmpty(), flag.name());
+                assertEquals(flag.standing() == Standing.DEFAULT_ONLY, !flag.wayOut().isEmpty(), flag.name());
+                assertTrue(flag.standing() != Standing.DEFAULT_ONLY || flag.kind() == FlagKind.TEXT || flag.kind() == FlagKind.PROXY, "compared as text");
             }
         }
         assertEquals("--proxy=on is not available in this version of Tenon (only the default, off): the v2 proxy ended with etcd 3.5; give clients the members' URLs, "
@@ -84,12 +85,6 @@ class FlagsOfAllVersionsTest {
         String refusal = refusal(Map.of("discovery-proxy", "http://user:sesame@127.0.0.1:3128"));
         assertTrue(refusal.startsWith("--discovery-proxy=******** is not available"), refusal);
     }
-
-    /** Their refusals need no more words. */
-    private static final List<String> OF_OTHERS = FlagTable.of(Compat.V3_5).values().stream().filter(flag -> flag.standing() == Standing.DEFAULT_ONLY)
-            .filter(flag -> flag.group() == Flag.Group.SECURITY || flag.group() == Flag.Group.MONITORING && flag.wayOut().isEmpty() || flag.name()
-            .matches("enable-grpc-gateway|listen-client-http-urls"))
-            .map(Flag::name).toList();
 
     @Test
     void deprecatedNamesAreNoticed() {
@@ -116,6 +111,13 @@ class FlagsOfAllVersionsTest {
                 notices(Compat.V3_6, "v2-deprecation", "write-only"));
         assertEquals(List.of("Flag `enable-v2` is deprecated and will get removed in etcd 3.6.: "), notices(Compat.V3_5, "enable-v2", "true"));
         assertEquals(List.of(), notices(Compat.V3_5, "enable-v2", "false"));
+    }
+
+    @Test
+    void flagsThatEtcd38RemovedStillWorkWithANotice() {
+        assertEquals(List.of("flag was removed from etcd 3.8 and can be left out: "), notices(Compat.V3_8, "max-snapshots", "2"));
+        assertEquals(List.of("flag was removed from etcd 3.8 and can be left out: "), notices(Compat.V3_8, "v2-deprecation", "write-only"));
+        assertEquals("2", parse("3.8", "max-snapshots", "2").flags().get("max-snapshots"));
     }
 
     @Test

@@ -237,7 +237,7 @@ class FlagsTest {
 
     @Test
     void parsedFlagsParseToTheSameConfiguration() {
-        for (String compat : List.of("3.5", "3.6", "3.7")) {
+        for (String compat : List.of("3.5", "3.6", "3.7", "3.8")) {
             for (var given : List.of(Map.of("tenon-compat", compat), Map.of("tenon-compat", compat, "name", "n1", "pre-vote", "true",
                     "initial-advertise-peer-urls", "http://h:1,http://g:2", "auto-compaction-retention", "5m"))) {
                 var once = Flags.parse(given);
@@ -274,7 +274,7 @@ class FlagsTest {
 
     @Test
     void corruptionChecksAreOffByDefault() {
-        for (String compat : List.of("3.5", "3.6", "3.7")) {
+        for (String compat : List.of("3.5", "3.6", "3.7", "3.8")) {
             assertEquals(new CorruptionChecks(false, Duration.ZERO, Duration.ZERO), checks(Map.of("tenon-compat", compat)));
         }
         assertEquals(new CorruptionChecks(false, Duration.ZERO, Duration.ofMinutes(5)),

@@ -27,7 +27,6 @@ import io.tenon.runtime.host.deploy.TrialVersions;
 import io.tenon.runtime.host.slot.ProxySlots;
 import io.tenon.runtime.host.slot.Slots;
 import io.tenon.runtime.member.NodeMetrics;
-import io.tenon.runtime.member.StorageMetrics;
 import io.tenon.runtime.member.consensus.ElectionOptions;
 import io.tenon.runtime.member.folder.DataDirectory;
 import io.tenon.runtime.member.loop.LoopThreads;
@@ -121,9 +120,7 @@ public final class Kernel {
         register(bundles, PeerLinks.class, transports);
         bundles.registerService(MetricSource.class, threads::report, new Hashtable<>());
         bundles.registerService(MetricSource.class, workers::report, new Hashtable<>());
-        bundles.registerService(MetricSource.class, new NodeMetrics(config, slots.cluster(), status::parts), new Hashtable<>());
-        bundles.registerService(MetricSource.class, new StorageMetrics(
-                new StorageMetrics.Dependencies(config, status, lifecycle.engineSwaps(), answers), status::parts), new Hashtable<>());
+        bundles.registerService(MetricSource.class, new NodeMetrics(status, status::parts), new Hashtable<>());
     }
 
     private void registerServices(NodeConfig config, Slots slots, ProposalService proposals, NodeMaintenance maintenance, NodeShutdown shutdown) {

@@ -10,6 +10,7 @@ import io.tenon.api.consensus.Consensus;
 import io.tenon.api.loop.LoopHost;
 import io.tenon.api.maintenance.StoreChecks;
 import io.tenon.api.metrics.MetricSource;
+import io.tenon.api.status.Lack;
 import io.tenon.api.swap.EngineSwaps;
 import io.tenon.runtime.host.deploy.NodeHealth;
 import io.tenon.runtime.host.deploy.TrialVersions;
@@ -167,7 +168,7 @@ final class Lifecycle implements ProviderTracker.Listener {
     void start() throws InvalidSyntaxException {
         Stream<Class<?>> registered = registries.stream().map(Seat::contract);
         providerTracker.track(Stream.of(registered, services.slots().contracts().stream(), MemberSeats.CONTRACTS.stream(),
-                        Stream.of(StartCheck.class, ClientDrain.class))
+                        Stream.of(StartCheck.class, ClientDrain.class, Lack.class))
                 .flatMap(contracts -> contracts).distinct().toList());
     }
 
@@ -220,7 +221,7 @@ final class Lifecycle implements ProviderTracker.Listener {
     }
 
     private void left(Object provider, Bundle bundle) throws IOException {
-        if (provider instanceof StartCheck || provider instanceof ClientDrain) {
+        if (provider instanceof StartCheck || provider instanceof ClientDrain || provider instanceof Lack) {
             return; // These have no seat: they are looked up when they are needed.
         }
         try {
@@ -289,8 +290,8 @@ final class Lifecycle implements ProviderTracker.Listener {
             now.applyLoop().onTick(new StartupElection(now, services.transports())::look);
         }
         checkService.started(now);
-        bundles.registerService(MetricSource.class, ContinuousCheck.start(now, ContinuousCheck.Schedule.of(config), System::currentTimeMillis),
-                new Hashtable<>());
+        bundles.registerService(MetricSource.class, ContinuousCheck.start(now, ContinuousCheck.Schedule.of(config), System::currentTimeMillis,
+                () -> !providerTracker.all(Lack.class).isEmpty()), new Hashtable<>());
         // Transports connect to peers while the state is restored; consensus takes their messages once it runs.
         bundles.registerService(LocalMember.class, new LocalMember(now.identity().memberId(), now.identity().clusterId()), new Hashtable<>());
         return new NodeState.Running(now, member, seats);

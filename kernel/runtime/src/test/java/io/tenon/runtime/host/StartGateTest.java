@@ -7,7 +7,6 @@ import io.tenon.api.config.Flags;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.runtime.member.LifecycleExecutor;
 import io.tenon.runtime.member.Node;
-import io.tenon.runtime.member.TestMachine;
 import io.tenon.runtime.member.apply.StateMachines;
 import io.tenon.runtime.member.bootstrap.StartKind;
 import io.tenon.runtime.member.consensus.ElectionOptions;
@@ -18,6 +17,7 @@ import io.tenon.runtime.member.seat.DeployedProviders;
 import io.tenon.runtime.member.snapshot.EtcdDatabaseFiles;
 import io.tenon.spi.consensus.ConsensusProvider;
 import io.tenon.spi.log.LogStore;
+import io.tenon.spi.state.StateMachine;
 import io.tenon.spi.storage.StorageEngine;
 import io.tenon.testkit.ManualLoopHost;
 import java.lang.reflect.Proxy;
@@ -51,12 +51,16 @@ class StartGateTest {
         LateProvider(Class<?> late) {
             this.late = late;
             List.of(LogStore.class, ConsensusProvider.class, StorageEngine.class).stream().filter(contract -> contract != late).forEach(this::add);
-            StateMachines.REQUIRED.forEach(id -> present.add(new TestMachine(id, 0) { }));
+            StateMachines.REQUIRED.forEach(id -> present.add(named(StateMachine.class, id)));
         }
 
         private void add(Class<?> contract) {
-            present.add(Proxy.newProxyInstance(contract.getClassLoader(), new Class<?>[] {contract},
-                    (_, method, _) -> method.getName().equals("id") ? ENGINE : Assertions.fail("the gate has called " + method)));
+            present.add(named(contract, ENGINE));
+        }
+
+        private static Object named(Class<?> contract, String id) {
+            return Proxy.newProxyInstance(contract.getClassLoader(), new Class<?>[] {contract},
+                    (_, method, _) -> method.getName().equals("id") ? id : Assertions.fail("the gate has called " + method));
         }
 
         @Override

@@ -22,6 +22,7 @@ import io.tenon.wire.etcdserverpb.InternalRaftRequest;
 import io.tenon.wire.etcdserverpb.Request;
 import io.tenon.wire.etcdserverpb.RequestHeader;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -44,6 +45,10 @@ final class FakePorts implements Ports {
     /** Sets the release of the cluster that the fake membership has. */
     void release(Compat release) {
         fakeMembership.release = release;
+    }
+
+    void besideEtcd(Compat version) {
+        fakeMembership.ofEtcd = Optional.of(version);
     }
 
     RecordedEvents recordedEvents() {
@@ -156,10 +161,16 @@ final class FakePorts implements Ports {
     /** A cluster that has a release and no members. */
     private static final class FakeMembership implements MembershipPort {
         private Compat release = Compat.V3_5;
+        private Optional<Compat> ofEtcd = Optional.empty();
 
         @Override
         public Compat release() {
             return release;
+        }
+
+        @Override
+        public boolean peersFollow(PeerRule rule, ApplyContext context, InternalRaftRequest request) {
+            return ofEtcd.map(version -> version.atLeast(Compat.V3_7)).orElseGet(() -> MembershipPort.super.peersFollow(rule, context, request));
         }
 
         @Override

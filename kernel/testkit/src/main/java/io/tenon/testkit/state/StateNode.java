@@ -165,6 +165,11 @@ public final class StateNode {
         ports.release(release);
     }
 
+    /** Lets the other members be programs of etcd with this version, whatever the release of the cluster is. */
+    public void besideEtcd(Compat version) {
+        ports.besideEtcd(version);
+    }
+
     /** The event port, when no machine of this test offers one. */
     public RecordedEvents recordedEvents() {
         return ports.recordedEvents();

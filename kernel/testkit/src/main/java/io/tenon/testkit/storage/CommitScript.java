@@ -8,7 +8,9 @@ import io.tenon.spi.storage.EngineSession;
 import io.tenon.spi.storage.RowKeys;
 import io.tenon.wire.mvccpb.KeyValue;
 import java.util.Arrays;
+import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 
 /** Commits made from a seed: the n-th is always the same, so the state after any of them can be computed again. */
 public final class CommitScript {
@@ -18,6 +20,8 @@ public final class CommitScript {
 
     private final long seed;
     private final int mostChanges;
+    /** The states that callers have asked for, by commit. Tests of crashes and damage ask for the same few states thousands of times. */
+    private final TreeMap<Integer, ModelStore> models = new TreeMap<>(Map.of(0, new ModelStore()));
 
     public CommitScript(long seed, int mostChanges) {
         this.seed = seed;
@@ -72,12 +76,14 @@ public final class CommitScript {
         return RowKeys.first(number);
     }
 
-    /** The state after this commit. */
-    public ModelStore model(int commit) {
-        ModelStore model = new ModelStore();
-        for (int i = 1; i <= commit; i++) {
+    /** The state after this commit. It shares no array with the batches that an engine gets; the caller must not change the arrays. */
+    public synchronized ModelStore model(int commit) {
+        Map.Entry<Integer, ModelStore> nearest = models.floorEntry(commit);
+        ModelStore model = nearest.getValue().copy();
+        for (int i = nearest.getKey() + 1; i <= commit; i++) {
             model.commit(batch(i), mark(i));
         }
+        models.computeIfAbsent(commit, _ -> model.copy());
         return model;
     }
 }

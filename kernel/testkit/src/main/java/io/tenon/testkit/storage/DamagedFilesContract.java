@@ -9,6 +9,7 @@ import io.tenon.spi.storage.EngineOptions;
 import io.tenon.spi.storage.EngineSession;
 import io.tenon.spi.storage.StorageEngine;
 import io.tenon.testkit.TestEffort;
+import io.tenon.testkit.disk.MemoryTempDir;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -31,7 +32,7 @@ public abstract class DamagedFilesContract {
     private static final int MOST_SHOWN = 10;
     private static final int LEAST_SHARE_NOTICED = 5;
 
-    @TempDir
+    @TempDir(factory = MemoryTempDir.class)
     protected Path temp;
     protected final CommitScript script = new CommitScript(77, 80);
     /** The files after a session was closed. */

@@ -123,8 +123,7 @@ public final class ModelStore {
     }
 
     private void compare(Bucket bucket, EngineView view, List<String> found) {
-        TreeMap<byte[], byte[]> left = new TreeMap<>(Arrays::compareUnsigned);
-        left.putAll(rows(bucket));
+        TreeMap<byte[], byte[]> left = new TreeMap<>(rows(bucket));
         BucketTally[] tally = {BucketTally.EMPTY};
         view.scanVerified(bucket, (key, value) -> {
             tally[0] = tally[0].plus(key, value);
@@ -132,7 +131,7 @@ public final class ModelStore {
             if (expected == null || !Arrays.equals(expected, key)) {
                 found.add(bucket + " has " + hex(key) + " where " + (expected == null ? "the end" : hex(expected)) + " is expected");
                 left.remove(key);
-            } else if (!Arrays.equals(left.remove(key), value)) {
+            } else if (!Arrays.equals(left.pollFirstEntry().getValue(), value)) {
                 found.add(bucket + "/" + hex(key) + " has another value");
             }
             return true;

@@ -12,10 +12,13 @@ import io.tenon.spi.storage.StorageEngine;
 import io.tenon.spi.storage.session.FileDisk;
 import io.tenon.spi.storage.session.StoreDisk;
 import io.tenon.testkit.TestEffort;
+import io.tenon.testkit.disk.MemoryTempDir;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -29,9 +32,11 @@ public abstract class PowerFailureContract {
     /** Random outcomes that are tested per power failure. */
     private static final int OUTCOMES = 4;
 
-    @TempDir
+    @TempDir(factory = MemoryTempDir.class)
     Path temp;
     protected final CommitScript script = new CommitScript(5, 60);
+    /** Each of the many runs makes the same commits. */
+    private final Map<Integer, TestBatch> batches = new HashMap<>();
     private Path folder;
     private PowerSupply power;
 
@@ -81,7 +86,7 @@ public abstract class PowerFailureContract {
             assertTrue(session.applied().index() >= flushed.index(), session.applied() + " is before " + flushed);
             flushed = session.applied();
             for (int i = (int) flushed.index() + 1; i <= COMMITS; i++) {
-                session.commit(script.batch(i), script.mark(i));
+                session.commit(batches.computeIfAbsent(i, script::batch), script.mark(i));
                 if (i % flushEvery == 0) {
                     flushed = session.flush();
                 }

@@ -2,6 +2,7 @@ package io.tenon.testkit.storage;
 
 import io.tenon.spi.storage.session.StoreDisk;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -156,7 +157,15 @@ public final class PowerSupply implements StoreDisk.Opener {
                 }
             });
             boolean lengthLost = !lengths.isEmpty() && random.nextDouble() < loss;
-            Files.write(file, Arrays.copyOf(left, lengthLost ? lengths.get(random.nextInt(lengths.size())) : length));
+            overwrite(left, lengthLost ? lengths.get(random.nextInt(lengths.size())) : length);
+        }
+
+        /** Writes in place: ext4 sends a file to the real disk when it is emptied and written again, as {@code Files.write} does. */
+        private void overwrite(byte[] content, int sizeBytes) throws IOException {
+            try (RandomAccessFile out = new RandomAccessFile(file.toFile(), "rw")) {
+                out.write(content, 0, Math.min(content.length, sizeBytes));
+                out.setLength(sizeBytes);
+            }
         }
     }
 }

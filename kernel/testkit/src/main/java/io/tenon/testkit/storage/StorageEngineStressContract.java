@@ -23,9 +23,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
@@ -40,6 +42,8 @@ public abstract class StorageEngineStressContract {
     private static final long RECLAIM_NANOS = 5_000_000;
     private static final int MOST_COPIES = 5;
     private static final int COMMITS = 200;
+    /** A little less than the five seconds for which the end of a session waits for open views. */
+    private static final long READER_PAUSE_MILLIS = 4_500;
 
     @TempDir
     Path temp;
@@ -102,7 +106,7 @@ public abstract class StorageEngineStressContract {
                 view.scan(bucket, one, ascending ? other : NONE, (key, value) -> {
                     Map.Entry<byte[], byte[]> next = expected.next();
                     assertArrayEquals(next.getKey(), key);
-                    assertArrayEquals(next.getValue(), value);
+                    assertEquals(-1, Arrays.mismatch(next.getValue(), value), "offset of the first wrong byte of a value");
                     return true;
                 });
             }
@@ -235,15 +239,18 @@ public abstract class StorageEngineStressContract {
         }
         session.commit(batch, new LogMark(1, 1));
         EngineView view = session.view();
+        CountDownLatch closed = new CountDownLatch(1);
         try (ExecutorService reader = Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().factory())) {
             Future<EngineClosedException> reading = reader.submit(() -> assertThrows(EngineClosedException.class, () -> {
+                scanRows(view, 20_000);
+                // The session only waits meanwhile. The scans have to run at the moment when it closes its files.
+                var _ = closed.await(READER_PAUSE_MILLIS, TimeUnit.MILLISECONDS);
                 while (true) {
-                    int[] rows = new int[1];
-                    view.scanVerified(Bucket.KEY, (key, value) -> ++rows[0] > 0);
-                    assertEquals(20_000, rows[0]);
+                    scanRows(view, 20_000);
                 }
             }));
             session.close();
+            closed.countDown();
             reading.get();
         }
         assertThrows(EngineClosedException.class, () -> view.get(Bucket.KEY, TestBatch.bytes("key1")));
@@ -253,6 +260,12 @@ public abstract class StorageEngineStressContract {
             assertEquals(20_000, all.count(Bucket.KEY));
             all.scanVerified(Bucket.KEY, (key, value) -> true);
         }
+    }
+
+    private static void scanRows(EngineView view, int expected) {
+        int[] rows = new int[1];
+        view.scanVerified(Bucket.KEY, (key, value) -> ++rows[0] > 0);
+        assertEquals(expected, rows[0]);
     }
 
     @Test

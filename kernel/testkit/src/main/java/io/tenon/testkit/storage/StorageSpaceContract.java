@@ -55,6 +55,10 @@ public abstract class StorageSpaceContract {
         return 0;
     }
 
+    /** Waits until the engine's own threads, if it has any, have finished their work on the files. */
+    protected void awaitBackgroundWork(EngineSession session) {
+    }
+
     protected final void commit(EngineSession session, TestBatch batch) throws EngineException {
         LogMark mark = new LogMark(1, ++commits);
         session.commit(batch, mark);
@@ -174,9 +178,11 @@ public abstract class StorageSpaceContract {
         try (EngineSession session = engine().open(folder.resolve("values-" + values.valueBytes), OPTIONS)) {
             long valuesBytes = append(session, values);
             reclaimAll(session);
+            awaitBackgroundWork(session);
             long neededBytes = valuesBytes + valuesBytes / values.valueBytes * maxPaddingBytes();
             assertTrue(session.size().uncompressed().allocatedBytes() < neededBytes * 14 / 10, session.size() + " for " + valuesBytes + " of values");
             session.defragment();
+            awaitBackgroundWork(session);
             assertTrue(session.size().uncompressed().allocatedBytes() < neededBytes * 11 / 10, session.size() + " for " + valuesBytes + ", defragmented");
         }
     }
@@ -208,6 +214,7 @@ public abstract class StorageSpaceContract {
 
     private void defragment(EngineSession session) throws IOException {
         session.defragment();
+        awaitBackgroundWork(session);
         assertTrue(session.size().allocatedBytes() < LIVE_BYTES / 5, session.size().toString());
         assertEquals(session.size().allocatedBytes(), fileBytes());
     }

@@ -1,5 +1,7 @@
 package io.tenon.spi.storage.export;
 
+import io.tenon.api.consensus.Message;
+import io.tenon.api.consensus.Snapshot;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
@@ -26,6 +28,11 @@ public interface DatabaseForm {
      * @throws IOException the file cannot be read or is damaged, with the page and what is wrong with it
      */
     void read(Path file, ExportedRows rows) throws IOException;
+
+    /** The snapshot that a received database stands for: that of its message, or a later one if the file is ahead and has all of that state (ADR 7). */
+    default Snapshot snapshotOf(Path file, Message message) throws IOException {
+        return message.snapshot();
+    }
 
     /** A database file that exists only while it is written. */
     interface DatabaseFile {

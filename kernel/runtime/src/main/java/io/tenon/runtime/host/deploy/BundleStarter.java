@@ -8,18 +8,19 @@ import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleException;
 
 /**
- * Starts bundles with a time limit. The limit is for a start that hangs, not for a slow machine: time in which the starting thread is runnable, which includes
- * waiting for a processor or a disk, counts only a tenth. Starts are not persistent: the image decides what the next start of the node runs.
+ * Starts bundles with a time limit. The limit is for a start that hangs, not for a slow machine: time counts only a tenth while the starting thread is
+ * runnable, or may wait for a thread that the busy machine delays. Starts are not persistent: the image decides what the next start of the node runs.
  */
 final class BundleStarter {
     /** A version that ran before has no alternative but a restart, so waiting costs nothing. */
     private static final Duration KNOWN_VERSION_TIMEOUT = Duration.ofMinutes(1);
-    private static final Duration SAMPLE_INTERVAL = Duration.ofMillis(10);
-    private static final int RUNNABLE_DIVISOR = 10;
+    private static final long SAMPLE_NANOS = Duration.ofMillis(10).toNanos();
     private final Duration limit;
+    private final DeployClock clock;
 
-    BundleStarter(Duration limit) {
+    BundleStarter(Duration limit, DeployClock clock) {
         this.limit = limit;
+        this.clock = clock;
     }
 
     /** A start that hangs and ignores the interrupt: the framework then refuses every change of the bundle. */
@@ -42,7 +43,7 @@ final class BundleStarter {
         start(bundle, limit.compareTo(KNOWN_VERSION_TIMEOUT) > 0 ? limit : KNOWN_VERSION_TIMEOUT);
     }
 
-    private static void start(Bundle bundle, Duration timeout) throws BundleException {
+    private void start(Bundle bundle, Duration timeout) throws BundleException {
         FutureTask<Void> start = new FutureTask<>(() -> {
             bundle.start(Bundle.START_TRANSIENT);
             return null;
@@ -56,7 +57,7 @@ final class BundleStarter {
         BundleException failure(Thread thread) throws InterruptedException;
     }
 
-    private static void run(FutureTask<Void> task, Duration timeout, Overdue overdue) throws BundleException {
+    private void run(FutureTask<Void> task, Duration timeout, Overdue overdue) throws BundleException {
         Thread thread = Thread.ofPlatform().daemon().name("tenon-deploy-start").start(task);
         try {
             if (!endsWithin(thread, timeout)) {
@@ -77,10 +78,10 @@ final class BundleStarter {
     }
 
     /** Counts samples instead of reading a clock, so a pause of the whole process does not count. */
-    private static boolean endsWithin(Thread thread, Duration timeout) throws InterruptedException {
+    private boolean endsWithin(Thread thread, Duration timeout) throws InterruptedException {
         long countedNanos = 0;
-        while (!thread.join(SAMPLE_INTERVAL)) {
-            countedNanos += SAMPLE_INTERVAL.toNanos() / (thread.getState() == Thread.State.RUNNABLE ? RUNNABLE_DIVISOR : 1);
+        while (!thread.join(Duration.ofNanos(SAMPLE_NANOS))) {
+            countedNanos += thread.getState() == Thread.State.RUNNABLE ? SAMPLE_NANOS / DeployClock.BUSY_DIVISOR : clock.counted(SAMPLE_NANOS);
             if (countedNanos >= timeout.toNanos()) {
                 return false;
             }

@@ -34,7 +34,6 @@ final class BundleUpdater {
     private final BundleStarter starter;
     private final NodeHealth node;
     private final NodeFlags flags;
-    private final DeployClock clock = DeployClock.SYSTEM;
     /** Bundles that have passed as far as they can without the member. They stay on trial, also when a later version is rolled back. */
     private final Set<Bundle> provisional = new LinkedHashSet<>();
     private Optional<String> restartReason = Optional.empty();
@@ -88,7 +87,7 @@ final class BundleUpdater {
 
     private DeployOutcome install(BundleContent next) {
         SelfCheck.Before before = check.before(Optional.empty());
-        long begun = clock.nowNanos();
+        long begun = System.nanoTime();
         Bundle bundle;
         try {
             bundle = framework.install(next.jar());
@@ -104,7 +103,7 @@ final class BundleUpdater {
         if (previous.isEmpty()) {
             return new DeployOutcome.Refused(next.jar().text() + " is not deployed: the running version could not be restored");
         }
-        Update update = new Update(bundle, next, previous, check.before(Optional.of(bundle)), clock.nowNanos());
+        Update update = new Update(bundle, next, previous, check.before(Optional.of(bundle)), System.nanoTime());
         return afterHandover(bundle, next.jar().text(), () -> trialVersions.whileReplacing(bundle.getBundleId(), () -> replace(update)));
     }
 
@@ -181,7 +180,7 @@ final class BundleUpdater {
 
     private Update fromImage(Bundle bundle) {
         String name = bundle.getSymbolicName();
-        return new Update(bundle, contents.current(name).orElseThrow(), contents.ofImage(name), SelfCheck.Before.STARTING, clock.nowNanos());
+        return new Update(bundle, contents.current(name).orElseThrow(), contents.ofImage(name), SelfCheck.Before.STARTING, System.nanoTime());
     }
 
     /** Checks the provisional versions again if the member exists by now. One that fails is rolled back as by {@link #startLoaded}. */
@@ -316,7 +315,7 @@ final class BundleUpdater {
     private void collectGarbage() {
         System.gc();
         for (int moment = 0; moment < MOMENTS_TO_COLLECT; moment++) {
-            clock.pause();
+            DeployClock.pause();
         }
     }
 
@@ -350,11 +349,11 @@ final class BundleUpdater {
         if (pin.isPresent()) {
             return new DeployOutcome.Refused(name + " " + pin.get());
         }
-        long begun = clock.nowNanos();
+        long begun = System.nanoTime();
         return afterHandover(bundle.get(), "the removal of " + name, () -> {
             stop(bundle.get());
             return remove(bundle.get()).map(failure -> (DeployOutcome) new DeployOutcome.Refused(name + " cannot be removed: " + failure))
-                    .orElseGet(() -> new DeployOutcome.Done(name + " is removed", Duration.ofNanos(clock.nowNanos() - begun)));
+                    .orElseGet(() -> new DeployOutcome.Done(name + " is removed", Duration.ofNanos(System.nanoTime() - begun)));
         });
     }
 
@@ -389,6 +388,6 @@ final class BundleUpdater {
     }
 
     private Duration took(Update update) {
-        return Duration.ofNanos(clock.nowNanos() - update.begunNanos);
+        return Duration.ofNanos(System.nanoTime() - update.begunNanos);
     }
 }

@@ -17,6 +17,8 @@ import org.osgi.service.component.runtime.dto.ComponentDescriptionDTO;
 
 /** Checks whether a bundle's components have started. Used by the deploy thread. */
 final class ComponentCheck {
+    /** Ends the complaint about a service that cannot be created, which is no effect of a slow machine. */
+    static final String UNAVAILABLE = " is not available";
     private static final String CAUSE = "Caused by: ";
     private static final String MEMBER = LocalMember.class.getName();
     private final BundleContext bundles;
@@ -90,12 +92,7 @@ final class ComponentCheck {
     }
 
     private static String referenceOf(ComponentConfigurationDTO waiting, String name) {
-        for (var reference : waiting.description.references) {
-            if (reference.name.equals(name)) {
-                return reference.interfaceName;
-            }
-        }
-        return name;
+        return Stream.of(waiting.description.references).filter(one -> one.name.equals(name)).map(one -> one.interfaceName).findFirst().orElse(name);
     }
 
     /** A component that is created on demand fails only then, and its service is null. */
@@ -106,7 +103,7 @@ final class ComponentCheck {
         }
         for (ServiceReference<?> reference : registered) {
             if (bundles.getService(reference) == null) {
-                return failure(bundle).or(() -> Optional.of("its service " + ((String[]) reference.getProperty("objectClass"))[0] + " is not available"));
+                return failure(bundle).or(() -> Optional.of("its service " + ((String[]) reference.getProperty("objectClass"))[0] + UNAVAILABLE));
             }
             bundles.ungetService(reference);
         }

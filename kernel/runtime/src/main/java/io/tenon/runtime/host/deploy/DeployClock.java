@@ -1,25 +1,36 @@
 package io.tenon.runtime.host.deploy;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 
-/** Time for the deploy thread; tests have a clock of their own. */
-interface DeployClock {
-    DeployClock SYSTEM = new DeployClock() {
-        private static final long MOMENT_NANOS = 20_000_000;
-
-        @Override
-        public long nowNanos() {
-            return System.nanoTime();
+/** Counts time against the limits of an update, which are meant for a version that hangs, not for a slow machine. */
+record DeployClock(BooleanSupplier machineIsBusy) {
+    static final DeployClock SYSTEM = new DeployClock(() -> {
+        try {
+            return isBusy(Files.readAllLines(Path.of("/proc/stat")));
+        } catch (IOException notLinux) {
+            return false;
         }
+    });
+    static final int BUSY_DIVISOR = 10;
 
-        @Override
-        public void pause() {
-            LockSupport.parkNanos(MOMENT_NANOS);
-        }
-    };
+    /** Waits 20 ms; returns at once when the thread is interrupted. */
+    static void pause() {
+        LockSupport.parkNanos(20_000_000);
+    }
 
-    long nowNanos();
+    /** The part of a wait that counts. On a busy machine, the awaited thread may only lack a processor or the disk. */
+    long counted(long waitedNanos) {
+        return machineIsBusy.getAsBoolean() ? waitedNanos / BUSY_DIVISOR : waitedNanos;
+    }
 
-    /** Waits a moment; returns at once when the thread is interrupted. */
-    void pause();
+    /** True if more tasks run or wait for a disk than there are processors, the reader included. In a container, both numbers are those of the host. */
+    static boolean isBusy(List<String> stat) {
+        return stat.stream().filter(line -> line.startsWith("procs_")).mapToLong(line -> Long.parseLong(line.substring(line.indexOf(' ') + 1))).sum()
+                > stat.stream().filter(line -> line.matches("cpu\\d.*")).count();
+    }
 }

@@ -73,7 +73,7 @@ public final class DeploymentService implements Deployments, AutoCloseable {
         jars = new JarStore(bundles.getDataFile("deploy").toPath());
         contents = new BundleContents(framework, jars);
         SelfCheck check = new SelfCheck(new ComponentCheck(bundles), health, trialVersions, DeployClock.SYSTEM, settings.selfCheck());
-        updater = new BundleUpdater(framework, contents, check, trialVersions, new BundleStarter(settings.selfCheck()), health, flags);
+        updater = new BundleUpdater(framework, contents, check, trialVersions, new BundleStarter(settings.selfCheck(), DeployClock.SYSTEM), health, flags);
         failedJars = new FailedJars(FailedJarsFile.in(flags.config().dataDirectory()));
         failedBefore = failedJars.read();
         String self = jars.self();

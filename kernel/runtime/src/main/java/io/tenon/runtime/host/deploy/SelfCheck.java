@@ -17,7 +17,7 @@ import org.osgi.framework.ServiceReference;
  * had no error; and no slot, engine, log or consensus is missing that was there before. Used by the deploy thread.
  *
  * <p>Of each wait for the node, only a short part counts against a time limit. So the limit does not run while the node hands state over or restores it,
- * which takes long on a slow machine.
+ * which takes long on a slow machine. On a busy machine, time counts only a tenth, unless a service of the version cannot be created.
  */
 final class SelfCheck {
     private static final Set<String> DECIDE_WHO_LEADS = Set.of(ConsensusProvider.class.getName(), LogStore.class.getName());
@@ -74,11 +74,12 @@ final class SelfCheck {
             if (failure.isPresent()) {
                 return failure;
             }
-            long askedNanos = clock.nowNanos();
+            long askedNanos = System.nanoTime();
             List<String> missing = components.complaints(bundle, before.lameComponents);
-            long roundNanos = clock.nowNanos();
+            long roundNanos = System.nanoTime();
+            DeployClock rate = missing.stream().anyMatch(one -> one.endsWith(ComponentCheck.UNAVAILABLE)) ? new DeployClock(() -> false) : clock;
             // A broken component can block each request for its service for seconds.
-            waitedNanos += roundNanos - askedNanos;
+            waitedNanos += rate.counted(roundNanos - askedNanos);
             Set<String> complaints = newComplaints(before);
             // Again, for failures that the node has recorded meanwhile.
             failure = failure(bundle);
@@ -91,27 +92,27 @@ final class SelfCheck {
                 String what = missing.isEmpty() ? complaints.iterator().next() : missing.getFirst();
                 return Optional.of(what + " after " + allowed.toMillis() + " ms");
             }
-            waitedNanos += endRound(roundNanos);
+            waitedNanos += rate.counted(endRound(roundNanos));
         }
     }
 
     /** Waits until no part is missing that was there before. False if the bundle fails, or at the deadline. */
     boolean recovers(Bundle bundle, Before before) {
         long waitedNanos = 0;
-        for (long roundNanos = clock.nowNanos(); !newComplaints(before).isEmpty(); roundNanos = clock.nowNanos()) {
+        for (long roundNanos = System.nanoTime(); !newComplaints(before).isEmpty(); roundNanos = System.nanoTime()) {
             if (!trialVersions.failures(bundle.getBundleId()).isEmpty() || waitedNanos >= limit.plus(health.electionPatience()).toNanos()
                     || Thread.currentThread().isInterrupted()) {
                 return false;
             }
-            waitedNanos += endRound(roundNanos);
+            waitedNanos += clock.counted(endRound(roundNanos));
         }
         return true;
     }
 
     /** Pauses, and returns the nanoseconds that count for the round that began at this time. */
     private long endRound(long begunNanos) {
-        clock.pause();
-        return Math.min(clock.nowNanos() - begunNanos, MAX_ROUND_NANOS);
+        DeployClock.pause();
+        return Math.min(System.nanoTime() - begunNanos, MAX_ROUND_NANOS);
     }
 
     private Optional<String> failure(Bundle bundle) {

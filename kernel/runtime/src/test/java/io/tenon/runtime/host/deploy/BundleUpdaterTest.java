@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.api.config.BundleFlags;
-import io.tenon.api.config.DeclaredFlags;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.deploy.DeployOutcome;
 import io.tenon.runtime.host.deploy.BundleContent.Origin;
@@ -26,17 +25,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import org.apache.felix.framework.FrameworkFactory;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.osgi.framework.Bundle;
-import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
 import org.osgi.framework.Constants;
 import org.osgi.framework.startlevel.FrameworkStartLevel;
@@ -46,124 +39,7 @@ import org.osgi.service.component.runtime.dto.ComponentDescriptionDTO;
 import org.osgi.service.component.runtime.dto.ReferenceDTO;
 
 /** Bundles in a framework of their own, installed, replaced and rolled back. */
-class BundleUpdaterTest {
-    private static final String NAME = "org.a";
-    private static final Duration LIMIT = Duration.ofMillis(300);
-    /** For starts that are to succeed, however busy the machine is. */
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
-    private static final String CHECK_PACKAGES = "io.tenon.api.config,io.tenon.spi.node";
-
-    @TempDir
-    Path temp;
-    private org.osgi.framework.launch.Framework felix;
-    private BundleContext bundles;
-    private FrameworkBundles framework;
-    private BundleContents contents;
-    private BundleUpdater bundleUpdater;
-    private final TrialVersions trialVersions = new TrialVersions();
-    private final Node node = new Node();
-    private final List<BundleFlags> flagsBefore = List.copyOf(DeclaredFlags.bundles());
-
-    /** Reports problems while a version of the bundle runs that it cannot use. */
-    private final class Node implements NodeHealth {
-        private String unusable = "none";
-        /** Called from the second time on; the first time is before the change. */
-        private java.util.function.BooleanSupplier unusableUntil = () -> false;
-        private boolean asked;
-        private boolean handsOver = true;
-        private boolean leaving;
-
-        @Override
-        public boolean leaveForUpdate(Bundle bundle) {
-            leaving = true;
-            return handsOver;
-        }
-
-        @Override
-        public void stayAfterUpdate() {
-            leaving = false;
-        }
-
-        @Override
-        public Set<String> complaints() {
-            assertFalse(leaving, "a member that is leaving cannot be elected, so the check must not wait for it");
-            boolean first = !asked;
-            asked = true;
-            if (!first && unusableUntil.getAsBoolean()) {
-                return Set.of("the storage engine is not attached", "old trouble");
-            }
-            return find(NAME).filter(bundle -> bundle.getVersion().toString().equals(unusable)).isPresent()
-                    ? Set.of("the keyspace is not available", "old trouble") : Set.of("old trouble");
-        }
-
-        @Override
-        public void fail(String reason) {
-            throw new AssertionError(reason);
-        }
-
-        @Override
-        public Duration electionPatience() {
-            return Duration.ofMillis(1);
-        }
-    }
-
-    @BeforeEach
-    void startFramework() throws BundleException, IOException {
-        felix = new FrameworkFactory().newFramework(Map.of(Constants.FRAMEWORK_STORAGE, temp.resolve("cache").toString(),
-                Constants.FRAMEWORK_BEGINNING_STARTLEVEL, "4", "felix.service.urlhandlers", "false", Constants.FRAMEWORK_SYSTEMPACKAGES_EXTRA, CHECK_PACKAGES));
-        felix.start();
-        bundles = felix.getBundleContext();
-        bundleUpdater = updater(PATIENCE);
-    }
-
-    private BundleUpdater updater(Duration startLimit) throws IOException {
-        SelfCheck check = new SelfCheck(new ComponentCheck(bundles), node, trialVersions, DeployClock.SYSTEM, LIMIT);
-        framework = new FrameworkBundles(bundles);
-        contents = new BundleContents(framework, new JarStore(temp.resolve("copies")));
-        return new BundleUpdater(framework, contents, check, trialVersions, new BundleStarter(startLimit), node,
-                new NodeFlags(_ -> Optional.empty(), _ -> Map.of("mail-server", "a")));
-    }
-
-    @AfterEach
-    void stopFramework() throws BundleException, InterruptedException {
-        DeclaredFlags.replace(flagsBefore);
-        felix.stop();
-        felix.waitForStop(0);
-    }
-
-    private Optional<Bundle> find(String name) {
-        return List.of(bundles.getBundles()).stream().filter(bundle -> name.equals(bundle.getSymbolicName())).findFirst();
-    }
-
-    private Path jar(String version, Class<?> activator) {
-        return TestJars.write(temp.resolve(NAME + "-" + version + ".jar"), TestJars.bytes(TestJars.headers(NAME, version, activator), activator));
-    }
-
-    private static BundleContent content(Path file) {
-        return new BundleContent(TestJars.read(file), Origin.FOLDER, file);
-    }
-
-    private Bundle ofImage(Path jar, int level) throws BundleException {
-        // As the launcher does. A change of the bundle's own level is asynchronous, and could start a later version on the framework's thread.
-        bundles.getBundle(0).adapt(FrameworkStartLevel.class).setInitialBundleStartLevel(level);
-        Bundle bundle = bundles.installBundle("reference:" + jar.toUri());
-        bundle.start();
-        contents.copyNext();
-        return bundle;
-    }
-
-    private Bundle imageOne() throws BundleException {
-        return ofImage(jar("1.0.0", TestActivators.Good.class), 3);
-    }
-
-    private static void assertRuns(String version, Bundle bundle) {
-        assertEquals(Bundle.ACTIVE, bundle.getState());
-        assertEquals(version, bundle.getVersion().toString());
-    }
-
-    private static String rolledBack(DeployOutcome outcome) {
-        return assertInstanceOf(DeployOutcome.RolledBack.class, outcome).text();
-    }
+class BundleUpdaterTest extends BundleUpdaterFixture {
 
     @Test
     void newVersionReplacesOldOne() throws BundleException {
@@ -197,49 +73,12 @@ class BundleUpdaterTest {
     }
 
     @Test
-    void startThatComputesMayExceedLimit() throws BundleException, IOException {
-        bundleUpdater = updater(Duration.ofMillis(TestActivators.SLOW_MILLIS / 2));
-        Bundle bundle = imageOne();
-        assertEquals("org.a 2.0.0 runs", bundleUpdater.deploy(content(jar("2.0.0", TestActivators.Computing.class))).text());
-        assertRuns("2.0.0", bundle);
-    }
-
-    @Test
-    void previousVersionMayExceedLimit() throws BundleException, IOException {
-        bundleUpdater = updater(Duration.ofMillis(TestActivators.SLOW_MILLIS / 2));
-        Bundle bundle = ofImage(jar("1.0.0", TestActivators.Waiting.class), 3);
-        assertEquals("org.a 2.0.0 failed: java.lang.IllegalStateException: broken on purpose; 1.0.0 runs again",
-                rolledBack(bundleUpdater.deploy(content(jar("2.0.0", TestActivators.Broken.class)))));
-        assertRuns("1.0.0", bundle);
-    }
-
-    @Test
-    void slowHandoverDoesNotCountAgainstCheck() throws BundleException {
-        Bundle bundle = imageOne();
-        int[] checks = {0};
-        node.unusableUntil = () -> {
-            long untilNanos = System.nanoTime() + (checks[0] == 0 ? LIMIT.toNanos() : 0);
-            while (System.nanoTime() - untilNanos < 0) {
-                Thread.onSpinWait();
-            }
-            return checks[0]++ == 0;
-        };
-        assertRuns("2.0.0", deployGood("2.0.0"));
-        assertSame(bundle, find(NAME).orElseThrow());
-    }
-
-    @Test
     void failedStartIsRolledBack() throws BundleException {
         Bundle bundle = imageOne();
         assertEquals("org.a 2.0.0 failed: java.lang.IllegalStateException: broken on purpose; 1.0.0 runs again",
                 rolledBack(bundleUpdater.deploy(content(jar("2.0.0", TestActivators.Broken.class)))));
         assertRuns("1.0.0", bundle);
         assertRuns("3.0.0", deployGood("3.0.0"));
-    }
-
-    private Bundle deployGood(String version) {
-        assertTrue(bundleUpdater.deploy(content(jar(version, TestActivators.Good.class))).isDone());
-        return find(NAME).orElseThrow();
     }
 
     @Test

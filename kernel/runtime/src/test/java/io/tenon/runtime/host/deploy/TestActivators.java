@@ -1,7 +1,10 @@
 package io.tenon.runtime.host.deploy;
 
+import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleActivator;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceFactory;
+import org.osgi.framework.ServiceRegistration;
 
 /** What the bundles of the tests do when they start. Each goes into a jar alone. */
 final class TestActivators {
@@ -16,6 +19,30 @@ final class TestActivators {
         @Override
         public void start(BundleContext bundles) {
             bundles.registerService(Runnable.class, () -> { }, null);
+        }
+
+        @Override
+        public void stop(BundleContext bundles) {
+            // The framework takes the service back.
+        }
+    }
+
+    /** Registers a service that cannot be created, as a component does whose class is missing. */
+    public static final class WithoutService implements BundleActivator, ServiceFactory<Runnable> {
+
+        @Override
+        public void start(BundleContext bundles) {
+            bundles.registerService(Runnable.class, this, null);
+        }
+
+        @Override
+        public Runnable getService(Bundle bundle, ServiceRegistration<Runnable> registration) {
+            return null;
+        }
+
+        @Override
+        public void ungetService(Bundle bundle, ServiceRegistration<Runnable> registration, Runnable service) {
+            throw new AssertionError("there is no service");
         }
 
         @Override

@@ -1,0 +1,247 @@
+package io.tenon.runtime.member;
+
+import io.tenon.api.Reply;
+import io.tenon.api.backup.ChangeFeedLimit;
+import io.tenon.api.cluster.ClusterMember;
+import io.tenon.api.cluster.NodeIdentity;
+import io.tenon.api.config.NodeConfig;
+import io.tenon.api.config.SlowWarnings;
+import io.tenon.api.consensus.Consensus;
+import io.tenon.api.consensus.ConsensusStatus;
+import io.tenon.api.consensus.Entry;
+import io.tenon.api.consensus.Message;
+import io.tenon.api.consensus.Snapshot;
+import io.tenon.api.loop.LoopHost;
+import io.tenon.runtime.member.apply.ApplyLoop;
+import io.tenon.runtime.member.apply.StateMachines;
+import io.tenon.runtime.member.consensus.CurrentConsensus;
+import io.tenon.runtime.member.consensus.CurrentLog;
+import io.tenon.runtime.member.peer.MessageRouter;
+import io.tenon.runtime.member.peer.PeerAddresses;
+import io.tenon.runtime.member.peer.PeerCompatibility;
+import io.tenon.runtime.member.proposal.ProposalPipeline;
+import io.tenon.runtime.member.proposal.QuotaGate;
+import io.tenon.runtime.member.proposal.RequestCodec;
+import io.tenon.runtime.member.proposal.RequestIds;
+import io.tenon.runtime.member.proposal.TimeoutCause;
+import io.tenon.runtime.member.snapshot.Snapshots;
+import io.tenon.runtime.member.storage.ChangeBuffer;
+import io.tenon.runtime.member.storage.DamageRecorder;
+import io.tenon.runtime.member.storage.EngineGenerations;
+import io.tenon.runtime.member.storage.StorageCoordinator;
+import io.tenon.spi.log.LogSession;
+import io.tenon.spi.state.MembershipPort;
+import io.tenon.spi.storage.EngineSession;
+import io.tenon.wire.etcdserverpb.AlarmRequest;
+import io.tenon.wire.etcdserverpb.AlarmType;
+import io.tenon.wire.etcdserverpb.InternalRaftRequest;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The parts of a running node, made in the order in which they need one another. Parts that call a later one do so by the private methods below.
+ * {@link MessageRouter#transports} sets the transports; {@link Snapshots#inbox()} takes what they receive.
+ */
+public final class NodeParts {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeParts.class);
+    private static final long BATCH_BYTES = 16L << 20;
+    /** Share of the heap that unsaved rows may take. */
+    private static final long TAIL_SHARE_OF_HEAP = 8;
+    /** After a stall of the engine, all unsaved rows become one commit. It needs twice its size on the disk. */
+    private static final long MAX_TAIL_BYTES = 256L << 20;
+    /** Share of the heap that payloads of proposals may take; each is there a second time as the decoded request. */
+    private static final long PROPOSALS_SHARE_OF_HEAP = 16;
+
+    private final NodeIdentity identity;
+    private final LoopHost host;
+    private final Consumer<String> onFailure;
+    private final CurrentLog log;
+    private final EngineGenerations generations;
+    private final StateMachines machines = new StateMachines();
+    private final ResponseHeaders headers;
+    private final StorageCoordinator storage;
+    private final DamageRecorder damage;
+    private final MessageRouter messageRouter;
+    private final ProposalPipeline pipeline;
+    private final ApplyLoop applyLoop;
+    private final Snapshots snapshots;
+    private final StallDetector stalls;
+
+    /** @param session of the engine, as it was opened beside the log */
+    NodeParts(NodeConfig config, Node.Environment environment, LogSession openLog, EngineGenerations generations, EngineSession session) {
+        host = environment.host();
+        onFailure = environment.onFailure();
+        identity = new NodeIdentity(openLog.identity().memberId(), openLog.identity().clusterId());
+        log = new CurrentLog(openLog);
+        this.generations = generations;
+        headers = new ResponseHeaders(identity);
+        long heapBytes = Runtime.getRuntime().maxMemory();
+        long requestTimeoutNanos = config.timing().requestTimeout().toNanos();
+        NodeConfig.Storage options = config.storage();
+        storage = new StorageCoordinator(host, new StorageCoordinator.BatchLimits(options.batchInterval().toNanos(), options.batchLimit(), BATCH_BYTES,
+                environment.maxUnsavedBytes()), this::runOnApplyLoop,
+                new ChangeBuffer(identity, changeFeedBytes(config, heapBytes), environment.wallMillis()));
+        damage = new DamageRecorder(environment.engines(), environment.wallMillis(), onFailure);
+        storage.onDamage(damage::recordAndStop);
+        messageRouter = new MessageRouter(this::sendSnapshot, this::sendSnapshotInstead, this::peerUnreachable, environment.peerAddresses()::admits);
+        PeerCompatibility peers = new PeerCompatibility(identity.memberId(), environment.peerAddresses(), messageRouter::version);
+        // The rows count against the quota, not the space that the engine will reuse. A learner raises no alarm, which would stop the cluster.
+        QuotaGate quota = new QuotaGate(options.quotaBytes(), () -> storage.size().uncompressed().inUseBytes(),
+                () -> machines.alarms().active(AlarmType.NOSPACE) || !isVoter(), this::raiseNoSpaceAlarm);
+        pipeline = new ProposalPipeline(new RequestCodec(config.compat()), new RequestIds(identity.memberId(), environment.wallMillis().getAsLong()),
+                new ProposalPipeline.Bounds(config.limits().maxRequestBytes(), requestTimeoutNanos, ProposalPipeline.Bounds.MOST_WAITING,
+                        heapBytes / PROPOSALS_SHARE_OF_HEAP, SlowWarnings.of(config.flags()).apply()),
+                new ProposalPipeline.Environment(ProposalPipeline.ProposalCheck.unlessBehind(this::entriesBehind,
+                        (kind, request) -> peers.check(kind, request).or(() -> quota.check(kind, request))),
+                        new TimeoutCause(config.timing().election().toNanos(), this::consensusStatus, this::members, this::connectedForNanos),
+                        host::nowNanos, this::wakeApplyLoop));
+        PeerAddresses peerAddresses = environment.peerAddresses();
+        applyLoop = new ApplyLoop(machines, storage, pipeline, new ApplyLoop.Environment(session.applied(), requestTimeoutNanos, host, headers::of,
+                members -> peerAddresses.applied(members.members(), members.removed()), this::installSnapshot));
+        applyLoop.onTick(_ -> quota.look());
+        applyLoop.onTick(storage.changes()::tick);
+        storage.attach(session);
+        snapshots = new Snapshots(new Snapshots.Dependencies(host, log, storage, machines, applyLoop, messageRouter, pipeline.consensus(),
+                environment.databaseFiles(), generations, onFailure));
+        stalls = new StallDetector(new StallDetector.Parts(host, applyLoop, storage, pipeline.consensus()), config.timing());
+    }
+
+    /** The limit of unsaved rows that suits the heap of this process. */
+    static long defaultMaxUnsavedBytes() {
+        return Math.min(Runtime.getRuntime().maxMemory() / TAIL_SHARE_OF_HEAP, MAX_TAIL_BYTES);
+    }
+
+    /** 0 if no bundle reads the feed. A flag may give it half of the heap at most. */
+    private static long changeFeedBytes(NodeConfig config, long heapBytes) {
+        return ChangeFeedLimit.of(config).map(asked -> {
+            if (asked.bytes() > heapBytes / 2) {
+                LOG.warn("--{} is limited to half of the heap bytes={} hint=\"raise TENON_HEAP\"", asked.flag(), heapBytes / 2);
+            }
+            return asked.bytes() > 0 ? Math.min(asked.bytes(), heapBytes / 2) : Math.min(heapBytes / TAIL_SHARE_OF_HEAP, MAX_TAIL_BYTES);
+        }).orElse(0L);
+    }
+
+    private void runOnApplyLoop(Runnable work) {
+        applyLoop.mustRun(work);
+    }
+
+    private void wakeApplyLoop() {
+        applyLoop.wake();
+    }
+
+    private long entriesBehind() {
+        return applyLoop.entriesBehind();
+    }
+
+    private void sendSnapshot(Message message) {
+        snapshots.send(message);
+    }
+
+    private void sendSnapshotInstead(Message append, Entry entry) {
+        snapshots.sendInstead(append, entry);
+    }
+
+    private void peerUnreachable(long member) {
+        snapshots.inbox().unreachable(member);
+    }
+
+    private void installSnapshot(Snapshot snapshot) {
+        snapshots.install(snapshot);
+    }
+
+    private Optional<ConsensusStatus> consensusStatus() {
+        return consensus().get().map(Consensus::status);
+    }
+
+    private List<ClusterMember> members() {
+        return machines.membershipInPlace().map(MembershipPort::members).orElse(List.of());
+    }
+
+    private boolean isVoter() {
+        return members().stream().anyMatch(member -> member.id() == identity.memberId() && !member.learner());
+    }
+
+    private OptionalLong connectedForNanos(long member) {
+        return messageRouter.reaching(member).map(transport -> transport.connectedForNanos(member)).orElse(OptionalLong.empty());
+    }
+
+    /** @param onAnswer run whether the alarm is raised or not */
+    private void raiseNoSpaceAlarm(Runnable onAnswer) {
+        AlarmRequest alarm = AlarmRequest.newBuilder().setAction(AlarmRequest.AlarmAction.ACTIVATE).setMemberID(identity.memberId())
+                .setAlarm(AlarmType.NOSPACE).build();
+        pipeline.propose(InternalRaftRequest.newBuilder().setAlarm(alarm).build(), Reply.of(answer -> {
+            onAnswer.run();
+            LOG.warn("message exceeded backend quota; raising alarm alarm=NOSPACE hint=\"compact and defragment, then disarm\"");
+        }, refusal -> {
+            onAnswer.run();
+            LOG.error("alarm not raised alarm=NOSPACE error=\"{}\"", refusal.text());
+        }));
+    }
+
+    public NodeIdentity identity() {
+        return identity;
+    }
+
+    public LoopHost host() {
+        return host;
+    }
+
+    public CurrentLog log() {
+        return log;
+    }
+
+    /** The engine's folders; they also know the engine that keeps the data. */
+    public EngineGenerations generations() {
+        return generations;
+    }
+
+    public StateMachines machines() {
+        return machines;
+    }
+
+    public ResponseHeaders headers() {
+        return headers;
+    }
+
+    public StorageCoordinator storage() {
+        return storage;
+    }
+
+    public DamageRecorder damage() {
+        return damage;
+    }
+
+    public MessageRouter messageRouter() {
+        return messageRouter;
+    }
+
+    public ProposalPipeline pipeline() {
+        return pipeline;
+    }
+
+    /** The consensus at the moment; empty while it is replaced. */
+    public CurrentConsensus consensus() {
+        return pipeline.consensus();
+    }
+
+    public ApplyLoop applyLoop() {
+        return applyLoop;
+    }
+
+    public Snapshots snapshots() {
+        return snapshots;
+    }
+
+    public StallDetector stalls() {
+        return stalls;
+    }
+
+    /** Stops the node after a fatal error. Thread-safe. */
+    public void fail(String reason) {
+        onFailure.accept(reason);
+    }
+}

@@ -1,0 +1,286 @@
+package io.tenon.runtime.member.snapshot;
+
+import io.tenon.api.consensus.ConfState;
+import io.tenon.api.consensus.Consensus;
+import io.tenon.api.consensus.LogMark;
+import io.tenon.api.consensus.Message;
+import io.tenon.api.consensus.MessageType;
+import io.tenon.api.consensus.Snapshot;
+import io.tenon.api.loop.LoopHost;
+import io.tenon.runtime.member.apply.ApplyLoop;
+import io.tenon.runtime.member.apply.StateMachines;
+import io.tenon.runtime.member.consensus.CurrentConsensus;
+import io.tenon.runtime.member.peer.MessageRouter;
+import io.tenon.runtime.member.storage.EngineGenerations;
+import io.tenon.runtime.member.storage.Manifest;
+import io.tenon.spi.storage.EngineCorruptException;
+import io.tenon.spi.storage.EngineException;
+import io.tenon.spi.storage.EngineSession;
+import io.tenon.spi.storage.export.DatabaseForm;
+import io.tenon.spi.transport.PeerInbox;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes messages and snapshots from other members. A snapshot is received into a new generation, one at a time; then its message goes to
+ * consensus. If consensus refuses the snapshot (its sender is deposed, or the log is already ahead), the generation is removed, and the next
+ * snapshot may come.
+ */
+final class SnapshotInbox implements PeerInbox {
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotInbox.class);
+
+    private final LoopHost host;
+    private final ApplyLoop applyLoop;
+    private final EngineGenerations generations;
+    private final StateMachines machines;
+    private final CurrentConsensus consensus;
+    private final MessageRouter router;
+    private final EtcdDatabaseFiles databaseFiles;
+    /** Held from the first byte of a snapshot until it is installed or discarded. */
+    private final EngineGenerations.GenerationLock lock;
+    /** Owned by the apply loop. */
+    private Optional<ReceivedSnapshot> received = Optional.empty();
+
+    SnapshotInbox(Snapshots.Dependencies parts) {
+        generations = parts.generations();
+        lock = generations.lock();
+        host = parts.host();
+        applyLoop = parts.applyLoop();
+        consensus = parts.consensus();
+        router = parts.messageRouter();
+        databaseFiles = parts.databaseFiles();
+        machines = parts.machines();
+    }
+
+    /** A snapshot without its state is dropped: if the log named it, it could not be installed, and the node could not start again. */
+    @Override
+    public boolean receive(Message message) {
+        if (message.type() == MessageType.SNAPSHOT) {
+            LOG.error("a snapshot came without its state and is dropped from={} snapshot-index={}", Long.toHexString(message.from()),
+                    message.snapshot().index());
+            return false;
+        }
+        return router.admits(message.from()) && consensus.get().map(now -> now.receive(message)).orElse(false);
+    }
+
+    @Override
+    public void unreachable(long member) {
+        consensus.get().ifPresent(now -> now.peerUnreachable(member));
+    }
+
+    @Override
+    public void receiveSnapshot(Message message, InputStream export) throws IOException {
+        receive(message, () -> take(message.snapshot(), new IncomingState.IncomingExport(export, markOf(message.snapshot()))));
+    }
+
+    /** The file is saved before it is read, because its root page may be anywhere in it. */
+    @Override
+    public void receiveDatabase(Message message, InputStream database) throws IOException {
+        DatabaseForm form = databaseFiles.form();
+        receive(message, () -> {
+            Path file = databaseFiles.save(message.snapshot().index(), database, meter());
+            try {
+                Snapshot snapshot = form.snapshotOf(file, message);
+                return take(snapshot, new IncomingDatabase(form, file, (found, members) -> confState(found, snapshot), snapshot.data().toStringUtf8()));
+            } finally {
+                databaseFiles.discard(file);
+            }
+        });
+    }
+
+    private static ConfState confState(LogMark found, Snapshot snapshot) {
+        LogPositionRows.require(found, markOf(snapshot));
+        return snapshot.confState();
+    }
+
+    static LogMark markOf(Snapshot snapshot) {
+        return new LogMark(snapshot.term(), snapshot.index());
+    }
+
+    private ReceptionMeter meter() {
+        return new ReceptionMeter(() -> generations.directory().freeBytes(), databaseFiles::importing);
+    }
+
+    /** Receives a state. */
+    private interface Taking {
+        ReceivedSnapshot take() throws IOException;
+    }
+
+    private void receive(Message message, Taking taking) throws IOException {
+        Consensus to = consensus.get().filter(_ -> router.admits(message.from())).orElseThrow(() -> new IOException("no node runs yet"));
+        Snapshot snapshot = message.snapshot();
+        if (message.type() != MessageType.SNAPSHOT || snapshot.isEmpty()) {
+            throw new IOException("a message of type " + message.type() + " at " + snapshot.index() + " is not a snapshot");
+        }
+        // A deposed leader of etcd can send this. Installed, it would end this member's log with a term above its own (ADR 57).
+        if (snapshot.term() > message.term()) {
+            throw new IOException("a snapshot of term " + snapshot.term() + " came in a message of the earlier term " + message.term());
+        }
+        if (!lock.takeFirst()) {
+            throw new IOException("another snapshot is being received or installed, or a swap of the storage engine cannot be ended");
+        }
+        Optional<ReceivedSnapshot> taken = Optional.empty();
+        try {
+            taken = Optional.of(taking.take());
+        } finally {
+            if (taken.isEmpty()) {
+                lock.release();
+            }
+        }
+        hand(taken.get(), SnapshotSender.with(message, taken.get().snapshot()), to);
+    }
+
+    /** Fills a new generation; a failure leaves no files. */
+    private ReceivedSnapshot take(Snapshot snapshot, IncomingState state) throws IOException {
+        Optional<EngineGenerations.Opened> opened = Optional.empty();
+        boolean whole = false;
+        try {
+            opened = Optional.of(generations.begin());
+            MachineArrivals arrivals = new MachineArrivals(machines.inPlace());
+            ReceptionMeter meter = meter();
+            new StoreImport(opened.get().session(), (bucket, key, value) -> {
+                meter.add((long) key.length + value.length);
+                arrivals.row(bucket, key, value);
+            }).read(state);
+            arrivals.complete();
+            if (!generations.isCurrent(opened.get())) {
+                throw new EngineException("the storage engine's bundle left meanwhile");
+            }
+            whole = true;
+            LOG.info("received snapshot snapshot-index={} snapshot-term={} generation={}", snapshot.index(), snapshot.term(),
+                    opened.get().manifest().generation());
+            return new ReceivedSnapshot(opened.get(), snapshot, arrivals);
+        } catch (EngineCorruptException damage) {
+            throw new IOException("snapshot at " + snapshot.index() + " arrived incomplete: " + damage.getMessage(), damage);
+        } finally {
+            if (!whole) {
+                opened.ifPresent(one -> generations.discard(one.manifest(), Optional.of(one.session())));
+            }
+        }
+    }
+
+    private void hand(ReceivedSnapshot state, Message message, Consensus to) throws IOException {
+        applyLoop.mustRun(() -> keep(state));
+        if (!to.receive(message)) {
+            applyLoop.mustRun(() -> throwAway(state));
+            throw new IOException("too many messages wait for consensus");
+        }
+        // Consensus announces an accepted snapshot before it calls this back.
+        to.afterReceived(() -> applyLoop.mustRun(() -> {
+            if (!state.isWanted()) {
+                LOG.info("consensus refused a received snapshot snapshot-index={}", state.mark().index());
+                throwAway(state);
+            }
+        }));
+    }
+
+    private void keep(ReceivedSnapshot state) {
+        received = Optional.of(state);
+        if (!generations.isCurrent(state.opened())) {
+            // The engine's bundle has just stopped, and its seat did not know this session.
+            state.takeSession().ifPresent(session -> host.runBlocking("snapshot-close", () -> close(session)));
+        }
+    }
+
+    static void close(EngineSession session) {
+        try {
+            session.close();
+        } catch (EngineException failure) {
+            LOG.warn("the session of a received snapshot does not close error=\"{}\"", failure.getMessage());
+        }
+    }
+
+    /** Does nothing if the state was already discarded: consensus may refuse it, and then its end discards it again. */
+    private void throwAway(ReceivedSnapshot state) {
+        if (received.isEmpty() || received.get() != state) {
+            return;
+        }
+        received = Optional.empty();
+        Optional<EngineSession> session = state.takeSession();
+        host.runBlocking("snapshot-discard", () -> {
+            generations.discard(state.manifest(), session);
+            lock.release();
+        });
+    }
+
+    /** The received state with this log position. Called on the apply loop. */
+    Optional<ReceivedSnapshot> at(LogMark mark) {
+        return received.filter(state -> state.mark().equals(mark));
+    }
+
+    /** Discards a state that consensus has not accepted, because consensus has ended. Called on the apply loop. */
+    void throwUnwantedAway() {
+        received.filter(state -> !state.isWanted()).ifPresent(this::throwAway);
+    }
+
+    /** The state was installed. Called on the apply loop. */
+    void installed() {
+        received = Optional.empty();
+    }
+
+    /** The previous generation is removed too: the next snapshot may come. Called on the apply loop. */
+    void replaced() {
+        lock.release();
+    }
+
+    /** Takes the session of a received state, because its engine's bundle or the node stops. Called on the apply loop. */
+    Optional<EngineSession> takeSession() {
+        return received.flatMap(ReceivedSnapshot::takeSession);
+    }
+
+    /** A completely received state, in a generation of its own that MANIFEST does not name yet. Owned by the apply loop. */
+    static final class ReceivedSnapshot {
+        private final EngineGenerations.Opened opened;
+        private final Snapshot snapshot;
+        private final MachineArrivals arrivals;
+        private Optional<EngineSession> session;
+        private boolean wanted;
+
+        ReceivedSnapshot(EngineGenerations.Opened opened, Snapshot snapshot, MachineArrivals arrivals) {
+            this.opened = opened;
+            session = Optional.of(opened.session());
+            this.snapshot = snapshot;
+            this.arrivals = arrivals;
+        }
+
+        Manifest manifest() {
+            return opened.manifest();
+        }
+
+        EngineGenerations.Opened opened() {
+            return opened;
+        }
+
+        Snapshot snapshot() {
+            return snapshot;
+        }
+
+        LogMark mark() {
+            return markOf(snapshot);
+        }
+
+        MachineArrivals arrivals() {
+            return arrivals;
+        }
+
+        /** The log names it now, so it must not be discarded. */
+        void want() {
+            wanted = true;
+        }
+
+        boolean isWanted() {
+            return wanted;
+        }
+
+        /** Hands the session over, if it is still open. */
+        Optional<EngineSession> takeSession() {
+            Optional<EngineSession> taken = session;
+            session = Optional.empty();
+            return taken;
+        }
+    }
+}

@@ -1,0 +1,278 @@
+package io.tenon.runtime.member.snapshot;
+
+import com.google.protobuf.ByteString;
+import io.tenon.api.consensus.ConfState;
+import io.tenon.api.consensus.Consensus;
+import io.tenon.api.consensus.Entry;
+import io.tenon.api.consensus.LogMark;
+import io.tenon.api.consensus.Message;
+import io.tenon.api.consensus.MessageType;
+import io.tenon.api.consensus.Snapshot;
+import io.tenon.api.consensus.SnapshotOutcome;
+import io.tenon.runtime.member.storage.StorageCoordinator;
+import io.tenon.spi.state.MembershipPort;
+import io.tenon.spi.storage.EngineView;
+import io.tenon.spi.storage.export.CanonicalWriter;
+import io.tenon.spi.storage.export.DatabaseForm;
+import io.tenon.spi.storage.export.ExportSource;
+import io.tenon.spi.transport.OutgoingSnapshot;
+import io.tenon.spi.transport.PeerTransport;
+import io.tenon.spi.transport.PeerVersion;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Sends snapshots to members that lack entries which the log has released. Consensus names the newest snapshot it knows. The current state is
+ * sent instead: the engine has only that, and a later index is as good. Owned by the apply loop.
+ */
+public final class SnapshotSender {
+    /** Limit of snapshots that are sent at once; each keeps a view of the engine open. */
+    public static final int MOST_IN_FLIGHT = 16;
+    /** The log is kept at least this long for a member that has received its snapshot and needs the following entries. */
+    static final long KEPT_AFTER_END_NANOS = TimeUnit.SECONDS.toNanos(30);
+    /** The pause between two snapshots that replace entries for one member, in which its answer to the first arrives. */
+    private static final long REPLACEMENT_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotSender.class);
+
+    private final Snapshots.Dependencies parts;
+    private final List<Transfer> transfers = new ArrayList<>();
+    /** For each member that was sent a snapshot lately, when that ended; empty while it is on its way. */
+    private final Map<Long, Optional<Long>> lastEndedAtNanos = new HashMap<>();
+    /** The last logged problem: consensus retries with every heartbeat, and one line is enough. */
+    private String complaint = "";
+
+    /** One snapshot on its way, or delivered to a member that may still catch up. */
+    static final class Transfer {
+        /** The index at which consensus continues until the member's answer tells it a later one. */
+        private final long keptIndex;
+        private final long beganNanos;
+        private Optional<Long> endedAtNanos = Optional.empty();
+
+        Transfer(long keptIndex, long beganNanos) {
+            this.keptIndex = keptIndex;
+            this.beganNanos = beganNanos;
+        }
+
+        void delivered(long nowNanos) {
+            endedAtNanos = Optional.of(nowNanos);
+        }
+
+        /** The member lacks all entries of the time of the transfer. Twice that time is enough if it applies them 1.5 times as fast as they come. */
+        boolean isOver(long nowNanos) {
+            return endedAtNanos.filter(ended -> nowNanos - ended >= KEPT_AFTER_END_NANOS + 2 * (ended - beganNanos)).isPresent();
+        }
+    }
+
+    SnapshotSender(Snapshots.Dependencies parts) {
+        this.parts = parts;
+    }
+
+    /** Sends a snapshot to a member, and reports the outcome to consensus. Thread-safe. */
+    public void send(Message message) {
+        parts.applyLoop().mustRun(() -> parts.storage().whenEntryComplete(() -> begin(message)));
+    }
+
+    /** Sends a snapshot to a member that cannot apply this entry. Consensus does not know of it, and goes on asking with every heartbeat. Thread-safe. */
+    public void sendInstead(Message append, Entry entry) {
+        Message message = new Message(MessageType.SNAPSHOT, append.to(), append.from(), append.term(), 0, 0, List.of(), 0,
+                new Snapshot(entry.index(), entry.term(), ConfState.EMPTY, ByteString.EMPTY), false, 0, ByteString.EMPTY);
+        parts.applyLoop().mustRun(() -> parts.storage().whenEntryComplete(() -> beginInstead(message)));
+    }
+
+    private void beginInstead(Message message) {
+        if (lastEndedAtNanos.containsKey(message.to()) && !hasPaused(lastEndedAtNanos.get(message.to()))) {
+            return;
+        }
+        if (parts.applyLoop().applied().index() < message.snapshot().index()) {
+            complain(message, "it cannot apply entry " + message.snapshot().index() + ", which the other members have to commit first");
+            return;
+        }
+        LOG.atLevel(message.snapshot().index() == 1 ? Level.INFO : Level.WARN).log(
+                "a member gets a snapshot, because it is new or its version cannot apply an entry to={} server=\"{}\" index={}",
+                Long.toHexString(message.to()), parts.messageRouter().version(message.to()).map(PeerVersion::toString).orElse(""), message.snapshot().index());
+        begin(message);
+    }
+
+    private boolean hasPaused(Optional<Long> endedAtNanos) {
+        return endedAtNanos.filter(ended -> parts.host().nowNanos() - ended >= REPLACEMENT_PAUSE_NANOS).isPresent();
+    }
+
+    private void begin(Message message) {
+        lastEndedAtNanos.values().removeIf(this::hasPaused);
+        oldestNeeded(parts.host().nowNanos());
+        LogMark mark = parts.applyLoop().applied();
+        Optional<String> obstacle = obstacle(message, mark);
+        if (obstacle.isPresent()) {
+            fail(message, obstacle.get());
+            return;
+        }
+        complaint = "";
+        boolean hasV2Store = parts.messageRouter().version(message.to()).map(PeerVersion::hasV2Store).orElse(true);
+        MembershipPort membership = parts.machines().membership();
+        Snapshot snapshot = new Snapshot(mark.index(), mark.term(), membership.confState(),
+                hasV2Store ? membership.snapshotData() : membership.snapshotDataWithoutV2Keys());
+        lastEndedAtNanos.put(message.to(), Optional.empty());
+        Transfer transfer = new Transfer(message.snapshot().index(), parts.host().nowNanos());
+        transfers.add(transfer);
+        parts.storage().viewAt(mark, parts.host().nowNanos(), new StorageCoordinator.Outcome<>(
+                view -> parts.applyLoop().mustRun(() -> depart(with(message, snapshot), transfer, view)),
+                () -> parts.applyLoop().mustRun(() -> {
+                    transfers.remove(transfer);
+                    fail(message, "the storage engine went away");
+                })));
+    }
+
+    private Optional<String> obstacle(Message message, LogMark mark) {
+        if (!parts.storage().attached() || !parts.machines().complete() || parts.applyLoop().isReplacing()) {
+            return Optional.of("state or storage engine are being replaced");
+        }
+        // The state may contain entries that a later leader has committed, which a message of the old term must not carry (ADR 57).
+        long term = Math.max(mark.term(), parts.consensus().get().map(consensus -> consensus.status().term()).orElse(0L));
+        if (term > message.term()) {
+            return Optional.of("term " + message.term() + " has ended");
+        }
+        if (mark.index() < message.snapshot().index()) {
+            return Optional.of("only " + mark.index() + " is applied");
+        }
+        if (transfers.stream().filter(transfer -> transfer.endedAtNanos.isEmpty()).count() >= MOST_IN_FLIGHT) {
+            return Optional.of(MOST_IN_FLIGHT + " snapshots are on their way");
+        }
+        return parts.messageRouter().reaching(message.to()).isEmpty() ? Optional.of("no transport reaches it") : Optional.empty();
+    }
+
+    static Message with(Message message, Snapshot snapshot) {
+        return new Message(message.type(), message.to(), message.from(), message.term(), message.logTerm(), message.index(), message.entries(),
+                message.commit(), snapshot, message.reject(), message.rejectHint(), message.context());
+    }
+
+    private void depart(Message message, Transfer transfer, EngineView view) {
+        LogMark mark = new LogMark(message.snapshot().term(), message.snapshot().index());
+        if (!view.applied().equals(mark)) {
+            view.close();
+            throw new IllegalStateException("the engine shows " + view.applied() + " to send, applied was " + mark);
+        }
+        OutgoingView outgoing = new OutgoingView(message, new ViewReader(view, parts.onFailure()), parts.databaseFiles(),
+                outcome -> arrived(message, transfer, outcome));
+        Optional<PeerTransport> transport = parts.messageRouter().reaching(message.to());
+        if (transport.isEmpty()) {
+            outgoing.ended(SnapshotOutcome.FAILED);
+            return;
+        }
+        LOG.info("sending snapshot to={} snapshot-index={} snapshot-term={} transport={}", Long.toHexString(message.to()), mark.index(),
+                mark.term(), transport.get().name());
+        transport.get().sendSnapshot(outgoing);
+    }
+
+    /** Thread-safe. */
+    private void arrived(Message message, Transfer transfer, SnapshotOutcome outcome) {
+        long member = message.to();
+        LOG.info("snapshot sent to={} snapshot-index={} outcome={}", Long.toHexString(member), message.snapshot().index(), outcome);
+        parts.applyLoop().mustRun(() -> {
+            lastEndedAtNanos.put(member, Optional.of(parts.host().nowNanos()));
+            ended(transfer, outcome);
+        });
+        parts.consensus().get().ifPresent(consensus -> consensus.snapshotSent(member, outcome));
+    }
+
+    private void ended(Transfer transfer, SnapshotOutcome outcome) {
+        switch (outcome) {
+            case DELIVERED -> {
+                transfer.delivered(parts.host().nowNanos());
+                parts.storage().times().snapshots().record(parts.host().nowNanos() - transfer.beganNanos);
+            }
+            case FAILED -> transfers.remove(transfer);
+        }
+    }
+
+    private void fail(Message message, String reason) {
+        complain(message, reason);
+        lastEndedAtNanos.put(message.to(), Optional.of(parts.host().nowNanos()));
+        parts.consensus().get().ifPresent(consensus -> consensus.snapshotSent(message.to(), SnapshotOutcome.FAILED));
+    }
+
+    private void complain(Message message, String reason) {
+        String now = "snapshot not sent to=" + Long.toHexString(message.to()) + " reason=\"" + reason + "\"";
+        if (!now.equals(complaint)) {
+            LOG.warn(now);
+            complaint = now;
+        }
+    }
+
+    /**
+     * The oldest entry that members with a snapshot on its way still need: that of the snapshot which consensus has named.
+     * {@link Long#MAX_VALUE} when there is none.
+     */
+    public long oldestNeeded(long nowNanos) {
+        transfers.removeIf(transfer -> transfer.isOver(nowNanos));
+        return transfers.stream().mapToLong(transfer -> transfer.keptIndex).min().orElse(Long.MAX_VALUE);
+    }
+
+    /** An engine's view that is sent to a member as a snapshot. */
+    static final class OutgoingView implements OutgoingSnapshot {
+        private static final long UNKNOWN = 0;
+
+        private final Message message;
+        private final ViewReader reader;
+        private final EtcdDatabaseFiles databaseFiles;
+        private final Consumer<SnapshotOutcome> onEnd;
+        private final AtomicBoolean ended = new AtomicBoolean();
+        /** Only used by the sending thread. */
+        private Optional<DatabaseForm.DatabaseFile> database = Optional.empty();
+
+        /** @param reader reads the state at the message's log position */
+        OutgoingView(Message message, ViewReader reader, EtcdDatabaseFiles databaseFiles, Consumer<SnapshotOutcome> onEnd) {
+            this.message = message;
+            this.reader = reader;
+            this.databaseFiles = databaseFiles;
+            this.onEnd = onEnd;
+        }
+
+        @Override
+        public Message message() {
+            return message;
+        }
+
+        @Override
+        public long sizeBytes() {
+            return UNKNOWN;
+        }
+
+        @Override
+        public void writeTo(OutputStream stream) throws IOException {
+            reader.read(view -> new CanonicalWriter(stream).write(ExportSource.of(view)));
+        }
+
+        @Override
+        public void prepareDatabase() throws IOException {
+            DatabaseForm form = databaseFiles.form();
+            reader.read(view -> database = Optional.of(form.file(ExportSource.of(view))));
+        }
+
+        @Override
+        public void writeDatabaseTo(OutputStream stream) throws IOException {
+            if (database.isEmpty()) {
+                prepareDatabase();
+            }
+            reader.read(view -> database.orElseThrow().writeTo(stream));
+        }
+
+        @Override
+        public void ended(SnapshotOutcome outcome) {
+            if (ended.compareAndSet(false, true)) {
+                reader.close();
+                onEnd.accept(outcome);
+            }
+        }
+    }
+}
