@@ -9,8 +9,6 @@ import io.tenon.api.Refusals;
 import io.tenon.api.Reply;
 import io.tenon.api.Slot;
 import io.tenon.api.auth.Auth;
-import io.tenon.api.auth.Demand;
-import io.tenon.api.config.Compat;
 import io.tenon.api.proposal.Proposals;
 import io.tenon.edge.grpc.call.CallServices;
 import io.tenon.edge.grpc.call.Demands;
@@ -69,13 +67,8 @@ public final class AuthService implements BindableService {
                         auth::userChangePassword))
                 .unary(logged("AuthEnable", AuthEnableRequest.parser(), InternalRaftRequest.Builder::setAuthEnable))
                 .unary(logged("AuthDisable", AuthDisableRequest.parser(), InternalRaftRequest.Builder::setAuthDisable))
-                .unary(logged("AuthStatus", AuthStatusRequest.parser(), InternalRaftRequest.Builder::setAuthStatus).demands(status()));
+                .unary(logged("AuthStatus", AuthStatusRequest.parser(), InternalRaftRequest.Builder::setAuthStatus));
         return roles(users(service)).build();
-    }
-
-    /** Clients that sign their own tokens need the auth revision, which these must contain. */
-    private Demand status() {
-        return calls.config().compat().atLeast(Compat.V3_7) ? Demands.NOTHING : Demands.IDENTITY;
     }
 
     private ServiceBuilder users(ServiceBuilder service) {

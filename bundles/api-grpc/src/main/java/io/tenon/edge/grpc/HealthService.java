@@ -79,7 +79,7 @@ public final class HealthService implements BindableService {
             @Override
             public void onMessage(InputStream bytes) {
                 try {
-                    boolean whole = RequestParser.parse(HealthCheckRequest.parser(), bytes, calls).getService().isEmpty();
+                    boolean whole = RequestParser.parse(HealthCheckRequest.parser(), bytes, calls, calls.config().compat()).getService().isEmpty();
                     call.sendHeaders(new Metadata());
                     if (whole) {
                         calls.serving().watch(tell);

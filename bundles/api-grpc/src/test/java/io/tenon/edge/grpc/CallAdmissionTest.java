@@ -112,7 +112,7 @@ class CallAdmissionTest {
         grpcFixture.gate.shut();
         grpcFixture.log.answer = AuthStatusResponse.getDefaultInstance();
         grpcFixture.call("etcdserverpb.Auth/AuthStatus", Empty.getDefaultInstance(), Empty.getDefaultInstance());
-        assertEquals(List.of(Demands.NOTHING), grpcFixture.gate.demands);
+        assertEquals(List.of(Demands.IDENTITY), grpcFixture.gate.demands, "a token that is sent must be valid, but no role is needed");
     }
 
     /** Such an entry would stop every member of etcd, at each of its starts too. */

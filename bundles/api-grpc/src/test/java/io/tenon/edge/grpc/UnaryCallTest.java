@@ -42,6 +42,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -54,6 +55,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(60)
 class UnaryCallTest {
@@ -177,6 +180,14 @@ class UnaryCallTest {
         assertEquals(Status.Code.INTERNAL, status.getCode());
         assertTrue(status.getDescription().startsWith("grpc: error unmarshalling request: "), status.getDescription());
         put(put("still", 1));
+    }
+
+    /** The lease of a put is a string here: alone, and two transactions deep. */
+    @ParameterizedTest
+    @CsvSource({"Put, 0a016b1a0178", "Txn, 120c220a120812060a016b1a0178"})
+    void fieldOfAnotherWireTypeIsRefusedAtAnyDepth(String method, String hex) {
+        assertStatus(Status.Code.INTERNAL, "grpc: error unmarshalling request: proto: wrong wireType = 2 for field lease",
+                refused(() -> raw("etcdserverpb.KV/" + method, HexFormat.of().parseHex(hex))));
     }
 
     @Test

@@ -2,6 +2,8 @@ package io.tenon.edge.grpc.call;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.DiscardUnknownFieldsParser;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
@@ -11,6 +13,7 @@ import io.grpc.KnownLength;
 import io.grpc.StatusRuntimeException;
 import io.tenon.api.Refusals;
 import io.tenon.api.RefusedException;
+import io.tenon.api.config.Compat;
 import io.tenon.api.request.ParsedSize;
 import io.tenon.api.request.RequestMemory;
 import java.io.IOException;
@@ -29,7 +32,11 @@ public final class RequestParser {
     /** The objects of a shorter message are not counted: there are less than {@link RequestMemory#FREE_BYTES} of them. */
     private static final int MOST_FREE_MESSAGE_BYTES = 1 << 10;
     /** By parser, of which there is one for each type. */
-    private static final Map<Parser<?>, ParsedSize> SIZES = new ConcurrentHashMap<>();
+    private static final Map<Parser<?>, Type> TYPES = new ConcurrentHashMap<>();
+
+    /** What is computed once for a type of request. */
+    private record Type(ParsedSize size, WireCheck check) {
+    }
 
     /** Holds the memory for a message. */
     interface Memory {
@@ -48,21 +55,25 @@ public final class RequestParser {
     /**
      * Parses a message that is completely in the stream. A message in one buffer is parsed in place; one in several is joined first.
      *
+     * @param compat from 3.7 on, strings have to be UTF-8
+     * @return the message without unknown fields, so that an entry has only fields that all members read alike
      * @throws InvalidProtocolBufferException if it is malformed
      * @throws RefusedException if there is no memory for it
      */
-    public static <Q extends MessageLite> Q parse(Parser<Q> parser, InputStream stream, Memory holder) throws InvalidProtocolBufferException {
+    public static <Q extends MessageLite> Q parse(Parser<Q> parser, InputStream stream, Memory holder, Compat compat) throws InvalidProtocolBufferException {
         try {
+            Type type = type(parser);
             ByteBuffer bytes = open(stream);
-            long objectBytes = bytes.remaining() > MOST_FREE_MESSAGE_BYTES ? size(parser).objectBytes(bytes) : 0;
+            long objectBytes = bytes.remaining() > MOST_FREE_MESSAGE_BYTES ? type.size.objectBytes(bytes) : 0;
             if (!holder.hold(bytes.remaining(), objectBytes > RequestMemory.FREE_BYTES ? objectBytes : 0)) {
                 throw Refusals.TOO_MANY_REQUESTS.asException();
             }
-            CodedInputStream in = CodedInputStream.newInstance(bytes);
-            in.setRecursionLimit(MOST_LEVELS);
+            CodedInputStream in = reader(bytes);
             Q message = parser.parseFrom(in);
             in.checkLastTagWas(0);
-            return message;
+            boolean hasUnknownFields = type.check.findUnknownFields(reader(bytes),
+                    compat.atLeast(Compat.V3_7) ? WireCheck.Strings.UTF8 : WireCheck.Strings.ANY_BYTES);
+            return hasUnknownFields ? parseKnownFields(parser, bytes) : message;
         } catch (InvalidProtocolBufferException e) {
             throw e;
         } catch (IOException e) {
@@ -70,10 +81,22 @@ public final class RequestParser {
         }
     }
 
-    private static ParsedSize size(Parser<?> parser) {
-        return SIZES.computeIfAbsent(parser, one -> {
+    private static CodedInputStream reader(ByteBuffer bytes) {
+        CodedInputStream in = CodedInputStream.newInstance(bytes);
+        in.setRecursionLimit(MOST_LEVELS);
+        return in;
+    }
+
+    @SuppressWarnings("unchecked") // Every request is a full message.
+    private static <Q extends MessageLite> Q parseKnownFields(Parser<Q> parser, ByteBuffer bytes) throws InvalidProtocolBufferException {
+        return (Q) DiscardUnknownFieldsParser.wrap((Parser<Message>) parser).parseFrom(reader(bytes));
+    }
+
+    private static Type type(Parser<?> parser) {
+        return TYPES.computeIfAbsent(parser, one -> {
             try {
-                return ParsedSize.of(((Message) one.parseFrom(ByteString.EMPTY)).getDescriptorForType());
+                Descriptor descriptor = ((Message) one.parseFrom(ByteString.EMPTY)).getDescriptorForType();
+                return new Type(ParsedSize.of(descriptor), WireCheck.of(descriptor));
             } catch (InvalidProtocolBufferException impossible) {
                 throw new IllegalStateException("a message without fields is malformed", impossible);
             }

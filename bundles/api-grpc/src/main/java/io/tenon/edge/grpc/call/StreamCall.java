@@ -67,7 +67,7 @@ public abstract class StreamCall<Q extends MessageLite> extends ServerCall.Liste
         }
         asked = true;
         try {
-            take(RequestParser.parse(parser, bytes, calls));
+            take(RequestParser.parse(parser, bytes, calls, calls.config().compat()));
         } catch (InvalidProtocolBufferException e) {
             end(Status.INTERNAL.withDescription((takesOne ? "grpc: error unmarshalling request: " : "grpc: failed to unmarshal the received message: ")
                     + e.getMessage()));

@@ -78,7 +78,7 @@ final class UnaryCall<Q extends MessageLite, A> extends ServerCall.Listener<Inpu
         }
         Q request;
         try {
-            request = RequestParser.parse(method.parser(), bytes, this);
+            request = RequestParser.parse(method.parser(), bytes, this, calls.config().compat());
         } catch (InvalidProtocolBufferException e) {
             forgetRequest();
             end(Status.INTERNAL.withDescription("grpc: error unmarshalling request: " + e.getMessage()));

@@ -65,10 +65,6 @@ public record UnaryMethod<Q extends MessageLite, A>(String name, Parser<Q> parse
         return of(name, parser, demand, (request, context, reply) -> action.accept(context, reply));
     }
 
-    public UnaryMethod<Q, A> demands(Demand other) {
-        return new UnaryMethod<>(name, parser, request -> other, encoder, action, traits);
-    }
-
     public UnaryMethod<Q, A> learnerMay(Predicate<Q> allowed) {
         return new UnaryMethod<>(name, parser, demand, encoder, action, new Traits<>(allowed, traits.complaint, traits.length));
     }
