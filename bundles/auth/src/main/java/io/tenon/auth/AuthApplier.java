@@ -1,7 +1,10 @@
 package io.tenon.auth;
 
+import com.google.protobuf.ByteString;
 import io.tenon.api.Refusals;
+import io.tenon.api.config.Compat;
 import io.tenon.spi.state.ApplyContext;
+import io.tenon.wire.authpb.Permission;
 import io.tenon.wire.authpb.Role;
 import io.tenon.wire.authpb.User;
 import io.tenon.wire.etcdserverpb.AuthDisableResponse;
@@ -23,16 +26,23 @@ import io.tenon.wire.etcdserverpb.AuthUserRevokeRoleResponse;
 import io.tenon.wire.etcdserverpb.AuthenticateResponse;
 import io.tenon.wire.etcdserverpb.InternalRaftRequest;
 import io.tenon.wire.etcdserverpb.ResponseHeader;
+import java.util.List;
 import java.util.Optional;
 
 /** Applies entries about users and roles, and builds their answers. Called on the apply loop. */
 final class AuthApplier {
+    /** From 3.6 on, etcd answers with this for the role root, whatever is stored. */
+    private static final Permission EVERYTHING = Permission.newBuilder().setPermType(Permission.Type.READWRITE)
+            .setRangeEnd(ByteString.copyFrom(new byte[1])).build();
+
     private final AuthState state;
     private final AuthStore changes;
+    private final Compat compat;
 
-    AuthApplier(AuthState state, AuthStore changes) {
+    AuthApplier(AuthState state, AuthStore changes, Compat compat) {
         this.state = state;
         this.changes = changes;
+        this.compat = compat;
     }
 
     /** Applies an entry and returns its answer. */
@@ -103,7 +113,8 @@ final class AuthApplier {
             answer = AuthRoleRevokePermissionResponse.newBuilder().setHeader(header).build();
         } else if (request.hasAuthRoleGet()) {
             Role role = state.role(request.getAuthRoleGet().getRoleBytes()).orElseThrow(Refusals.ROLE_NAME_NOT_FOUND::asException);
-            answer = AuthRoleGetResponse.newBuilder().setHeader(header).addAllPerm(role.getKeyPermissionList()).build();
+            boolean hasEverything = compat.atLeast(Compat.V3_6) && role.getName().equals(AuthState.ROOT);
+            answer = AuthRoleGetResponse.newBuilder().setHeader(header).addAllPerm(hasEverything ? List.of(EVERYTHING) : role.getKeyPermissionList()).build();
         } else if (request.hasAuthRoleList()) {
             AuthRoleListResponse.Builder all = AuthRoleListResponse.newBuilder().setHeader(header);
             state.roleNames().forEach(all::addRolesBytes);

@@ -116,7 +116,7 @@ final class AuthGate implements Gate {
                 checkUser(call);
             }
             if (!asksForLeases(pendingCheck.demand)) {
-                judge(new PermissionChecks(seen, AuthGate::noKeys), pendingCheck.demand, call.caller());
+                judge(new PermissionChecks(seen, AuthGate::noKeys, PermissionTree.Order.of(compat)), pendingCheck.demand, call.caller());
                 checkRevision(seen, pendingCheck.demand, call.caller());
             }
         } catch (RefusedException no) {
@@ -220,7 +220,8 @@ final class AuthGate implements Gate {
         try {
             call = pendingCheck.call.by(caller(seen, pendingCheck.call));
             checkUser(call);
-            judgeLeases(new PermissionChecks(seen, lease -> ports.orElseThrow().leases().keysOf(lease)), pendingCheck.demand, call.caller());
+            judgeLeases(new PermissionChecks(seen, lease -> ports.orElseThrow().leases().keysOf(lease), PermissionTree.Order.of(compat)),
+                    pendingCheck.demand, call.caller());
         } catch (RefusedException no) {
             pendingCheck.reply.refuse(no.refusal());
             return;

@@ -4,9 +4,12 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.tenon.api.CallContext;
 import io.tenon.api.NodeControl;
+import io.tenon.api.Refusal;
 import io.tenon.api.Refusals;
+import io.tenon.api.RefusedException;
 import io.tenon.api.Reply;
 import io.tenon.api.Slot;
+import io.tenon.api.StatusCode;
 import io.tenon.api.auth.Admission;
 import io.tenon.api.auth.Auth;
 import io.tenon.api.auth.Demand;
@@ -29,6 +32,8 @@ import io.tenon.spi.state.Rows;
 import io.tenon.spi.state.StateMachine;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineView;
+import io.tenon.wire.authpb.Permission;
+import io.tenon.wire.etcdserverpb.AuthRoleGrantPermissionRequest;
 import io.tenon.wire.etcdserverpb.InternalRaftRequest;
 import io.tenon.wire.etcdserverpb.RequestHeader;
 import java.time.Duration;
@@ -54,9 +59,11 @@ public final class AuthMachine extends PasswordCalls implements StateMachine, Pe
     private static final long SWEEP_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final AuthState state = new AuthState();
-    private final AuthApplier answers = new AuthApplier(state, new AuthStore(state, tokens));
+    private final AuthApplier answers;
     private final Services services;
     private final Compat compat;
+    /** Of the machines beside this one; set before the first entry is applied. */
+    private Optional<Ports> others = Optional.empty();
     private boolean changed = true;
     private long sweepAtNanos;
 
@@ -109,6 +116,7 @@ public final class AuthMachine extends PasswordCalls implements StateMachine, Pe
         super(services, choice, compat);
         this.services = services;
         this.compat = compat;
+        answers = new AuthApplier(state, new AuthStore(state, tokens), compat);
         sweepAtNanos = services.nanoClock.getAsLong();
     }
 
@@ -130,15 +138,23 @@ public final class AuthMachine extends PasswordCalls implements StateMachine, Pe
     @Override
     public void checkGrant(InternalRaftRequest entry, Reply<InternalRaftRequest> reply) {
         boolean taken = services.proposals.onApplyLoop(() -> {
-            if (rowBytesAfter(entry) > MAX_ROW_BYTES) {
-                reply.refuse(Refusals.REQUEST_IS_TOO_LARGE);
-            } else {
-                reply.accept(entry);
-            }
+            Optional<Refusal> refusal = rowBytesAfter(entry) > MAX_ROW_BYTES ? Optional.of(Refusals.REQUEST_IS_TOO_LARGE) : refusalOfPermission(entry);
+            refusal.ifPresentOrElse(reply::refuse, () -> reply.accept(entry));
         });
         if (!taken) {
             reply.refuse(Refusals.TOO_MANY_REQUESTS);
         }
+    }
+
+    /** The refusal tells the permissions of a role, so only a caller gets it whose grant would be applied. */
+    private Optional<Refusal> refusalOfPermission(InternalRaftRequest grant) {
+        AuthRoleGrantPermissionRequest request = grant.getAuthRoleGrantPermission();
+        if (request.getPerm().getPermType() == Permission.Type.UNRECOGNIZED) {
+            // From 3.6 on, etcd ends at such an entry when the cluster is downgraded.
+            return Optional.of(Refusal.of(StatusCode.INVALID_ARGUMENT, "etcdserver: the type of a permission has to be READ, WRITE or READWRITE"));
+        }
+        return state.role(request.getNameBytes()).filter(_ -> request.hasPerm()).flatMap(role -> AuthStore.refusalBeforeLogging(role, request.getPerm()))
+                .filter(_ -> permits(RequestKind.AUTH, grant));
     }
 
     /** An upper bound: a grant may replace an earlier one. A missing user or role is refused when the entry is applied. */
@@ -184,6 +200,7 @@ public final class AuthMachine extends PasswordCalls implements StateMachine, Pe
     }
 
     private void begin(Ports ports) {
+        others = Optional.of(ports);
         gate.begin(ports);
         gate.publish(state.view());
         changed = false;
@@ -196,8 +213,35 @@ public final class AuthMachine extends PasswordCalls implements StateMachine, Pe
 
     @Override
     public void check(ApplyContext context, RequestKind kind, InternalRaftRequest request) {
-        if (state.enabled() && !(request.hasAuthStatus() && compat.atLeast(Compat.V3_7))) {
-            new PermissionChecks(state, lease -> context.ports().leases().keysOf(lease)).check(kind, request);
+        if (!state.enabled()) {
+            return;
+        }
+        if (kind == RequestKind.TXN && !context.answered()) {
+            new TxnPermissions(state, context.ports()).checkLogged(context, request);
+        } else {
+            checkAwaited(context.ports(), kind, request);
+        }
+    }
+
+    private void checkAwaited(Ports ports, RequestKind kind, InternalRaftRequest request) {
+        TxnPermissions permissions = new TxnPermissions(state, ports);
+        if (kind == RequestKind.TXN) {
+            permissions.checkAwaited(request, PermissionTree.Order.of(compat));
+        } else if (!request.hasAuthStatus() || !compat.atLeast(Compat.V3_7)) {
+            permissions.checks(PermissionTree.Order.of(compat)).check(kind, request);
+        }
+    }
+
+    @Override
+    public boolean permits(RequestKind kind, InternalRaftRequest request) {
+        try {
+            if (state.enabled()) {
+                checkAwaited(others.orElseThrow(), kind, request);
+            }
+            return true;
+        } catch (RefusedException denied) {
+            // The caller logs the request, and the client gets this refusal from the next check.
+            return false;
         }
     }
 

@@ -5,6 +5,7 @@ import io.tenon.api.auth.Auth;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.wire.authpb.Role;
 import io.tenon.wire.authpb.User;
+import io.tenon.wire.authpb.UserAddOptions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -78,14 +79,19 @@ final class AuthState implements AuthData {
         return rows;
     }
 
-    /** Of all rows, in their order. */
+    /** Of all rows, in their order. Unknown fields of a user's options do not count: a snapshot of etcd may have some that its log entry loses here. */
     Auth.AuthDigest digest() {
         CRC32C hash = new CRC32C();
         for (Row row : rows()) {
             hash.update(row.key);
-            hash.update(row.value);
+            hash.update(row.bucket == Bucket.AUTH_USERS ? withKnownOptions(users.get(ByteString.copyFrom(row.key))).toByteArray() : row.value);
         }
         return new Auth.AuthDigest(revision, hash.getValue());
+    }
+
+    private static User withKnownOptions(User user) {
+        UserAddOptions known = UserAddOptions.newBuilder().setNoPassword(user.getOptions().getNoPassword()).build();
+        return user.hasOptions() ? user.toBuilder().setOptions(known).build() : user;
     }
 
     boolean enabled() {

@@ -2,7 +2,9 @@ package io.tenon.auth;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.tenon.api.Refusal;
 import io.tenon.api.Refusals;
+import io.tenon.api.StatusCode;
 import io.tenon.api.auth.Auth;
 import io.tenon.spi.state.ApplyContext;
 import io.tenon.spi.storage.Bucket;
@@ -187,6 +189,15 @@ final class AuthStore {
             changed.sort(Comparator.comparing(Permission::getKey, ORDER));
         }
         return changed;
+    }
+
+    /** Refuses a grant that would leave a wider permission for the same keys in the role, although it looks like its replacement (ADR 57). */
+    static Optional<Refusal> refusalBeforeLogging(Role role, Permission given) {
+        boolean keepsWider = given.getPermType() != Permission.Type.READWRITE && withPermission(role.getKeyPermissionList(), given).stream()
+                .anyMatch(one -> one.getKey().equals(given.getKey()) && one.getRangeEnd().equals(given.getRangeEnd())
+                        && one.getPermType() != given.getPermType() && one.getPermType() != Permission.Type.UNRECOGNIZED);
+        return keepsWider ? Optional.of(Refusal.of(StatusCode.FAILED_PRECONDITION, "etcdserver: the role has another permission for these keys, which this "
+                + "grant would not replace; remove it first with \"etcdctl role revoke-permission\"")) : Optional.empty();
     }
 
     void revoke(ApplyContext context, AuthRoleRevokePermissionRequest request) {

@@ -4,6 +4,9 @@ import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Keys that a user may read or write, as intervals that neither overlap nor touch, in ascending order. Immutable.
@@ -15,7 +18,7 @@ final class KeyIntervals {
     private static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
 
     private final List<Interval> intervals;
-    private final PermissionTree tree;
+    private final Map<PermissionTree.Order, PermissionTree> trees;
 
     /** {@code [from, toExclusive)}. */
     record Interval(ByteString from, ByteString toExclusive) {
@@ -34,15 +37,20 @@ final class KeyIntervals {
         }
     }
 
-    private KeyIntervals(List<Interval> intervals, PermissionTree tree) {
+    private KeyIntervals(List<Interval> intervals, Map<PermissionTree.Order, PermissionTree> trees) {
         this.intervals = List.copyOf(intervals);
-        this.tree = tree;
+        this.trees = trees;
     }
 
     /** True if one interval has all of these keys. Key and end are as in requests. */
-    boolean covers(ByteString key, ByteString rangeEnd) {
+    boolean covers(ByteString key, ByteString rangeEnd, PermissionTree.Order order) {
         Interval asked = interval(key, rangeEnd);
-        return asked.endsAfter(key) ? intervals.stream().anyMatch(interval -> interval.contains(asked)) : tree.allows(key, rangeEnd);
+        return asked.endsAfter(key) ? intervals.stream().anyMatch(interval -> interval.contains(asked)) : trees.get(order).allows(key, rangeEnd);
+    }
+
+    /** True for a range whose end is not after its key. */
+    static boolean isEmpty(ByteString key, ByteString rangeEnd) {
+        return !rangeEnd.isEmpty() && !interval(key, rangeEnd).endsAfter(key);
     }
 
     /** An empty end means one key, a zero byte as the end means all keys from this one on. */
@@ -62,7 +70,8 @@ final class KeyIntervals {
         }
 
         KeyIntervals build() {
-            PermissionTree tree = new PermissionTree(parts);
+            Map<PermissionTree.Order, PermissionTree> trees = Stream.of(PermissionTree.Order.values())
+                    .collect(Collectors.toMap(order -> order, order -> new PermissionTree(parts, order)));
             parts.sort(Comparator.comparing(Interval::from, ORDER));
             List<Interval> merged = new ArrayList<>();
             for (Interval part : parts) {
@@ -72,7 +81,7 @@ final class KeyIntervals {
                     merged.add(part);
                 }
             }
-            return new KeyIntervals(merged, tree);
+            return new KeyIntervals(merged, trees);
         }
 
         private static Interval union(Interval first, Interval next) {

@@ -28,7 +28,7 @@ import java.util.function.LongFunction;
  *
  * @param keysOf the keys of a lease; none of one that does not exist
  */
-record PermissionChecks(AuthData authData, LongFunction<Collection<ByteString>> keysOf) {
+record PermissionChecks(AuthData authData, LongFunction<Collection<ByteString>> keysOf, PermissionTree.Order order) {
 
     /** Whether an entry may be applied for the user that its header names. */
     void check(RequestKind kind, InternalRaftRequest request) {
@@ -143,7 +143,7 @@ record PermissionChecks(AuthData authData, LongFunction<Collection<ByteString>> 
             case READ -> rangePermissions.read();
             case WRITE -> rangePermissions.write();
         };
-        if (!keyIntervals.covers(key, rangeEnd)) {
+        if (!keyIntervals.covers(key, rangeEnd, order)) {
             throw Refusals.PERMISSION_DENIED.asException();
         }
     }

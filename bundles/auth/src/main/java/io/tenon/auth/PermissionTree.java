@@ -1,6 +1,7 @@
 package io.tenon.auth;
 
 import com.google.protobuf.ByteString;
+import io.tenon.api.config.Compat;
 import java.util.Comparator;
 import java.util.List;
 
@@ -17,6 +18,23 @@ final class PermissionTree {
     /** Null without permissions. */
     private final Node root;
 
+    /** How the tree orders permissions that begin at the same key. */
+    enum Order {
+        /** Up to etcd 3.6, the later one is the greater. */
+        BY_BEGIN,
+        /** From 3.7 on, the one with the greater end. */
+        BY_BEGIN_AND_END;
+
+        static Order of(Compat version) {
+            return version.atLeast(Compat.V3_7) ? BY_BEGIN_AND_END : BY_BEGIN;
+        }
+
+        private boolean isBefore(KeyIntervals.Interval one, KeyIntervals.Interval other) {
+            int begins = ORDER.compare(one.from(), other.from());
+            return begins < 0 || begins == 0 && this == BY_BEGIN_AND_END && !one.contains(other);
+        }
+    }
+
     private static final class Node {
         private final KeyIntervals.Interval interval;
         private final Node[] children = new Node[2];
@@ -28,10 +46,10 @@ final class PermissionTree {
     }
 
     /** @param permissions in the order of the user's roles, and of the permissions in each */
-    PermissionTree(List<KeyIntervals.Interval> permissions) {
+    PermissionTree(List<KeyIntervals.Interval> permissions, Order order) {
         Node top = null;
         for (KeyIntervals.Interval permission : permissions) {
-            top = insert(top, permission);
+            top = insert(top, permission, order);
             top.red = false;
         }
         root = top;
@@ -54,13 +72,13 @@ final class PermissionTree {
         return ORDER.compare(node.interval.from(), rangeEnd) < 0 && (allows(node.children[LEFT], key, rangeEnd) || allows(node.children[RIGHT], key, rangeEnd));
     }
 
-    /** The usual insertion with repairs from the bottom up. An equal key goes to the right. Returns the new root of the subtree. */
-    private static Node insert(Node node, KeyIntervals.Interval interval) {
+    /** The usual insertion with repairs from the bottom up. An equal one goes to the right. Returns the new root of the subtree. */
+    private static Node insert(Node node, KeyIntervals.Interval interval, Order order) {
         if (node == null) {
             return new Node(interval);
         }
-        int side = ORDER.compare(interval.from(), node.interval.from()) < 0 ? LEFT : RIGHT;
-        Node child = insert(node.children[side], interval);
+        int side = order.isBefore(interval, node.interval) ? LEFT : RIGHT;
+        Node child = insert(node.children[side], interval, order);
         node.children[side] = child;
         if (!child.red || !isRed(child.children[LEFT]) && !isRed(child.children[RIGHT])) {
             return node;

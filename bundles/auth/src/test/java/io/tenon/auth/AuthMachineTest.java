@@ -33,6 +33,8 @@ import io.tenon.wire.etcdserverpb.InternalRaftRequest;
 import io.tenon.wire.etcdserverpb.LeaseRevokeRequest;
 import io.tenon.wire.etcdserverpb.PutRequest;
 import io.tenon.wire.etcdserverpb.RequestHeader;
+import java.io.IOException;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -195,15 +197,15 @@ class AuthMachineTest {
         parts.add(bytes("x"), ByteString.copyFrom(new byte[] {0}));
         parts.add(bytes("y"), bytes("z"));
         KeyIntervals keyIntervals = parts.build();
-        assertTrue(keyIntervals.covers(bytes("b"), bytes("f")));
-        assertTrue(keyIntervals.covers(bytes("a"), ByteString.EMPTY));
-        assertTrue(keyIntervals.covers(bytes("x"), ByteString.copyFrom(new byte[] {0})));
-        assertTrue(keyIntervals.covers(bytes("zz"), bytes("zzz")));
-        assertFalse(keyIntervals.covers(bytes("a"), bytes("c")), "what is between a and b is not granted");
-        assertFalse(keyIntervals.covers(bytes("f"), ByteString.EMPTY));
-        assertTrue(keyIntervals.covers(bytes("b"), bytes("a")), "a range of nothing from a key that is granted");
-        assertFalse(keyIntervals.covers(bytes("n"), bytes("a")), "a range of nothing from a key that is not");
-        assertFalse(keyIntervals.covers(bytes("b"), ByteString.copyFrom(new byte[] {0})));
+        assertTrue(covers(keyIntervals, bytes("b"), bytes("f")));
+        assertTrue(covers(keyIntervals, bytes("a"), ByteString.EMPTY));
+        assertTrue(covers(keyIntervals, bytes("x"), ByteString.copyFrom(new byte[] {0})));
+        assertTrue(covers(keyIntervals, bytes("zz"), bytes("zzz")));
+        assertFalse(covers(keyIntervals, bytes("a"), bytes("c")), "what is between a and b is not granted");
+        assertFalse(covers(keyIntervals, bytes("f"), ByteString.EMPTY));
+        assertTrue(covers(keyIntervals, bytes("b"), bytes("a")), "a range of nothing from a key that is granted");
+        assertFalse(covers(keyIntervals, bytes("n"), bytes("a")), "a range of nothing from a key that is not");
+        assertFalse(covers(keyIntervals, bytes("b"), ByteString.copyFrom(new byte[] {0})));
     }
 
     @Test
@@ -212,6 +214,21 @@ class AuthMachineTest {
         assertEquals(before, digest(node));
         addReader("reader");
         assertNotEquals(before.hash(), digest(node).hash());
+    }
+
+    @Test
+    void unknownOptionsAreStoredButDoNotChangeTheDigest() throws IOException {
+        AuthNode withUnknown = withOptions("08011007");
+        assertTrue(withUnknown.row(Bucket.AUTH_USERS, "u").endsWith("220408011007"));
+        assertEquals(digest(withOptions("0801")), digest(withUnknown));
+        assertNotEquals(digest(withOptions("1007")), digest(withUnknown));
+    }
+
+    private static AuthNode withOptions(String hex) throws IOException {
+        AuthNode node = new AuthNode();
+        node.apply(InternalRaftRequest.newBuilder().setAuthUserAdd(
+                AuthUserAddRequest.newBuilder().setName("u").setOptions(UserAddOptions.parseFrom(HexFormat.of().parseHex(hex)))));
+        return node;
     }
 
     private static Auth.AuthDigest digest(AuthNode of) {
@@ -248,5 +265,9 @@ class AuthMachineTest {
 
     private Refusal refusalOf(InternalRaftRequest.Builder request) {
         return node.refusalOf(request.setHeader(node.header("root")));
+    }
+
+    private static boolean covers(KeyIntervals granted, ByteString key, ByteString rangeEnd) {
+        return granted.covers(key, rangeEnd, PermissionTree.Order.BY_BEGIN);
     }
 }

@@ -29,7 +29,9 @@ import io.tenon.wire.etcdserverpb.LeaseRevokeRequest;
 import io.tenon.wire.etcdserverpb.PutRequest;
 import io.tenon.wire.etcdserverpb.RequestHeader;
 import java.io.IOException;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -207,5 +209,14 @@ class EtcdEntriesTest {
 
     private static ByteString bytes(String text) {
         return ByteString.copyFromUtf8(text);
+    }
+
+    /** A group that ends with another number, and a tag whose low 32 bits are those of the known field. */
+    @Test
+    void storedOptionsMayHaveOddFields() {
+        Map.of("7b8401", false, "08017b8401", true, "888080801001", false, "0801888080801000", true).forEach((options, hasNoPassword) -> {
+            byte[] row = HexFormat.of().parseHex("0a0175" + "22%02x".formatted(options.length() / 2) + options);
+            assertEquals(hasNoPassword, AuthRow.readUser(bytes("u").toByteArray(), row).getOptions().getNoPassword(), options);
+        });
     }
 }

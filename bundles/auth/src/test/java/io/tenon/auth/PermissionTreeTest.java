@@ -2,8 +2,10 @@ package io.tenon.auth;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.tenon.auth.PermissionTree.Order;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -29,7 +31,15 @@ class PermissionTreeTest {
 
     @Test
     void userWithoutPermissionsIsDenied() {
-        assertFalse(new KeyIntervals.Builder().build().covers(key('b'), key('a')));
+        assertFalse(new KeyIntervals.Builder().build().covers(key('b'), key('a'), Order.BY_BEGIN));
+    }
+
+    @Test
+    void permissionsWithOneBeginningAreOrderedByEndFrom37() {
+        assertTrue(granted("ab ad ac").covers(key('c'), key('a'), Order.BY_BEGIN));
+        assertFalse(granted("ab ad ac").covers(key('c'), key('a'), Order.BY_BEGIN_AND_END));
+        assertTrue(granted("ab a* ac ad").covers(key('b'), key('a'), Order.BY_BEGIN_AND_END));
+        assertFalse(granted("a* ab ac").covers(key('c'), key('a'), Order.BY_BEGIN_AND_END));
     }
 
     private static KeyIntervals granted(String permissions) {
@@ -42,7 +52,7 @@ class PermissionTreeTest {
 
     private static String answers(KeyIntervals granted) {
         return IntStream.rangeClosed('a', 'l')
-                .mapToObj(from -> IntStream.rangeClosed('a', from).mapToObj(end -> granted.covers(key(from), key(end)) ? "+" : "-")
+                .mapToObj(from -> IntStream.rangeClosed('a', from).mapToObj(end -> granted.covers(key(from), key(end), Order.BY_BEGIN) ? "+" : "-")
                         .collect(Collectors.joining()))
                 .collect(Collectors.joining(" "));
     }

@@ -3,6 +3,7 @@ package io.tenon.mvcc;
 import com.google.protobuf.ByteString;
 import io.tenon.api.Refusal;
 import io.tenon.api.Refusals;
+import io.tenon.api.config.Compat;
 import io.tenon.mvcc.index.KeyVersion;
 import io.tenon.mvcc.read.MvccView;
 import io.tenon.mvcc.read.Span;
@@ -54,12 +55,33 @@ final class Compares {
         Optional<Refusal> unreadable(MvccView before) {
             Refusal[] first = {null};
             forEach(operation -> {
-                long revision = operation.getRequestRange().getRevision();
-                if (first[0] == null && revision != 0) {
-                    first[0] = revision > before.revision() ? Refusals.FUTURE_REVISION : revision < before.compactRevision() ? Refusals.COMPACTED : null;
+                if (first[0] == null) {
+                    first[0] = unreadable(operation, before).orElse(null);
                 }
             });
             return Optional.ofNullable(first[0]);
+        }
+
+        private static Optional<Refusal> unreadable(RequestOp operation, MvccView before) {
+            long revision = operation.getRequestRange().getRevision();
+            return revision > before.revision() ? Optional.of(Refusals.FUTURE_REVISION)
+                    : revision != 0 && revision < before.compactRevision() ? Optional.of(Refusals.COMPACTED) : Optional.empty();
+        }
+
+        /** Visits the operations whose errors come before that of an unreadable range: all of them up to 3.5, and later only the earlier ones. */
+        void forEachCheckedFirst(MvccView before, Compat release, Consumer<RequestOp> visitor) {
+            boolean[] isPast = {false};
+            forEach(operation -> {
+                isPast[0] |= release.atLeast(Compat.V3_6) && unreadable(operation, before).isPresent();
+                if (!isPast[0]) {
+                    visitor.accept(operation);
+                }
+            });
+        }
+
+        boolean mayWrite() {
+            return operations.stream().anyMatch(operation -> operation.hasRequestPut() || operation.hasRequestDeleteRange())
+                    || nested.stream().anyMatch(TakenBranch::mayWrite);
         }
 
         /** etcd skips only the ranges of the outermost transaction, so with such a range the entry has no effect in any release. */

@@ -27,20 +27,36 @@ final class HashKv {
     private final CRC32C crc = new CRC32C();
     private final KeyVersion found = new KeyVersion();
 
+    /** What a compaction at the hashed revision would keep. */
+    private enum Kept { NOTHING, SOME_ROWS }
+
     /**
      * @param revision        at which to hash
      * @param compactRevision of the last compaction before that
      */
-    private HashKv(MvccView view, long revision, long compactRevision) {
+    private HashKv(MvccView view, long revision, long compactRevision, Kept kept) {
         this.view = view;
         this.revision = revision;
         this.compactRevision = compactRevision;
+        keepsNothing = kept == Kept.NOTHING;
+    }
+
+    private static boolean hasKey(MvccView view, long revision) {
         boolean[] any = {false};
         view.index().scan(new byte[0], new byte[0], revision, key -> {
             any[0] = true;
             return false;
         });
-        keepsNothing = !any[0];
+        return any[0];
+    }
+
+    private static boolean hasTombstoneAt(MvccView view, long revision) {
+        boolean[] any = {false};
+        view.rows().scan(Bucket.KEY, RowKeys.first(revision), RowKeys.first(revision + 1), (rowKey, _) -> {
+            any[0] = RowKeys.isTombstone(rowKey);
+            return !any[0];
+        });
+        return any[0];
     }
 
     /** The answer to a request with this revision. For a negative one, etcd hashes no rows, even after compactions. */
@@ -49,21 +65,26 @@ final class HashKv {
     }
 
     static Hash of(MvccView view, long revision, long compactRevision) {
-        HashKv hash = new HashKv(view, revision, compactRevision);
-        hash.crc.update(Bucket.KEY.bucketName().getBytes(StandardCharsets.US_ASCII));
-        view.rows().scan(Bucket.KEY, new byte[0], RowKeys.first(revision + 1), hash::row);
-        return new Hash(revision, (int) hash.crc.getValue(), compactRevision);
+        return new HashKv(view, revision, compactRevision, hasKey(view, revision) ? Kept.SOME_ROWS : Kept.NOTHING).ofRows();
+    }
+
+    private Hash ofRows() {
+        crc.update(Bucket.KEY.bucketName().getBytes(StandardCharsets.US_ASCII));
+        view.rows().scan(Bucket.KEY, new byte[0], RowKeys.first(revision + 1), this::row);
+        return new Hash(revision, (int) crc.getValue(), compactRevision);
     }
 
     /**
-     * The same hash as {@link #of}, from the summaries of the rows if the view has them. It reads no value: the kernel checks those (ADR 56).
+     * The hash of a compaction, from the summaries of the rows if the view has them. It reads no value then: the kernel checks those (ADR 56). It is that
+     * of {@link #of}, unless the compaction keeps nothing but the tombstones of its own revision.
      *
      * @param view from before the first row behind {@code compactRevision} was removed
      */
     static Hash ofSummaries(MvccView view, long revision, long compactRevision) {
         SummaryView summaries = view.summaries();
-        if (!summaries.isKnown() || new HashKv(view, revision, compactRevision).keepsNothing) {
-            return of(view, revision, compactRevision);
+        Kept kept = hasKey(view, revision) || hasTombstoneAt(view, revision) ? Kept.SOME_ROWS : Kept.NOTHING;
+        if (!summaries.isKnown() || kept == Kept.NOTHING) {
+            return new HashKv(view, revision, compactRevision, kept).ofRows();
         }
         BitSet newest = new BitSet();
         view.index().scan(new byte[0], new byte[0], revision, key -> {

@@ -81,6 +81,9 @@ abstract class KeyValueService implements KeyValues {
     /** True if it is certain that all these leases exist. Called on the apply loop. */
     abstract boolean leasesExist(List<Long> ids);
 
+    /** True if it is certain that the user of a transaction has the permissions for it. Called on the apply loop. */
+    abstract boolean isPermitted(InternalRaftRequest txn);
+
     /** Answers a physical compaction, which is applied, when its rows are removed. Called on the apply loop. */
     abstract void answerWhenRemoved(Compaction.Waiter waiter);
 
@@ -110,7 +113,7 @@ abstract class KeyValueService implements KeyValues {
         if (request.getCountOnly()) {
             return new RangePageReader.Count(new RangePages.Page.End(List.of(), header, false, view.count(span, at)));
         }
-        RangeSelection found = RangeSelection.inOrder(request.getLimit(), view, span, at);
+        RangeSelection found = Ranges.select(request, view, at);
         return new RangePageReader(longReads, found, Ranges.shape(request), header, reads.hold(at, view));
     }
 
@@ -253,10 +256,9 @@ abstract class KeyValueService implements KeyValues {
         }
         InternalRaftRequest entry = context.entry().setTxn(request).build();
         Precondition deletes = deletePrecondition(request, context);
-        // etcd checks permissions before revisions, but only when the entry is applied: a transaction of a user is not checked here.
-        if (RequestChecks.readsAtRevision(request) && !context.hasUser()) {
-            Precondition readable = (holds, refuse) -> proposeIfReadable(request, refuse, holds, () -> refuse.accept(HANDED_OVER));
-            proposeIfReadable(request, reply::refuse, () -> propose(entry, deletes.andThen(readable), reply, elsewhere), elsewhere);
+        if (RequestChecks.readsAtRevision(request)) {
+            Precondition readable = (holds, refuse) -> proposeIfReadable(entry, refuse, holds, () -> refuse.accept(HANDED_OVER));
+            proposeIfReadable(entry, reply::refuse, () -> propose(entry, deletes.andThen(readable), reply, elsewhere), elsewhere);
         } else {
             propose(entry, deletes, reply, elsewhere);
         }
@@ -266,25 +268,25 @@ abstract class KeyValueService implements KeyValues {
      * Proposes a transaction that writes and also reads at given revisions, if these can be read: once it is logged, it may write although they cannot
      * ({@link Compares.TakenBranch#unreadable}).
      */
-    private void proposeIfReadable(TxnRequest request, Consumer<Refusal> refuse, Runnable proposal, Runnable elsewhere) {
+    private void proposeIfReadable(InternalRaftRequest entry, Consumer<Refusal> refuse, Runnable proposal, Runnable elsewhere) {
         proposals.awaitLinearizable(Reply.of(index -> {
             if (reads.retired()) {
                 elsewhere.run();
             } else {
-                reads.runOnWorker(new Reads.Request<>(view -> Precheck.of(request, view),
+                reads.runOnWorker(new Reads.Request<>(view -> Precheck.of(entry, view, compat),
                         Reply.of(checked -> proposeOrRefuse(checked, refuse, proposal), refuse), elsewhere));
             }
         }, refuse));
     }
 
-    /** Why a transaction cannot be read, unless it names a missing lease: etcd reports that first. */
-    private record Precheck(Optional<Refusal> refusal, List<Long> leases) {
+    /** Why a transaction cannot be read, unless it names a missing lease or its user lacks a permission: etcd reports those first. */
+    private record Precheck(InternalRaftRequest entry, Optional<Refusal> refusal, List<Long> leases) {
 
-        static Precheck of(TxnRequest request, MvccView view) {
-            Compares.TakenBranch branch = new Compares(view).choose(request);
+        static Precheck of(InternalRaftRequest entry, MvccView view, Compat compat) {
+            Compares.TakenBranch branch = new Compares(view).choose(entry.getTxn());
             List<Long> leases = new ArrayList<>();
             boolean[] lacksKey = {false};
-            branch.forEach(operation -> {
+            branch.forEachCheckedFirst(view, compat, operation -> {
                 PutRequest put = operation.getRequestPut();
                 lacksKey[0] |= (put.getIgnoreValue() || put.getIgnoreLease())
                         && view.count(Span.of(put.getKey(), ByteString.EMPTY), view.revision()) == 0;
@@ -293,7 +295,7 @@ abstract class KeyValueService implements KeyValues {
                 }
             });
             // A missing key refuses the transaction on every member, whatever it reads.
-            return new Precheck(lacksKey[0] ? Optional.empty() : branch.unreadable(view), leases);
+            return new Precheck(entry, lacksKey[0] ? Optional.empty() : branch.unreadable(view), leases);
         }
     }
 
@@ -303,7 +305,8 @@ abstract class KeyValueService implements KeyValues {
             return;
         }
         boolean queued = proposals.onApplyLoop(() -> {
-            if (leasesExist(checked.leases)) {
+            // The refusal tells which branch is taken, so a user who may not read the compared keys must not get it.
+            if (leasesExist(checked.leases) && isPermitted(checked.entry)) {
                 refuse.accept(checked.refusal.get());
             } else {
                 proposal.run();

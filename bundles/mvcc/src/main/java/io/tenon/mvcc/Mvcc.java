@@ -114,6 +114,12 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
         return others.filter(Ports::complete).map(ports -> ids.stream().allMatch(ports.leases()::exists)).orElse(false);
     }
 
+    @Override
+    boolean isPermitted(InternalRaftRequest txn) {
+        return others.filter(Ports::complete).map(Ports::permissions)
+                .filter(users -> users.asRoot().getUsername().isEmpty() || users.permits(RequestKind.TXN, txn)).isPresent();
+    }
+
     private Compaction newCompaction() {
         return new Compaction(keyspace, new Compaction.Results(hashes, workers, counts, historyKeepers),
                 new Compaction.Pace(config.compaction().batchLimit(), config.compaction().sleepInterval()));
@@ -194,7 +200,7 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
             case TXN -> {
                 counts.read(request.getTxn().getCompareCount());
                 WriteTxn txn = new WriteTxn(context, keyspace, counts);
-                yield noted(txn, txn.txn(request.getTxn()), request);
+                yield noted(txn, txn.txn(request, config.compat()), request);
             }
             // Tenon never logs a read, and without a waiting client there is nothing to do.
             case RANGE -> RangeResponse.getDefaultInstance();

@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
+import java.util.function.Predicate;
 
 /**
  * The checks that etcd makes on a request before it looks at any state. Every method throws {@link io.tenon.api.RefusedException} or returns. Thread-safe.
@@ -45,7 +45,7 @@ final class RequestChecks {
     void checkPages(RangeRequest request) {
         check(request);
         boolean byKey = request.getSortTarget() == RangeRequest.SortTarget.KEY && request.getSortOrder() == RangeRequest.SortOrder.ASCEND;
-        if (!byKey && (request.getSortOrderValue() != 0 || request.getSortTargetValue() != 0)) {
+        if (!byKey && request.getSortOrder() != RangeRequest.SortOrder.NONE) {
             throw Refusal.of(StatusCode.UNIMPLEMENTED, "RangeStream does not support custom sort orders").asException();
         }
         if (Ranges.filters(request)) {
@@ -71,6 +71,10 @@ final class RequestChecks {
         check(request, mostOperations);
         DuplicateKeyCheck.ofBranch(request.getSuccessList());
         DuplicateKeyCheck.ofBranch(request.getFailureList());
+        // Such a transaction is logged, and the ports of etcd refuse it from 3.6 on.
+        if (!compat.atLeast(Compat.V3_6) && hasRange(request, range -> range.getSortOrder() == RangeRequest.SortOrder.UNRECOGNIZED) && !isReadOnly(request)) {
+            throw Refusals.INVALID_SORT_OPTION.asException();
+        }
     }
 
     /** A transaction inside of another one may have as many operations as the outer one leaves unused. */
@@ -112,8 +116,21 @@ final class RequestChecks {
 
     /** Some of its ranges name the revision to read at. */
     static boolean readsAtRevision(TxnRequest request) {
-        return Stream.concat(request.getSuccessList().stream(), request.getFailureList().stream()).anyMatch(operation ->
-                operation.getRequestRange().getRevision() != 0 || operation.hasRequestTxn() && readsAtRevision(operation.getRequestTxn()));
+        return hasRange(request, range -> range.getRevision() != 0);
+    }
+
+    /** Looks into both branches, at any depth. */
+    private static boolean hasRange(TxnRequest request, Predicate<RangeRequest> test) {
+        return hasRange(request.getSuccessList(), test) || hasRange(request.getFailureList(), test);
+    }
+
+    private static boolean hasRange(List<RequestOp> operations, Predicate<RangeRequest> test) {
+        for (RequestOp operation : operations) {
+            if (operation.hasRequestRange() ? test.test(operation.getRequestRange()) : operation.hasRequestTxn() && hasRange(operation.getRequestTxn(), test)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** For a read-only transaction: it has ranges, and all are serializable. Without a range, the client has not allowed old data (ADR 57). */

@@ -23,10 +23,12 @@ import io.tenon.spi.history.HistoryKeeper.Deletion;
 import io.tenon.spi.state.ApplyContext;
 import io.tenon.spi.state.Change;
 import io.tenon.spi.state.LeasePort;
+import io.tenon.spi.state.MembershipPort;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.RowKeys;
 import io.tenon.wire.etcdserverpb.DeleteRangeRequest;
 import io.tenon.wire.etcdserverpb.DeleteRangeResponse;
+import io.tenon.wire.etcdserverpb.InternalRaftRequest;
 import io.tenon.wire.etcdserverpb.PutRequest;
 import io.tenon.wire.etcdserverpb.PutResponse;
 import io.tenon.wire.etcdserverpb.RangeRequest;
@@ -34,7 +36,6 @@ import io.tenon.wire.etcdserverpb.RangeResponse;
 import io.tenon.wire.etcdserverpb.RequestOp;
 import io.tenon.wire.etcdserverpb.ResponseHeader;
 import io.tenon.wire.etcdserverpb.ResponseOp;
-import io.tenon.wire.etcdserverpb.TxnRequest;
 import io.tenon.wire.etcdserverpb.TxnResponse;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -98,13 +99,17 @@ final class WriteTxn {
         return finish();
     }
 
-    /** Also returns a refusal after the changes, if a range cannot be read and this does not stop the transaction. */
-    Object txn(TxnRequest request) {
+    /**
+     * Also returns a refusal after the changes, if a range cannot be read and this does not stop the transaction.
+     *
+     * @param compat decides which of several errors the client gets, and never the effect
+     */
+    Object txn(InternalRaftRequest entry, Compat compat) {
         MvccView before = view();
-        Compares.TakenBranch branch = new Compares(before).choose(request);
-        branch.forEach(this::checkChange);
+        Compares.TakenBranch branch = new Compares(before).choose(entry.getTxn());
+        branch.forEachCheckedFirst(before, compat, operation -> checkChange(operation, compat));
         unreadable = branch.unreadable(before);
-        if (unreadable.isPresent() && (branch.hasUnreadableNestedRange(before) || context.ports().membership().release().atLeast(Compat.V3_7))) {
+        if (unreadable.isPresent() && !isAppliedDespiteRange(branch, entry, compat)) {
             throw unreadable.get().asException();
         }
         TxnResponse.Builder response = run(branch);
@@ -112,12 +117,27 @@ final class WriteTxn {
         return unreadable.isPresent() ? unreadable.get() : rows.of(answer);
     }
 
-    /** Inside of a transaction etcd looks for the key before the lease. */
-    private void checkChange(RequestOp operation) {
+    /** Whether the other members make the changes of a transaction although one of its ranges cannot be read. */
+    private boolean isAppliedDespiteRange(Compares.TakenBranch branch, InternalRaftRequest entry, Compat compat) {
+        try {
+            branch.forEach(operation -> checkChange(operation, compat));
+        } catch (RefusedException laterError) {
+            // No member applies it, and the client gets the error of the range, which comes first.
+            return false;
+        }
+        return branch.mayWrite() && !branch.hasUnreadableNestedRange(view())
+                && !context.ports().membership().peersFollow(MembershipPort.PeerRule.CHECKS_REVISIONS_OF_RANGES, context, entry);
+    }
+
+    /** Inside of a transaction etcd looks for the key before the lease, up to 3.6. */
+    private void checkChange(RequestOp operation, Compat compat) {
         if (operation.hasRequestPut() || operation.hasRequestDeleteRange()) {
             checkRevision();
         }
         if (operation.hasRequestPut()) {
+            if (compat.atLeast(Compat.V3_7)) {
+                checkLease(operation.getRequestPut());
+            }
             checkKey(operation.getRequestPut());
             checkLease(operation.getRequestPut());
         }

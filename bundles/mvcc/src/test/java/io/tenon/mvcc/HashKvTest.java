@@ -9,6 +9,7 @@ import io.tenon.mvcc.read.MvccView;
 import io.tenon.mvcc.read.Reads;
 import io.tenon.spi.state.Rows;
 import io.tenon.spi.storage.Bucket;
+import io.tenon.spi.storage.RowKeys;
 import io.tenon.wire.etcdserverpb.HashKVResponse;
 import io.tenon.wire.etcdserverpb.PutRequest;
 import io.tenon.wire.etcdserverpb.RequestOp;
@@ -18,6 +19,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -107,6 +109,21 @@ class HashKvTest {
                 meta.add(new String(key, java.nio.charset.StandardCharsets.US_ASCII) + " " + HexFormat.of().formatHex(value)));
         assertEquals(List.of("finishedCompactRev 00000000000000065f0000000000000000",
                 "scheduledCompactRev 00000000000000065f0000000000000000"), meta);
+    }
+
+    @Test
+    void tombstoneAtItsRevisionIsKeptByACompaction() {
+        node.put("lock", "1");
+        node.put("lock", "2");
+        node.compactNow(3);
+        node.delete("lock");
+        CRC32C expected = new CRC32C();
+        expected.update("key".getBytes(java.nio.charset.StandardCharsets.US_ASCII));
+        expected.update(RowKeys.tombstone(4, 0));
+        expected.update(node.state.saved().get(Bucket.KEY, RowKeys.tombstone(4, 0)).orElseThrow());
+        assertNotEquals((int) expected.getValue(), node.hashKv(4).answer().getHash(), "an ordinary hash keeps nothing, and so has the last put too");
+        node.compactNow(4);
+        assertEquals((int) expected.getValue(), node.hashKv(4).answer().getHash());
     }
 
     @Test

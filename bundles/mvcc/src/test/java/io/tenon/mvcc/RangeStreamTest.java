@@ -58,7 +58,8 @@ class RangeStreamTest {
     private void compare(RangeRequest request, String where) {
         RecordedReply<RangeResult> whole = node.range(request);
         RecordedReply<RangePages> stream = node.ask(reply -> node.mvcc.rangePages(request, MvccNode.CALLER, reply));
-        if (Ranges.filters(request) || request.getSortTarget() != SortTarget.KEY || request.getSortOrder() == SortOrder.DESCEND) {
+        if (Ranges.filters(request) || request.getSortOrder() == SortOrder.DESCEND
+                || request.getSortOrder() == SortOrder.ASCEND && request.getSortTarget() != SortTarget.KEY) {
             assertEquals(StatusCode.UNIMPLEMENTED, stream.refusal().code(), where);
         } else if (isRefused(request)) {
             refusals++;

@@ -38,10 +38,16 @@ public final class Ranges {
         if (span.isKey() && !filters(request)) {
             return one(view, span.from(), at, shape(request));
         }
-        RangeSelection selection = sorts(request) || filters(request) ? RangeSelection.arranged(request, view, span, at)
-                : RangeSelection.inOrder(request.getLimit(), view, span, at);
+        RangeSelection selection = select(request, view, at);
         ResponseRows rows = ResponseRows.of(selection.rows(), RangeResponse.KVS_FIELD_NUMBER, shape(request), view);
         return new Found(rows, selection.more(), selection.count(), at);
+    }
+
+    /** The rows of the answer, in its order. */
+    public static RangeSelection select(RangeRequest request, MvccView view, long at) {
+        Span span = Span.of(request);
+        return sorts(request) || filters(request) ? RangeSelection.arranged(request, view, span, at)
+                : RangeSelection.inOrder(request.getLimit(), view, span, at);
     }
 
     /** One key, as most requests ask for. */
