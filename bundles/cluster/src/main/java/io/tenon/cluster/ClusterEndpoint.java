@@ -28,12 +28,16 @@ import io.tenon.wire.etcdserverpb.MemberPromoteResponse;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 
-/** Answers other members' questions about the cluster, exactly as etcd does. Thread-safe. */
+/**
+ * Answers other members' questions about the cluster, as etcd does. Only a learner withholds from etcd what could fail its start or its join (ADR 79).
+ * Thread-safe.
+ */
 @Component(service = PeerEndpoint.class)
 public final class ClusterEndpoint implements PeerEndpoint {
     static final String MEMBERS = "/members";
@@ -44,6 +48,7 @@ public final class ClusterEndpoint implements PeerEndpoint {
     private static final int NO_SUCH_METHOD = 405;
     private static final int PRECONDITION_FAILED = 412;
     private static final int FAILED = 500;
+    private static final int UNAVAILABLE = 503;
     private static final String JSON = "application/json";
     private static final String BEARER = "Bearer ";
     private static final String INTERNAL_ERROR = "{\"message\":\"Internal Server Error\"}";
@@ -83,15 +88,48 @@ public final class ClusterEndpoint implements PeerEndpoint {
             reply.accept(with(PeerAnswer.text(NO_SUCH_METHOD, "Method Not Allowed"), "Allow", method));
             return;
         }
+        if (!request.mayBeFromEtcd() || method.equals("POST")) {
+            answer(request, reply);
+            return;
+        }
+        long self;
+        try {
+            self = proposals.header(0).getMemberId();
+        } catch (RefusedException notRunning) {
+            answerAsLearner(request, reply);
+            return;
+        }
+        cluster.memberList(MemberListRequest.getDefaultInstance(), new CallContext(Runnable::run, ""), reply.step(list -> {
+            if (list.getMembersList().stream().anyMatch(member -> member.getID() == self && !member.getIsLearner())) {
+                answer(request, reply);
+            } else {
+                answerAsLearner(request, reply);
+            }
+        }));
+    }
+
+    private void answer(PeerRequest request, Reply<PeerAnswer> reply) {
         try {
             switch (request.path()) {
                 case MEMBERS -> members(reply);
-                case VersionPoll.PATH -> version(reply);
+                case VersionPoll.PATH -> version(cluster.clusterVersion(), reply);
                 case DOWNGRADE_ENABLED -> downgradeEnabled(reply);
                 default -> promote(request, reply);
             }
         } catch (RefusedException notRunning) {
             reply.refuse(notRunning.refusal());
+        }
+    }
+
+    /**
+     * A member of etcd that joins believes the first list that it gets, and ends if any member reports a newer cluster. It skips errors. A leader needs the
+     * server's version, and one of 3.5 also that of the cluster, which is then too old to end any member.
+     */
+    private void answerAsLearner(PeerRequest request, Reply<PeerAnswer> reply) {
+        if (request.path().equals(VersionPoll.PATH)) {
+            version(cluster.clusterVersion().filter(version -> !ClusterVersion.of(version).release().atLeast(Compat.V3_6)), reply);
+        } else {
+            reply.accept(PeerAnswer.text(UNAVAILABLE, "this member of Tenon has no vote yet; ask a voter"));
         }
     }
 
@@ -106,8 +144,8 @@ public final class ClusterEndpoint implements PeerEndpoint {
         return ofCluster(PeerAnswer.of(OK, JSON, ByteString.copyFromUtf8(text)), clusterId);
     }
 
-    private void version(Reply<PeerAnswer> reply) {
-        String versions = "{\"etcdserver\":" + text(compat.serverVersion()) + ",\"etcdcluster\":" + text(cluster.clusterVersion().orElse("not_decided"));
+    private void version(Optional<String> clusterVersion, Reply<PeerAnswer> reply) {
+        String versions = "{\"etcdserver\":" + text(compat.serverVersion()) + ",\"etcdcluster\":" + text(clusterVersion.orElse("not_decided"));
         if (!compat.atLeast(Compat.V3_6)) {
             reply.accept(versionAnswer(versions + "}"));
             return;

@@ -11,6 +11,7 @@ import io.tenon.api.cluster.Cluster;
 import io.tenon.api.cluster.ClusterMember;
 import io.tenon.api.cluster.MemberIds;
 import io.tenon.api.config.Compat;
+import io.tenon.api.config.MembershipChoice;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.consensus.ConfChange;
 import io.tenon.api.consensus.ConfState;
@@ -18,6 +19,7 @@ import io.tenon.api.metrics.MetricSink;
 import io.tenon.api.metrics.MetricSource;
 import io.tenon.api.proposal.Proposals;
 import io.tenon.cluster.AlarmStore.LiftedAlarms;
+import io.tenon.cluster.ClusterState.ConfChangeRules;
 import io.tenon.spi.state.AlarmPort;
 import io.tenon.spi.state.ApplyContext;
 import io.tenon.spi.state.Handover;
@@ -26,6 +28,7 @@ import io.tenon.spi.state.MembershipPort;
 import io.tenon.spi.state.Ports;
 import io.tenon.spi.state.RequestKind;
 import io.tenon.spi.state.StateMachine;
+import io.tenon.spi.state.UncertainEntryListener;
 import io.tenon.spi.state.V2Port;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineView;
@@ -43,12 +46,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -67,6 +73,8 @@ public final class ClusterMachine extends MemberCalls implements StateMachine, A
     private final VersionRestart restart;
     private final RemovalShutdown shutdown;
     private final DowngradeCalls downgrades;
+    private final PeerRules peerRules;
+    private final LearnerAdditions learnerAdditions;
     /** Of the machines beside this one; set before the first entry is applied. */
     private Optional<Ports> ports = Optional.empty();
 
@@ -79,6 +87,17 @@ public final class ClusterMachine extends MemberCalls implements StateMachine, A
         restart = services.restart();
         shutdown = new RemovalShutdown(services.control());
         downgrades = new DowngradeCalls(proposals, config, state::membership, () -> ports.orElseThrow().keyspace().revision());
+        peerRules = new PeerRules(services.links(), state::membership);
+        learnerAdditions = new LearnerAdditions(services.calls(), peerRules, MembershipChoice.of(config.flags()).maxLearners());
+    }
+
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    void bindListener(UncertainEntryListener listener) {
+        peerRules.add(listener);
+    }
+
+    void unbindListener(UncertainEntryListener listener) {
+        peerRules.remove(listener);
     }
 
     /** Refuses the calls that wait for this version of the bundle; only calls whose entry is logged continue. */
@@ -143,7 +162,7 @@ public final class ClusterMachine extends MemberCalls implements StateMachine, A
     public Object apply(ApplyContext context, RequestKind kind, InternalRaftRequest request) {
         return switch (kind) {
             case ALARM -> AlarmResponse.newBuilder().setHeader(context.header(context.ports().keyspace().revision()))
-                    .addAllAlarms(state.alarms().apply(context, request.getAlarm(), release())).build();
+                    .addAllAlarms(state.alarms().apply(context, request.getAlarm(), peerRules.releaseOfAlarms(release()))).build();
             case CLUSTER_VERSION_SET -> apply(context, ClusterEntry.of(request.getClusterVersionSet()));
             case CLUSTER_MEMBER_ATTR_SET -> apply(context, Optional.of(ClusterEntry.of(request.getClusterMemberAttrSet())));
             case DOWNGRADE_INFO_SET -> apply(context, Optional.of(ClusterEntry.of(request.getDowngradeInfoSet())));
@@ -231,12 +250,18 @@ public final class ClusterMachine extends MemberCalls implements StateMachine, A
 
     @Override
     public boolean inForce(AlarmType type) {
-        return active(type) && state.alarms().inForce(type, release());
+        return active(type) && state.alarms().inForce(type, peerRules.releaseOfAlarms(release()));
     }
 
     @Override
     public boolean overridesPermissions() {
-        return !state.alarms().all().isEmpty() && mayOverridePermissions() && (inForce(AlarmType.NOSPACE) || inForce(AlarmType.CORRUPT));
+        if (state.alarms().all().isEmpty() || !mayOverridePermissions()) {
+            return false;
+        }
+        if (peerRules.hasEtcdFrom(Compat.V3_6)) {
+            peerRules.report(ports.orElseThrow().keyspace().revision(), List.of());
+        }
+        return !peerRules.releaseOfAlarms(release()).atLeast(Compat.V3_6) && (inForce(AlarmType.NOSPACE) || inForce(AlarmType.CORRUPT));
     }
 
     /** While an alarm is in force, 3.5 applies entries without checking permissions; fixed in 3.6. */
@@ -251,6 +276,11 @@ public final class ClusterMachine extends MemberCalls implements StateMachine, A
     }
 
     @Override
+    public boolean peersFollow(PeerRule rule, ApplyContext context, InternalRaftRequest request) {
+        return peerRules.follow(rule, context, request, release());
+    }
+
+    @Override
     public Outcome applyConfChange(ApplyContext context, ConfChange change) {
         if (change.steps().isEmpty()) {
             return new Outcome(change, Optional.empty());
@@ -258,9 +288,14 @@ public final class ClusterMachine extends MemberCalls implements StateMachine, A
         ConfChange.Step step = change.steps().getFirst();
         // No member has the id 0, and consensus ignores such a step. The second form crashes every Go etcd, which never proposes it.
         Optional<Refusal> refusal = step.nodeId() == 0 || !change.v1() ? Optional.of(Refusals.MEMBER_NOT_FOUND)
-                : state.apply(context, step, change.context());
+                : apply(context, step, change.context());
         return new Outcome(refusal.isEmpty() ? change : new ConfChange(true, change.id(), ConfChange.Transition.AUTO,
                 List.of(new ConfChange.Step(step.kind(), 0)), change.context()), refusal);
+    }
+
+    private Optional<Refusal> apply(ApplyContext context, ConfChange.Step step, ByteString json) {
+        OptionalLong maxLearners = learnerAdditions.limit(context, state.membership(), step);
+        return maxLearners.isEmpty() ? Optional.of(UNDECIDED) : state.apply(context, step, json, new ConfChangeRules(maxLearners.getAsLong()));
     }
 
     @Override

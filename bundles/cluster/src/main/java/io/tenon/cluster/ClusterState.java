@@ -29,15 +29,13 @@ final class ClusterState {
     private static final Refusal UNREADABLE = Refusal.unknown("etcdserver: configuration change does not describe its member");
 
     private final ClusterVersion serverVersion;
-    private final ConfChangeRules rules;
     private final AlarmStore alarms = new AlarmStore();
     private volatile Membership membership = Membership.NONE;
     /** A fresh store lacks the row that etcd's auth store makes with the store itself. */
     private boolean authRevisionMissing;
 
-    ClusterState(ClusterVersion serverVersion, ConfChangeRules rules) {
+    ClusterState(ClusterVersion serverVersion) {
         this.serverVersion = serverVersion;
-        this.rules = rules;
     }
 
     Membership membership() {
@@ -105,7 +103,7 @@ final class ClusterState {
     }
 
     /** Applies one step of a configuration change; the reason when it has no effect. */
-    Optional<Refusal> apply(ApplyContext context, ConfChange.Step step, ByteString json) {
+    Optional<Refusal> apply(ApplyContext context, ConfChange.Step step, ByteString json, ConfChangeRules rules) {
         writeAuthRevision(context);
         Optional<MemberJson.Context> parsed = parse(step, json);
         Optional<Refusal> refusal = parsed.isEmpty() ? Optional.of(UNREADABLE) : rules.refusal(membership, step, parsed.get());

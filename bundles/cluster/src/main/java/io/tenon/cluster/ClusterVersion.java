@@ -28,10 +28,7 @@ record ClusterVersion(int major, int minor, int patch) implements Comparable<Clu
 
     /** The release by whose rules a cluster of this version applies its log. */
     Compat release() {
-        if (major == 3 && minor <= 5) {
-            return Compat.V3_5;
-        }
-        return major == 3 && minor == 6 ? Compat.V3_6 : Compat.V3_7;
+        return Compat.ofCluster(toString()).orElse(Compat.V3_8);
     }
 
     /** The version of a cluster whose oldest server has this one. */

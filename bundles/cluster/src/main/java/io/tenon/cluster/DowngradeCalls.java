@@ -23,6 +23,8 @@ import java.util.regex.Pattern;
 /** {@code Maintenance.Downgrade}. Owned by the apply loop but for {@link #call}. */
 final class DowngradeCalls {
     private static final Pattern VERSION = Pattern.compile("(\\d{1,9})\\.(\\d{1,9})(\\.\\d+([-+].*)?)?");
+    /** From 3.8 on, a version may begin with {@code v}, and each number after the first is optional. */
+    private static final Pattern LOOSE_VERSION = Pattern.compile("v?(\\d{1,9})(?:\\.(\\d{1,9}))?(\\.\\d+)?([-+].*)?");
 
     private final Proposals proposals;
     private final Compat compat;
@@ -52,9 +54,24 @@ final class DowngradeCalls {
             case VALIDATE -> afterValidation(request, reply, target -> answer(reply));
             case ENABLE -> afterValidation(request, reply, target -> propose(new Membership.Downgrade(target.toString(), true), () -> refusalOf(target),
                     reply));
-            case CANCEL -> proposals.awaitLinearizable(then(reply, this::refusalOfEnd, () -> propose(Membership.Downgrade.NONE, this::refusalOfEnd, reply)));
+            case CANCEL -> cancel(compat.atLeast(Compat.V3_6) ? acceptingNoDowngrade(reply) : reply);
             case UNRECOGNIZED -> reply.refuse(Refusals.UNKNOWN_METHOD);
         }
+    }
+
+    private void cancel(Reply<DowngradeResponse> reply) {
+        proposals.awaitLinearizable(then(reply, this::refusalOfEnd, () -> propose(Membership.Downgrade.NONE, this::refusalOfEnd, reply)));
+    }
+
+    /** From 3.6 on, etcd reports no error of a cancellation. Tenon still reports those after which the downgrade may go on, such as a timeout (ADR 57). */
+    private Reply<DowngradeResponse> acceptingNoDowngrade(Reply<DowngradeResponse> reply) {
+        return Reply.of(reply::accept, refusal -> {
+            if (refusal.equals(Refusals.NO_INFLIGHT_DOWNGRADE_JOB)) {
+                answer(reply);
+            } else {
+                reply.refuse(refusal);
+            }
+        });
     }
 
     /** Refuses text that is no version at once; compares a version with the one that the cluster has agreed on. */
@@ -90,15 +107,22 @@ final class DowngradeCalls {
         return membership.get().downgrade().enabled() ? Optional.empty() : Optional.of(Refusals.NO_INFLIGHT_DOWNGRADE_JOB);
     }
 
-    private static Optional<ClusterVersion> target(DowngradeRequest request) {
-        Matcher version = VERSION.matcher(request.getVersion());
-        return version.matches() ? Optional.of(new ClusterVersion(Integer.parseInt(version.group(1)), Integer.parseInt(version.group(2)), 0))
-                : Optional.empty();
+    private Optional<ClusterVersion> target(DowngradeRequest request) {
+        Matcher version = (compat.atLeast(Compat.V3_8) ? LOOSE_VERSION : VERSION).matcher(request.getVersion());
+        if (!version.matches()) {
+            return Optional.empty();
+        }
+        return Optional.of(new ClusterVersion(Integer.parseInt(version.group(1)), version.group(2) == null ? 0 : Integer.parseInt(version.group(2)), 0));
+    }
+
+    /** From 3.6 on, etcd answers without the patch number. */
+    private String text(ClusterVersion version) {
+        return compat.atLeast(Compat.V3_6) ? version.major() + "." + version.minor() : version.toString();
     }
 
     private void answer(Reply<DowngradeResponse> reply) {
         MemberMessages.<Optional<ClusterVersion>, DowngradeResponse>mapped(reply, version -> DowngradeResponse.newBuilder()
-                .setHeader(proposals.header(revision.getAsLong())).setVersion(version.map(ClusterVersion::toString).orElse("")).build())
+                .setHeader(proposals.header(revision.getAsLong())).setVersion(version.map(this::text).orElse("")).build())
                 .accept(membership.get().clusterVersion());
     }
 

@@ -1,5 +1,7 @@
 package io.tenon.cluster;
 
+import io.tenon.api.consensus.Message;
+import io.tenon.api.consensus.Snapshot;
 import io.tenon.bolt.BoltFile;
 import io.tenon.bolt.BoltSource;
 import io.tenon.bolt.BoltVisitor;
@@ -43,6 +45,13 @@ public final class EtcdDatabase implements DatabaseForm {
     public void read(Path file, ExportedRows rows) throws IOException {
         try (BoltFile bolt = BoltFile.open(file)) {
             bolt.read(new BucketReader(rows));
+        }
+    }
+
+    @Override
+    public Snapshot snapshotOf(Path file, Message message) throws IOException {
+        try (BoltFile bolt = BoltFile.open(file)) {
+            return new ReceivedDatabase(bolt).laterSnapshot(message).orElse(message.snapshot());
         }
     }
 

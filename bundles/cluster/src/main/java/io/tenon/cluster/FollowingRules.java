@@ -11,10 +11,19 @@ import java.util.function.LongPredicate;
  * Decides whether the other members have left this member's version behind, in an upgrade or in a downgrade, and whether it is this member's turn to
  * restart (ADR 53).
  *
- * @param own    the version of this member, without its patch number
- * @param isEtcd whether the member with this id runs etcd
+ * @param own     the version of this member, without its patch number
+ * @param history what this member has seen of the others since its start
+ * @param isEtcd  whether the member with this id runs etcd
  */
-record FollowingRules(long self, ClusterVersion own, LongPredicate isEtcd) {
+record FollowingRules(long self, ClusterVersion own, History history, LongPredicate isEtcd) {
+
+    /** Tells the two cases apart in which the others are older than this member although no downgrade is enabled. */
+    enum History {
+        /** The others have not been seen with this member's version, so this member may be the first one of an upgrade. */
+        MAY_BE_AHEAD,
+        /** All others have had this member's version, or a downgrade from it was enabled. If they are older now, they have gone back. */
+        WAS_IN_STEP
+    }
 
     /** The result of a round of answers. */
     sealed interface Verdict {
@@ -49,7 +58,7 @@ record FollowingRules(long self, ClusterVersion own, LongPredicate isEtcd) {
             return new Behind(wanted.get(), "this release of Tenon does not support that version");
         }
         ClusterVersion next = ClusterVersion.of(version.get().clusterVersion());
-        List<Answer> left = peers.stream().filter(peer -> isBefore(peer.server(), next, membership)).toList();
+        List<Answer> left = peers.stream().filter(peer -> isBefore(peer.server(), next)).toList();
         // One restart at a time keeps the quorum. The member whose turn it is has to answer with its new version before the next one begins.
         return left.stream().filter(peer -> !peer.followsPeers() || Long.compareUnsigned(peer.member().id(), self) < 0).findFirst()
                 .<Verdict>map(peer -> new Behind(wanted.get(), "member " + peer.member().name() + " has to change its version first"))
@@ -59,14 +68,18 @@ record FollowingRules(long self, ClusterVersion own, LongPredicate isEtcd) {
     /** The version that all of these members have reached and this member has not. */
     private Optional<ClusterVersion> reached(Membership membership, List<Answer> peers) {
         Optional<ClusterVersion> target = membership.downgrade().target();
-        if (target.isPresent()) {
-            return target.filter(lower -> lower.isOlderThan(own) && !peers.isEmpty() && peers.stream().allMatch(peer -> peer.server().equals(lower)));
-        }
-        return peers.stream().map(Answer::server).min(Comparator.naturalOrder()).filter(own::isOlderThan);
+        Optional<ClusterVersion> back = target.or(() -> targetOfEndedDowngrade(membership))
+                .filter(lower -> lower.isOlderThan(own) && !peers.isEmpty() && peers.stream().allMatch(peer -> peer.server().equals(lower)));
+        return target.isPresent() ? back : back.or(() -> peers.stream().map(Answer::server).min(Comparator.naturalOrder()).filter(own::isOlderThan));
     }
 
-    private static boolean isBefore(ClusterVersion server, ClusterVersion next, Membership membership) {
-        return membership.downgrade().target().isPresent() ? next.isOlderThan(server) : server.isOlderThan(next);
+    /** A leader of etcd 3.5 ends a downgrade as soon as all members know the lower cluster version, whatever their own version is. */
+    private Optional<ClusterVersion> targetOfEndedDowngrade(Membership membership) {
+        return membership.clusterVersion().filter(version -> history == History.WAS_IN_STEP && !Compat.isOlderThanAll(version.toString()));
+    }
+
+    private boolean isBefore(ClusterVersion server, ClusterVersion next) {
+        return next.isOlderThan(own) ? next.isOlderThan(server) : server.isOlderThan(next);
     }
 
     /** The wanted version, or the newest one on the way to it. */

@@ -55,7 +55,7 @@ abstract class MemberCalls implements Cluster {
         this.services = services;
         MembershipChoice choice = MembershipChoice.of(config.flags());
         rules = new ConfChangeRules(choice.maxLearners());
-        state = new ClusterState(ClusterVersion.of(config.compat().serverVersion()), rules);
+        state = new ClusterState(ClusterVersion.of(config.compat().serverVersion()));
         strict = choice.strictCheck() ? Optional.of(new StrictReconfigCheck(services.links())) : Optional.empty();
         probe = new QuorumProbe(services.calls(), config.timing().election().multipliedBy(PROBE_TIMEOUT_ELECTIONS));
         promotions = new Promotions(proposals, services, new Promotions.Rules(strict, config.timing().requestTimeout()), state::membership);

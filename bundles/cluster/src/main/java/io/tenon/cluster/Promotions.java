@@ -5,6 +5,7 @@ import io.tenon.api.Refusal;
 import io.tenon.api.Refusals;
 import io.tenon.api.Reply;
 import io.tenon.api.cluster.ClusterMember;
+import io.tenon.api.cluster.MemberIds;
 import io.tenon.api.cluster.MemberJson;
 import io.tenon.api.cluster.Reconfiguration.LeaderProgress;
 import io.tenon.api.consensus.ConfChange.Kind;
@@ -15,6 +16,7 @@ import io.tenon.api.proposal.Proposals;
 import io.tenon.spi.transport.PeerAnswer;
 import io.tenon.spi.transport.PeerCalls;
 import io.tenon.spi.transport.PeerRequest;
+import io.tenon.spi.transport.PeerVersion;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,6 +39,10 @@ import org.slf4j.LoggerFactory;
  * {@link #promote}.
  */
 final class Promotions {
+    private static final Logger LOG = LoggerFactory.getLogger(Promotions.class);
+    private static final String OBJECTION_PATH = "/tenon/promotion";
+    private static final int OBJECTION = 412;
+    private static final Duration OBJECTION_TIMEOUT = Duration.ofSeconds(2);
     /** Promotions that may be in progress at once. */
     private static final int MOST_UNDER_WAY = 256;
     /** Share of the leader's log that a learner must have to be promoted. */
@@ -176,7 +182,31 @@ final class Promotions {
 
         void begin() {
             stage = new Stage.Awaiting();
-            services.reconfiguration().progress(Reply.of(progress -> bring(() -> leads(progress)), refusal -> bring(this::forward)));
+            boolean isTenon = services.links().version(id).filter(version -> version.program() == PeerVersion.Program.TENON).isPresent();
+            askLearner(membership.get().member(id).filter(member -> isTenon && member.learner()).map(MemberUrls::callable).orElse(List.of()));
+        }
+
+        /** A learner of Tenon objects while its data differ (ADR 79). Any other answer is no objection: an older one does not know the question. */
+        private void askLearner(List<URI> urls) {
+            if (urls.isEmpty()) {
+                services.reconfiguration().progress(Reply.of(progress -> bring(() -> leads(progress)), refusal -> bring(this::forward)));
+                return;
+            }
+            services.calls().call(urls.getFirst(), PeerRequest.get(OBJECTION_PATH), OBJECTION_TIMEOUT, Reply.of(answer -> bring(() -> {
+                if (answer.status() == OBJECTION) {
+                    refuseAsObjected(answer.body().toStringUtf8().strip());
+                } else {
+                    askLearner(List.of());
+                }
+            }), refusal -> bring(() -> askLearner(urls.subList(1, urls.size())))));
+        }
+
+        /** A member of etcd that has forwarded the call understands only etcd's own errors. */
+        private void refuseAsObjected(String reason) {
+            Refusal notInSync = Refusals.CAN_ONLY_PROMOTE_A_LEARNER_MEMBER_WHICH_IS_IN_SYNC_WITH_LEADER;
+            LOG.warn("a learner refuses its promotion learner={} reason=\"{}\"", MemberIds.hex(id), reason);
+            metrics.failed(notInSync);
+            end(() -> reply.refuse(origin == Origin.PEER ? notInSync : Refusal.of(notInSync.code(), notInSync.text() + ": " + reason)));
         }
 
         void proceed() {
@@ -292,7 +322,6 @@ final class Promotions {
 
     /** {@code POST /members/promote/<id>} to the leader, at one of its addresses after the other until one gives a final answer, while that is wanted. */
     record PromotionCall(PeerCalls calls, long id, String token, BooleanSupplier wanted) {
-        private static final Logger LOG = LoggerFactory.getLogger(PromotionCall.class);
         static final String PATH = "/members/promote/";
         static final String NOT_FOUND = "membership: ID not found";
         static final String NO_LEARNER = "membership: can only promote a learner member";

@@ -6,6 +6,7 @@ import io.tenon.api.config.Compat;
 import io.tenon.api.proposal.Proposals;
 import io.tenon.cluster.FollowingRules.Behind;
 import io.tenon.cluster.FollowingRules.Follow;
+import io.tenon.cluster.FollowingRules.History;
 import io.tenon.cluster.FollowingRules.InStep;
 import io.tenon.cluster.FollowingRules.Verdict;
 import io.tenon.spi.transport.PeerVersion;
@@ -29,6 +30,7 @@ final class VersionFollower {
     private final ClusterServices services;
     private final ClusterVersion own;
     private Phase phase = new Starting();
+    private History history = History.MAY_BE_AHEAD;
     private volatile Optional<String> hold = Optional.empty();
 
     private sealed interface Phase {
@@ -85,6 +87,9 @@ final class VersionFollower {
     }
 
     private void begin(Membership membership, long self, long nowNanos) {
+        if (!membership.others(self).isEmpty() && membership.others(self).stream().allMatch(this::hasOwnVersion)) {
+            history = History.WAS_IN_STEP;
+        }
         boolean mixed = membership.others(self).stream().flatMap(member -> services.links().version(member.id()).stream())
                 .anyMatch(peer -> peer.major() != own.major() || peer.minor() != own.minor());
         if (mixed && membership.member(self).isPresent()) {
@@ -98,11 +103,15 @@ final class VersionFollower {
 
     /** While a member does not answer, the last report stays and nothing restarts: that could cost the quorum. */
     private void decide(Membership membership, long self, List<VersionPoll.Answer> answers) {
+        // Only here, after the linearizable read: a member that replays its log passes downgrades that have long ended.
+        if (membership.downgrade().target().filter(target -> target.isOlderThan(own)).isPresent()) {
+            history = History.WAS_IN_STEP;
+        }
         List<ClusterMember> others = membership.others(self);
         if (!answers.stream().map(VersionPoll.Answer::member).toList().equals(others)) {
             return;
         }
-        Verdict verdict = new FollowingRules(self, own, this::isEtcd).decide(membership, answers);
+        Verdict verdict = new FollowingRules(self, own, history, this::isEtcd).decide(membership, answers);
         Optional<String> obstacle = services.restart().obstacle();
         switch (verdict) {
             case InStep _ -> report(Optional.empty());
@@ -112,6 +121,10 @@ final class VersionFollower {
                     report(wanted, "it restarts with that version when all members have been connected for 5 s");
             case Follow(ClusterVersion _, Compat version) -> services.restart().begin(version);
         }
+    }
+
+    private boolean hasOwnVersion(ClusterMember member) {
+        return services.links().version(member.id()).filter(peer -> peer.major() == own.major() && peer.minor() == own.minor()).isPresent();
     }
 
     private boolean isEtcd(long member) {

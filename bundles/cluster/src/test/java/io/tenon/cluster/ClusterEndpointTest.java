@@ -1,6 +1,7 @@
 package io.tenon.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.CallContext;
@@ -13,6 +14,7 @@ import io.tenon.api.auth.Gate;
 import io.tenon.api.cluster.Cluster;
 import io.tenon.api.cluster.MemberIds;
 import io.tenon.api.config.Compat;
+import io.tenon.api.consensus.ConfChange;
 import io.tenon.api.consensus.ConfChange.Kind;
 import io.tenon.api.maintenance.Maintenance;
 import io.tenon.api.proposal.Proposals;
@@ -28,10 +30,14 @@ import io.tenon.wire.membershippb.Attributes;
 import io.tenon.wire.membershippb.ClusterMemberAttrSetRequest;
 import io.tenon.wire.membershippb.ClusterVersionSetRequest;
 import java.lang.reflect.Proxy;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The answers of etcd 3.5.30 on a peer port, and cases that the recording lacks. */
 class ClusterEndpointTest {
@@ -193,5 +199,20 @@ class ClusterEndpointTest {
                 }
             });
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ADD_VOTER, 3.6.0, 200, 3.6.0", "ADD_LEARNER, 3.6.0, 503, not_decided", "ADD_LEARNER, 3.5.0, 503, 3.5.0"})
+    void learnerTellsEtcdNothingThatFailsAJoin(ConfChange.Kind kind, String version, int status, String told) {
+        ClusterFixture member = ClusterFixture.fresh(Compat.V3_6);
+        member.change(kind, StateNode.MEMBER_ID, ClusterFixture.BOOTSTRAP.replace("}", ",\"isLearner\":" + (kind == ConfChange.Kind.ADD_LEARNER) + "}"));
+        member.apply(new ClusterEntry.Version(ClusterVersion.of(version)));
+        BiFunction<String, String, PeerAnswer> ask = (path, agent) -> RecordedReply.<PeerAnswer>of(reply -> endpoint(member, Compat.V3_6)
+                .handle(new PeerRequest("GET", path, "", Map.of("User-Agent", agent), ByteString.EMPTY), reply)).answer();
+        for (String path : List.of("/members", "/downgrade/enabled")) {
+            assertEquals(List.of(status, 200), List.of(ask.apply(path, "Go-http-client/1.1").status(), ask.apply(path, "curl/8").status()));
+        }
+        String versions = ask.apply("/version", "Go-http-client/1.1").body().toStringUtf8();
+        assertTrue(versions.startsWith("{\"etcdserver\":\"3.6.14\",\"etcdcluster\":\"" + told + "\""), versions);
     }
 }

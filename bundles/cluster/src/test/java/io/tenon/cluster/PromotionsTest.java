@@ -11,6 +11,7 @@ import io.tenon.api.cluster.Reconfiguration.LeaderProgress;
 import io.tenon.api.config.Compat;
 import io.tenon.api.consensus.ConfChange.Kind;
 import io.tenon.spi.transport.PeerAnswer;
+import io.tenon.spi.transport.PeerVersion;
 import io.tenon.testkit.state.RecordedReply;
 import io.tenon.testkit.state.StateNode;
 import io.tenon.wire.etcdserverpb.MemberPromoteRequest;
@@ -67,6 +68,21 @@ class PromotionsTest {
         fixture.tick(1);
         assertEquals(List.of(false, false), ready.answer().getMembersList().stream().map(member -> member.getIsLearner()).toList());
         assertEquals(List.of("ADD_VOTER {\"id\":6,\"peerURLs\":null,\"isPromote\":true}"), fixture.reconfiguration.logged);
+    }
+
+    @Test
+    void learnerOfTenonMayObjectWhoeverLeads() {
+        otherLeads();
+        fixture.versions.put(LEARNER, new PeerVersion(PeerVersion.Program.TENON, 3, 5));
+        fixture.calls.answers.put("http://learner:1/tenon/promotion", PeerAnswer.text(412, "its data differ"));
+        RecordedReply<MemberPromoteResponse> objected = promote(LEARNER);
+        fixture.tick(1);
+        assertTrue(objected.refusal().text().endsWith("in sync with leader: its data differ"), objected.refusal().text());
+        assertTrue(fixture.calls.requests.stream().noneMatch(request -> request.path().equals(PATH)));
+        fixture.calls.answers.put("http://learner:1/tenon/promotion", PeerAnswer.text(404, "404 page not found"));
+        promote(LEARNER);
+        fixture.tick(1);
+        assertTrue(fixture.calls.requests.stream().anyMatch(request -> request.path().equals(PATH)));
     }
 
     @Test

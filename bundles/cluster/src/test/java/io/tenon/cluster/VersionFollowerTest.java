@@ -111,10 +111,10 @@ class VersionFollowerTest {
 
     @Test
     void memberFollowsUnknownVersionAsFarAsItCan() {
-        etcdPeers("3.8", "3.8");
-        assertEquals(List.of(Compat.V3_7), restartsAfterRound());
-        fixture = clusterOfThree(Compat.V3_7);
-        etcdPeers("3.8", "3.8");
+        etcdPeers("3.9", "3.9");
+        assertEquals(List.of(Compat.V3_8), restartsAfterRound());
+        fixture = clusterOfThree(Compat.V3_8);
+        etcdPeers("3.9", "3.9");
         assertHolds("does not support that version");
     }
 
@@ -126,11 +126,50 @@ class VersionFollowerTest {
     }
 
     @Test
-    void memberFollowsDownOnlyInDowngrade() {
+    void memberStaysAtOrAboveTheClusterVersion() {
         fixture = clusterOfThree(Compat.V3_6);
         etcdPeers("3.5", "3.5");
         assertEquals(List.of(), restartsAfterRound());
         fixture.apply(new ClusterEntry.DowngradeSet(new Membership.Downgrade("3.5.0", true)));
         assertEquals(List.of(Compat.V3_5), restartsAfterRound());
+    }
+
+    /** A leader of etcd 3.5 does not wait for the other servers. */
+    private void downgradeAndEnd() {
+        fixture.apply(new ClusterEntry.DowngradeSet(new Membership.Downgrade("3.5.0", true)));
+        fixture.apply(new ClusterEntry.Version(ClusterVersion.of("3.5.0")));
+        fixture.apply(new ClusterEntry.DowngradeSet(Membership.Downgrade.NONE));
+    }
+
+    @Test
+    void memberFollowsDowngradeThatHasEnded() {
+        fixture = clusterOfThree(Compat.V3_6);
+        etcdPeers("3.6", "3.6");
+        fixture.tick(ROUND_TICKS);
+        downgradeAndEnd();
+        etcdPeers("3.5", "3.6");
+        assertEquals(List.of(), restartsAfterRound());
+        etcdPeers("3.5", "3.5");
+        assertEquals(List.of(Compat.V3_5), restartsAfterRound());
+    }
+
+    @Test
+    void memberStartedDuringDowngradeFollowsAfterItsEnd() {
+        fixture = clusterOfThree(Compat.V3_6);
+        fixture.apply(new ClusterEntry.DowngradeSet(new Membership.Downgrade("3.5.0", true)));
+        etcdPeers("3.5", "3.6");
+        fixture.tick(ROUND_TICKS);
+        downgradeAndEnd();
+        etcdPeers("3.5", "3.5");
+        assertEquals(List.of(Compat.V3_5), restartsAfterRound());
+    }
+
+    @Test
+    void firstMemberOfUpgradeStaysAlthoughLogHasDowngrade() {
+        fixture = clusterOfThree(Compat.V3_6);
+        downgradeAndEnd();
+        etcdPeers("3.5", "3.5");
+        assertEquals(List.of(), restartsAfterRound());
+        assertEquals(Optional.empty(), fixture.machine.versionHold());
     }
 }

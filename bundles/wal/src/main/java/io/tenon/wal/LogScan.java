@@ -2,6 +2,7 @@ package io.tenon.wal;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.tenon.api.consensus.ConfState;
 import io.tenon.api.consensus.HardState;
 import io.tenon.spi.log.LogException;
 import io.tenon.spi.log.LogIdentity;
@@ -33,8 +34,8 @@ final class LogScan {
         record Run(OffsetIndex.Point point, long lastIndex, long term) implements ScannedRecord {
         }
 
-        /** A snapshot record. */
-        record SnapshotMark(long index, long term) implements ScannedRecord {
+        /** A snapshot record. The one at 0, and those of etcd 3.4, have an empty configuration. */
+        record SnapshotMark(long index, long term, ConfState confState) implements ScannedRecord {
         }
     }
 
@@ -100,7 +101,13 @@ final class LogScan {
 
     /** True if the log has a snapshot record for this entry, and had committed it. */
     boolean confirms(long index, long term) {
-        return index <= hardState.commit() && found.contains(new ScannedRecord.SnapshotMark(index, term));
+        return committedSnapshots().stream().anyMatch(mark -> mark.index() == index && mark.term() == term);
+    }
+
+    /** The snapshot records up to the commit, in the order of the log. */
+    List<ScannedRecord.SnapshotMark> committedSnapshots() {
+        return found.stream().filter(ScannedRecord.SnapshotMark.class::isInstance).map(ScannedRecord.SnapshotMark.class::cast)
+                .filter(mark -> mark.index() <= hardState.commit()).toList();
     }
 
     /** True if the log has the snapshot record of a restore, the only one in the first term: leaders have later terms. */
@@ -213,7 +220,7 @@ final class LogScan {
         endRun();
         try {
             Snapshot snapshot = Snapshot.parseFrom(data(reader));
-            found.add(new ScannedRecord.SnapshotMark(snapshot.getIndex(), snapshot.getTerm()));
+            found.add(new ScannedRecord.SnapshotMark(snapshot.getIndex(), snapshot.getTerm(), RecordMessages.confState(snapshot.getConfState())));
         } catch (InvalidProtocolBufferException unreadable) {
             throw new MalformedRecordException("a snapshot record that does not parse: " + unreadable.getMessage());
         }

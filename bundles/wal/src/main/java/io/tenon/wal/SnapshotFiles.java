@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
@@ -64,22 +65,31 @@ final class SnapshotFiles {
 
     /** Writes the file; durable on return. */
     void write(Snapshot content, WalSession.Resources resources) throws LogException {
-        long startNanos = resources.loops().nowNanos();
+        write(content, resources.loops()::nowNanos, resources.times());
+    }
+
+    /** Writes the file that etcd 3.8 has left out; durable on return. The metrics do not count it, because no snapshot is taken. */
+    void writeMissing(Snapshot content) throws LogException {
+        write(content, () -> 0, new WalCounts());
+    }
+
+    private void write(Snapshot content, LongSupplier nanoClock, WalCounts times) throws LogException {
+        long startNanos = nanoClock.getAsLong();
         SnapshotName name = new SnapshotName(content.term(), content.index());
         Path unfinished = directory.resolve(UNFINISHED + name);
         ByteString encoded = encode(content);
-        long encodedNanos = resources.loops().nowNanos();
+        long encodedNanos = nanoClock.getAsLong();
         try {
             long syncNanos;
             try (DiskFile file = disk.create(unfinished)) {
                 file.writeFully(encoded.asReadOnlyByteBuffer(), 0);
-                long writtenNanos = resources.loops().nowNanos();
+                long writtenNanos = nanoClock.getAsLong();
                 file.sync();
-                syncNanos = resources.loops().nowNanos() - writtenNanos;
+                syncNanos = nanoClock.getAsLong() - writtenNanos;
             }
             disk.rename(unfinished, directory.resolve(name.toString()));
             disk.syncDirectory(directory);
-            resources.times().saved(encodedNanos - startNanos, syncNanos, resources.loops().nowNanos() - startNanos);
+            times.saved(encodedNanos - startNanos, syncNanos, nanoClock.getAsLong() - startNanos);
         } catch (IOException failed) {
             throw LogErrors.io("write snapshot file", directory.resolve(name.toString()), failed);
         }

@@ -1,5 +1,7 @@
 package io.tenon.wal;
 
+import com.google.protobuf.ByteString;
+import io.tenon.api.config.Compat;
 import io.tenon.api.consensus.Entry;
 import io.tenon.api.consensus.Snapshot;
 import io.tenon.spi.log.InspectedLog;
@@ -8,10 +10,14 @@ import io.tenon.spi.log.LogIdentity;
 import io.tenon.spi.log.LogLocation;
 import io.tenon.spi.log.LogRecovery;
 import io.tenon.spi.log.LogSession;
+import io.tenon.spi.storage.Bucket;
+import io.tenon.spi.storage.EngineSession;
+import io.tenon.spi.storage.EngineView;
 import io.tenon.wal.disk.DiskFile;
 import io.tenon.wal.disk.WalDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +34,7 @@ import org.slf4j.LoggerFactory;
 final class WalRecovery implements InspectedLog {
     private static final Logger LOG = LoggerFactory.getLogger(WalRecovery.class);
     private static final int COPY_BYTES = 1 << 20;
+    private static final byte[] STORAGE_VERSION = "storageVersion".getBytes(StandardCharsets.US_ASCII);
 
     private final WalDisk disk;
     private final LogLocation location;
@@ -39,6 +46,9 @@ final class WalRecovery implements InspectedLog {
     private final Beginning beginning;
     private final OffsetIndex offsetIndex;
     private final LogIdentity identity;
+    /** The log begins with a snapshot of which it has only the record. */
+    private final boolean lacksSnapshotFile;
+    private boolean storeNeedsSnapshotFile = true;
 
     /** Where reading begins, and the result of reading from there. */
     private record Beginning(Snapshot snapshot, int place, LogScan scan) {
@@ -58,7 +68,10 @@ final class WalRecovery implements InspectedLog {
         try {
             // A process that uses the log holds the lock of its last segment: take it before reading or repairing anything.
             held.add(new Segment.Locked(segments.getLast(), disk.lock(segments.getLast().path())));
-            beginning = findBeginning();
+            Optional<Beginning> ofFile = findBeginning();
+            Optional<Beginning> ofRecord = ofFile.filter(WalRecovery::hasAllLaterEntries).isPresent() ? Optional.empty() : newestRecord(ofFile);
+            lacksSnapshotFile = ofRecord.isPresent();
+            beginning = ofRecord.or(() -> ofFile).orElseThrow(() -> noSnapshotFile("it begins at entry " + segments.getFirst().firstIndex()));
             identity = beginning.scan().identity(segments.getLast());
             requireSyncedRecords();
             offsetIndex = replay(beginning.snapshot(), beginning.scan());
@@ -115,8 +128,39 @@ final class WalRecovery implements InspectedLog {
         return new LogReader(disk, offsetIndex.view(), toIndexExclusive, maxBytes).readFrom(fromIndex);
     }
 
+    /**
+     * Up to etcd 3.6 the file has the only copy of the v2 store, so a missing one is damage. A member of etcd 3.8 writes no such files, and its store has
+     * the version 3.7 until its cluster is upgraded.
+     */
+    @Override
+    public void requireSnapshotFile(EngineSession store) throws LogException {
+        if (lacksSnapshotFile) {
+            try (EngineView view = store.view()) {
+                storeNeedsSnapshotFile = view.get(Bucket.META, STORAGE_VERSION).flatMap(text -> Compat.ofCluster(new String(text, StandardCharsets.UTF_8)))
+                        .filter(version -> version.atLeast(Compat.V3_7)).isEmpty();
+            }
+        }
+        refuseLostSnapshotFile();
+    }
+
+    private void refuseLostSnapshotFile() throws LogException {
+        if (lacksSnapshotFile && storeNeedsSnapshotFile) {
+            throw noSnapshotFile("it needs the snapshot at entry " + beginning.snapshot().index());
+        }
+    }
+
+    private LogException noSnapshotFile(String need) {
+        return LogErrors.unusable(location.walDirectory(), need + ", and no valid snapshot file in " + location.snapshotDirectory() + " belongs to it");
+    }
+
     @Override
     public LogSession open() throws LogException {
+        try {
+            refuseLostSnapshotFile();
+        } catch (LogException refused) {
+            close();
+            throw refused;
+        }
         try {
             return sessions.apply(repair());
         } catch (IOException | RuntimeException failed) {
@@ -132,6 +176,10 @@ final class WalRecovery implements InspectedLog {
         removeLeftovers();
         for (SnapshotFiles.SnapshotName damaged : damagedSnapshots) {
             snapshots.setAside(damaged);
+        }
+        if (lacksSnapshotFile) {
+            // The log then opens without its store, as after an update of this bundle, and also after a downgrade of the store.
+            snapshots.writeMissing(beginning.snapshot());
         }
         for (Segment segment : segments.subList(beginning.place(), segments.size() - 1).reversed()) {
             held.addFirst(new Segment.Locked(segment, disk.lock(segment.path())));
@@ -167,9 +215,9 @@ final class WalRecovery implements InspectedLog {
 
     /**
      * The newest snapshot file that the log confirms, else the log's own beginning. A file without a record is one whose saving was cut
-     * short, or one beyond the commit; older ones are tried then.
+     * short, or one beyond the commit; older ones are tried then. Empty if there is no such file, and the first segment was removed.
      */
-    private Beginning findBeginning() throws IOException {
+    private Optional<Beginning> findBeginning() throws IOException {
         Optional<Beginning> scanned = Optional.empty();
         for (SnapshotFiles.SnapshotName name : snapshots.names()) {
             OptionalInt place = Segment.firstNeeded(segments, name.index());
@@ -177,7 +225,7 @@ final class WalRecovery implements InspectedLog {
             if (snapshot.isPresent()) {
                 Beginning candidate = scan(snapshot.get(), place.getAsInt(), scanned);
                 if (candidate.scan().confirms(name.index(), name.term())) {
-                    return candidate;
+                    return Optional.of(candidate);
                 }
                 scanned = Optional.of(candidate);
                 LOG.warn("snapshot file ignored, the log has not committed it file={}", name);
@@ -186,15 +234,37 @@ final class WalRecovery implements InspectedLog {
             }
         }
         if (segments.getFirst().firstIndex() != 0) {
-            throw LogErrors.unusable(location.walDirectory(), "it begins at entry " + segments.getFirst().firstIndex()
-                    + ", and no valid snapshot file in "
-                    + location.snapshotDirectory() + " belongs to it");
+            return Optional.empty();
         }
         Beginning first = scan(Snapshot.EMPTY, 0, scanned);
         if (!first.scan().confirms(0, 0)) {
             throw LogErrors.unusable(location.walDirectory(), "snapshot not found: no snapshot record at 0");
         }
-        return first;
+        return Optional.of(first);
+    }
+
+    /** False after a gap, as a later snapshot from a leader leaves it. Any other gap is damage, which the replay reports. */
+    private static boolean hasAllLaterEntries(Beginning from) {
+        OffsetIndex entries = new OffsetIndex();
+        for (LogScan.ScannedRecord found : from.scan().found()) {
+            switch (found) {
+                case LogScan.ScannedRecord.SnapshotMark mark -> replay(mark, from.scan(), entries);
+                case LogScan.ScannedRecord.Run run -> append(run, entries);
+            }
+        }
+        return entries.firstIndex() <= from.snapshot().index() + 1;
+    }
+
+    /** The newest snapshot record as the beginning, if it is newer than the one that was tried. */
+    private Optional<Beginning> newestRecord(Optional<Beginning> tried) throws LogException {
+        Beginning scanned = tried.isPresent() ? tried.get() : scan(Snapshot.EMPTY, 0, Optional.empty());
+        for (LogScan.ScannedRecord.SnapshotMark mark : scanned.scan().committedSnapshots().reversed()) {
+            OptionalInt place = Segment.firstNeeded(segments, mark.index());
+            if (mark.index() > scanned.snapshot().index() && place.isPresent() && !mark.confState().voters().isEmpty()) {
+                return Optional.of(scan(new Snapshot(mark.index(), mark.term(), mark.confState(), ByteString.EMPTY), place.getAsInt(), Optional.of(scanned)));
+            }
+        }
+        return Optional.empty();
     }
 
     private Beginning scan(Snapshot snapshot, int place, Optional<Beginning> scanned) throws LogException {
@@ -211,11 +281,7 @@ final class WalRecovery implements InspectedLog {
         long commit = scan.hardState().commit();
         for (LogScan.ScannedRecord scannedRecord : scan.found()) {
             switch (scannedRecord) {
-                case LogScan.ScannedRecord.SnapshotMark mark -> {
-                    if (mark.index() <= commit) {
-                        offsetIndex.snapshot(mark.index(), mark.term());
-                    }
-                }
+                case LogScan.ScannedRecord.SnapshotMark mark -> replay(mark, scan, offsetIndex);
                 case LogScan.ScannedRecord.Run run -> replay(run, snapshot, offsetIndex);
             }
         }
@@ -226,18 +292,31 @@ final class WalRecovery implements InspectedLog {
         return offsetIndex;
     }
 
+    private static void replay(LogScan.ScannedRecord.SnapshotMark mark, LogScan scan, OffsetIndex offsetIndex) {
+        if (mark.index() <= scan.hardState().commit()) {
+            offsetIndex.snapshot(mark.index(), mark.term());
+        }
+    }
+
     /** Before the snapshot's entry the log may have gaps, where older snapshots came from a leader or segments before were released. */
     private static void replay(LogScan.ScannedRecord.Run run, Snapshot snapshot, OffsetIndex offsetIndex) throws LogException {
         OffsetIndex.Point point = run.point();
-        boolean follows = point.index() <= offsetIndex.lastIndex() + 1 && point.index() >= offsetIndex.firstIndex();
-        if (!follows && point.index() > snapshot.index() + 1) {
+        if (!follows(point, offsetIndex) && point.index() > snapshot.index() + 1) {
             throw LogErrors.at(point.segment().path(), point.offset(), "entry " + point.index() + " comes after entry "
                     + offsetIndex.lastIndex());
         }
-        if (!follows) {
-            offsetIndex.restart(point.index() - 1, OffsetIndex.UNKNOWN_TERM);
+        append(run, offsetIndex);
+    }
+
+    private static void append(LogScan.ScannedRecord.Run run, OffsetIndex offsetIndex) {
+        if (!follows(run.point(), offsetIndex)) {
+            offsetIndex.restart(run.point().index() - 1, OffsetIndex.UNKNOWN_TERM);
         }
-        offsetIndex.appendRun(point, run.lastIndex(), run.term());
+        offsetIndex.appendRun(run.point(), run.lastIndex(), run.term());
+    }
+
+    private static boolean follows(OffsetIndex.Point point, OffsetIndex offsetIndex) {
+        return point.index() <= offsetIndex.lastIndex() + 1 && point.index() >= offsetIndex.firstIndex();
     }
 
     /** Makes the last segment ready for appending: whole records, then zeros. */

@@ -1,5 +1,6 @@
 package io.tenon.cli;
 
+import io.tenon.api.config.NodeConfig;
 import io.tenon.api.disk.DurableFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -22,17 +23,14 @@ record DataDirectorySetup(Path path) {
     private static final int CACHES_MAX = 16;
 
     /** Whether a member was started here before. The bootstrap flags are then ignored. */
-    boolean hasLog(Path walFolder) throws IOException {
+    static boolean hasLog(NodeConfig config) throws IOException {
+        Path walFolder = config.walDirectory().orElse(config.dataDirectory().resolve("member").resolve("wal"));
         if (!Files.isDirectory(walFolder)) {
             return false;
         }
         try (Stream<Path> files = Files.list(walFolder)) {
             return files.anyMatch(file -> file.getFileName().toString().endsWith(".wal"));
         }
-    }
-
-    Path walFolder() {
-        return path.resolve("member").resolve("wal");
     }
 
     /** Creates the directory for its owner alone, as etcd does. */

@@ -86,14 +86,13 @@ final class FrameworkLauncher {
         properties.putAll(Map.of("tenon.build.version", build.version(), "tenon.build.commit", build.gitSha()));
         ClassPathConnector connector = ClassPathConnector.ofThisProcess();
         Framework framework = new NodeFramework(connector, Signals::isEnding).create(config, properties, cache);
-        BundleContext context = framework.getBundleContext();
-        // Functions of JDK types, because bundles do not share the launcher's classes.
-        context.registerService(BiFunction.class, new RuntimeLogLevels(), new Hashtable<>(Map.of("tenon.log.levels", true)));
-        context.registerService(Runnable.class, notifier::starting, new Hashtable<>(Map.of("tenon.start.progress", true)));
         var stopTimer = new StopTimer(System::nanoTime);
         var watchdog = new StopWatchdog(stopTimer, config);
-        context.registerService(Consumer.class, (Consumer<Duration>) stopTimer::postpone, new Hashtable<>(Map.of("tenon.stop.postpone", true)));
-        context.addBundleListener((SynchronousBundleListener) event -> {
+        var launcher = new FrameworkLauncher(framework, connector, stopTimer, watchdog);
+        launcher.offer("tenon.log.levels", BiFunction.class, new RuntimeLogLevels());
+        launcher.offer("tenon.start.progress", Runnable.class, notifier::starting);
+        launcher.offer("tenon.stop.postpone", Consumer.class, (Consumer<Duration>) stopTimer::postpone);
+        framework.getBundleContext().addBundleListener((SynchronousBundleListener) event -> {
             if (event.getBundle().getBundleId() == 0 && event.getType() == BundleEvent.STOPPING) {
                 // systemd never takes back the state "stopping", and would kill the restarted process when its timeout ends.
                 if (!ServerMain.isRestarting()) {
@@ -102,28 +101,12 @@ final class FrameworkLauncher {
                 watchdog.start();
             }
         });
-        return new FrameworkLauncher(framework, connector, stopTimer, watchdog);
+        return launcher;
     }
 
-    /**
-     * Lets the cluster's bundle restart the node with the version of its peers. Called before {@link #start}.
-     *
-     * @param obstacle why the node cannot do that
-     * @param restart  gets the version, and returns at once
-     */
-    void offerRestart(Supplier<Optional<String>> obstacle, Consumer<String> restart) {
-        BundleContext context = framework.getBundleContext();
-        context.registerService(Supplier.class, obstacle, new Hashtable<>(Map.of("tenon.version.restart", true)));
-        context.registerService(Consumer.class, restart, new Hashtable<>(Map.of("tenon.version.restart", true)));
-    }
-
-    /**
-     * Lets a bundle restart an applicant as the member that it has recovered. Called before {@link #start}.
-     *
-     * @param restart gets the data directory of a {@link RecoveredMember}, and returns at once
-     */
-    void offerRecoveredStart(Consumer<Path> restart) {
-        framework.getBundleContext().registerService(Consumer.class, restart, new Hashtable<>(Map.of("tenon.recovered.start", true)));
+    /** Registers a service, which bundles find by the property. Its type is one of the JDK, because bundles do not share the launcher's classes. */
+    <S> void offer(String property, Class<S> type, S service) {
+        framework.getBundleContext().registerService(type, service, new Hashtable<>(Map.of(property, true)));
     }
 
     /** Why the replicated state forbids that the node restarts itself. The kernel offers the answer once the node has booted. */
@@ -139,11 +122,6 @@ final class FrameworkLauncher {
         } catch (InvalidSyntaxException impossible) {
             throw new IllegalStateException(impossible);
         }
-    }
-
-    /** Lets the kernel find the values of flags that a deployed bundle adds. Called before {@link #start}. */
-    void offerLateFlags(Function<String, Map<String, String>> values) {
-        framework.getBundleContext().registerService(Function.class, values, new Hashtable<>(Map.of("tenon.flags.late", true)));
     }
 
     /** Tells the delay when a bundle offers or withdraws its guard. Called before {@link #start}. */

@@ -15,9 +15,8 @@ record RecoveredMember(Path directory) {
 
     /** Replaces the data of the stopped applicant; durable on return. A crash leaves either the recovered member or an applicant. */
     void putInPlace(NodeConfig config) throws IOException {
-        var setup = new DataDirectorySetup(config.dataDirectory());
         Path member = config.dataDirectory().resolve("member");
-        if (setup.hasLog(config.walDirectory().orElse(setup.walFolder()))) {
+        if (DataDirectorySetup.hasLog(config)) {
             throw new IOException("the recovered data in " + directory + " is not used, because " + member + " has a log");
         }
         try {

@@ -69,11 +69,11 @@ final class RestartCheck {
         return files;
     }
 
-    /** The environment of a start with this version of the cluster. */
-    static Map<String, String> environmentFor(Map<String, String> environment, String clusterVersion) {
+    /** The result of a start with this version of the cluster, which takes the place of the versions of the data. */
+    static StartupAction startWith(List<String> arguments, Map<String, String> environment, String clusterVersion) {
         var changed = new HashMap<>(environment);
         changed.put(CompatChoice.CLUSTER_VERSION, clusterVersion);
-        return changed;
+        return StartupAction.of(arguments, changed, BuildInfo.current(), _ -> DataVersions.NONE);
     }
 
     /** Why the member must not restart with this version. Blocks on the disk. */
@@ -104,7 +104,7 @@ final class RestartCheck {
     }
 
     private NodeConfig settingsFor(String clusterVersion) {
-        return switch (StartupAction.of(arguments, environmentFor(environment, clusterVersion), BuildInfo.current(), _ -> DataVersions.NONE)) {
+        return switch (startWith(arguments, environment, clusterVersion)) {
             case StartupAction.Start start when start.versionFixedBy().isEmpty() -> start.config();
             case StartupAction.Start start -> throw BadFlagException.refused(start.versionFixedBy().get() + " has been set meanwhile");
             case StartupAction.Refuse refuse -> throw BadFlagException.refused(refuse.reason().fields().getOrDefault("error", refuse.reason().text()));

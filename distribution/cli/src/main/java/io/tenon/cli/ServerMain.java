@@ -6,6 +6,7 @@ import io.tenon.api.config.LogChoice;
 import io.tenon.api.config.ManagedDirectory;
 import io.tenon.api.config.ManagingBundle;
 import io.tenon.api.config.NodeConfig;
+import io.tenon.api.config.UrlAddress;
 import io.tenon.cli.command.BuildInfo;
 import io.tenon.cli.command.LateFlags;
 import io.tenon.cli.command.StartupAction;
@@ -23,9 +24,8 @@ import io.tenon.cli.process.ProcessRestart;
 import io.tenon.cli.process.Signals;
 import io.tenon.cli.process.SystemdNotifier;
 import io.tenon.cli.profile.BundleSelection.ProfileException;
+import io.tenon.spi.transport.ClusterLookup;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -34,9 +34,13 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.ServiceLoader;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 import org.osgi.framework.BundleException;
@@ -77,13 +81,14 @@ public final class ServerMain {
 
     public static void main(String[] arguments) {
         Optional<String> noHandlers = Signals.install();
+        ProcessRestart.noteInheritedFiles();
         LoggingSetup.install();
         noHandlers.ifPresent(reason -> log(new LogLine(Severity.INFO, "signals will end the process with an exit code, as in any JVM").with("reason", reason)));
         Optional.ofNullable(System.getProperty(PROCESS_NAME)).ifPresent(ServerMain::nameProcess);
         int exitCode = serve(List.of(arguments));
-        Optional<String> clusterVersion = Optional.ofNullable(System.getProperty(CLUSTER_VERSION));
-        if (exitCode != 0 && clusterVersion.isPresent() && !Signals.isEnding()) {
-            exitCode = follow(List.of(arguments), clusterVersion.get());
+        Optional<String> clusterVersion = nextVersion();
+        if (exitCode != 0 && clusterVersion.isPresent()) {
+            exitCode = answer(RestartCheck.startWith(List.of(arguments), System.getenv(), clusterVersion.get()), _ -> restartWith(clusterVersion.get()));
         }
         DONE.countDown();
         Signals.exit(exitCode);
@@ -106,21 +111,26 @@ public final class ServerMain {
     private static int serve(List<String> arguments) {
         try {
             InstalledFlags all = InstalledFlags.declare(Image.current().home());
-            StartupAction asked = invocation(arguments, System.getenv());
+            StartupAction asked = invocation(arguments, StoredVersions::of);
             // The list of failed jars is in the data directory, which only the flags name.
             Optional<InstalledFlags> working = asked instanceof StartupAction.Start start
                     ? all.withoutFailed(start.config().dataDirectory()) : Optional.empty();
             InstalledFlags bundles = working.orElse(all);
-            StartupAction counted = working.isPresent() ? invocation(arguments, System.getenv()) : asked;
-            return answer(counted.checkedBy(bundles), start -> run(start, arguments, bundles));
+            StartupAction counted = working.isPresent() ? invocation(arguments, StoredVersions::of) : asked;
+            StartupAction checked = counted.checkedBy(bundles);
+            if (checked instanceof StartupAction.Start start && start.versionFixedBy().isEmpty() && System.getenv(CompatChoice.CLUSTER_VERSION) == null
+                    && !DataDirectorySetup.hasLog(start.config())) {
+                checked = start.asFirstStart(ServerMain::lookup, data -> invocation(arguments, data).checkedBy(bundles));
+            }
+            return answer(checked, start -> run(start, arguments, bundles));
         } catch (IOException e) {
             log(new LogLine(Severity.FATAL, "cannot start").with("error", e.getMessage()));
             return 1;
         }
     }
 
-    private static StartupAction invocation(List<String> arguments, Map<String, String> environment) {
-        return StartupAction.of(arguments, environment, BuildInfo.current(), StoredVersions::of);
+    private static StartupAction invocation(List<String> arguments, StoredVersions.VersionSource data) {
+        return StartupAction.of(arguments, System.getenv(), BuildInfo.current(), data);
     }
 
     /** @return the exit code */
@@ -145,7 +155,7 @@ public final class ServerMain {
         return !Signals.isEnding() && Stream.of(CLUSTER_VERSION, RemovedMember.REMOVED_FROM, RECOVERED).anyMatch(reason -> System.getProperty(reason) != null);
     }
 
-    /** Stops the node, and leaves the reason for its restart in a property. If the stop hangs, the exit code makes a service manager restart the process. */
+    /** Stops the node, and leaves the reason for its restart in a property. {@link StopWatchdog} takes over if the stop hangs. */
     private static void stopToRestart(FrameworkLauncher framework, String property, String value) {
         System.setProperty(property, value);
         System.setProperty(EXIT_CODE, "1");
@@ -156,18 +166,20 @@ public final class ServerMain {
         }
     }
 
-    /** The cluster has another version than this node followed: restarts the process with that version, or logs why that is impossible. */
-    private static int follow(List<String> arguments, String clusterVersion) {
-        return answer(invocation(arguments, RestartCheck.environmentFor(System.getenv(), clusterVersion)), start -> {
-            log(new LogLine(Severity.INFO, "restarting with the version of the cluster").with("cluster-version", clusterVersion)
-                    .with("compat", start.config().compat().serverVersion()));
-            try {
-                ProcessRestart.begin(Map.of(CompatChoice.CLUSTER_VERSION, clusterVersion));
-            } catch (IOException refused) {
-                log(new LogLine(Severity.FATAL, refused.getMessage()));
-            }
-            return 1;
-        });
+    /** The version of the cluster, if the node stops to start again with it. */
+    static Optional<String> nextVersion() {
+        return Optional.ofNullable(System.getProperty(CLUSTER_VERSION)).filter(_ -> !Signals.isEnding());
+    }
+
+    /** Restarts the process with this version. Returns the exit code if that is impossible. */
+    static int restartWith(String clusterVersion) {
+        log(new LogLine(Severity.INFO, "restarting with the version of the cluster").with("cluster-version", clusterVersion));
+        try {
+            ProcessRestart.begin(Map.of(CompatChoice.CLUSTER_VERSION, clusterVersion));
+        } catch (IOException refused) {
+            log(new LogLine(Severity.FATAL, refused.getMessage()));
+        }
+        return 1;
     }
 
     private static int run(StartupAction.Start start, List<String> arguments, InstalledFlags bundles) {
@@ -181,9 +193,9 @@ public final class ServerMain {
             start.notices().forEach(ServerMain::log);
             if (ManagingBundle.of(config.flags()).isPresent()) {
                 config = new ManagedDirectory(config.dataDirectory()).withRequests(config);
-            } else if (!directory.hasLog(config.walDirectory().orElse(directory.walFolder()))) {
+            } else if (!DataDirectorySetup.hasLog(config)) {
                 config = withMembers(config);
-                BootstrapCheck.check(config, ServerMain::address);
+                BootstrapCheck.check(config, UrlAddress::lookUp);
             }
             // Before anything is installed, so that an incomplete profile is reported at once.
             List<Image.StartLevel> levels = startLevels(config, bundles);
@@ -231,11 +243,15 @@ public final class ServerMain {
         return levels;
     }
 
+    private static Optional<ClusterLookup> lookup() {
+        return ServiceLoader.load(ClusterLookup.class).findFirst();
+    }
+
     private static NodeConfig withMembers(NodeConfig config) {
-        if (!SrvDiscovery.isAskedFor(config)) {
+        if (config.text("discovery-srv").isEmpty()) {
             return config;
         }
-        NodeConfig discovered = new SrvDiscovery(SrvDiscovery.systemResolver(), ServerMain::address).discover(config);
+        NodeConfig discovered = lookup().orElseThrow(() -> BadFlagException.refused("--discovery-srv needs the installation's transport")).withMembers(config);
         log(new LogLine(Severity.INFO, "discovered the members of the cluster").with("initial-cluster", discovered.flags().get("initial-cluster")));
         return discovered;
     }
@@ -249,10 +265,14 @@ public final class ServerMain {
         }
         SystemdNotifier notifier = notifier();
         FrameworkLauncher framework = FrameworkLauncher.create(config, bundles.flags.properties(), cache, notifier);
-        framework.offerLateFlags(bundles.lateFlags);
-        framework.offerRestart(restart::obstacle, version -> Thread.ofPlatform().daemon().name("tenon-follow")
+        // The values of flags that a deployed bundle adds.
+        framework.offer("tenon.flags.late", Function.class, bundles.lateFlags);
+        // The restart with the version of the peers: why it is impossible, and its request, which returns at once.
+        framework.offer("tenon.version.restart", Supplier.class, (Supplier<Optional<String>>) restart::obstacle);
+        framework.offer("tenon.version.restart", Consumer.class, (Consumer<String>) version -> Thread.ofPlatform().daemon().name("tenon-follow")
                 .start(() -> restart.request(version, framework::restartRefusal, () -> stopToRestart(framework, CLUSTER_VERSION, version))));
-        framework.offerRecoveredStart(directory -> Thread.ofPlatform().daemon().name("tenon-recovered")
+        // The restart of an applicant as the RecoveredMember in a directory. The call returns at once.
+        framework.offer("tenon.recovered.start", Consumer.class, (Consumer<Path>) directory -> Thread.ofPlatform().daemon().name("tenon-recovered")
                 .start(() -> stopToRestart(framework, RECOVERED, directory.toString())));
         StopDelay delay = new StopDelay(GUARD_UPDATE_TIMEOUT);
         framework.findGuardFor(delay);
@@ -317,14 +337,6 @@ public final class ServerMain {
             }
         } catch (BundleException | InterruptedException e) {
             LoggerFactory.getLogger(ServerMain.class).error("cannot stop the framework", e);
-        }
-    }
-
-    private static String address(String host) {
-        try {
-            return InetAddress.getByName(host).getHostAddress();
-        } catch (UnknownHostException e) {
-            return host;
         }
     }
 

@@ -13,16 +13,19 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Ends the process if its stop hangs, so that a failed node does not stay half alive. Thread-safe. */
+/** Ends the process if its stop hangs, so that a failed node does not stay half alive; or restarts it, if it stops to change its version. Thread-safe. */
 final class StopWatchdog {
     private static final Logger LOG = LoggerFactory.getLogger(StopWatchdog.class);
     private static final Duration POLL = Duration.ofMillis(50);
     /** The disk or the output of the log may be the reason why the stop hangs. */
     private static final Duration LAST_STEPS_TIMEOUT = Duration.ofSeconds(2);
+    /** Long, because the usual cause of a slow stop is a starved machine. */
+    private static final Duration RESTART_TIMEOUT = Duration.ofSeconds(30);
 
     private final StopTimer timer;
     private final NodeConfig config;
@@ -48,7 +51,12 @@ final class StopWatchdog {
                     Thread.sleep(POLL);
                 }
                 Thread.ofPlatform().daemon().name("tenon-last-steps").start(() -> takeLastSteps(begun)).join(LAST_STEPS_TIMEOUT);
-                // The process cannot restart itself any more, so the exit code asks a service manager for that.
+                Optional<String> version = ServerMain.nextVersion();
+                if (version.isPresent()) {
+                    // For the data this is a crash, as the halt would be.
+                    Thread.ofPlatform().daemon().name("tenon-restart").start(() -> ServerMain.restartWith(version.get())).join(RESTART_TIMEOUT);
+                }
+                // Where the process does not restart itself, the exit code asks a service manager for that.
                 Signals.halt(Integer.getInteger(ServerMain.EXIT_CODE, ServerMain.isRestarting() ? 1 : 0));
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
@@ -57,7 +65,7 @@ final class StopWatchdog {
     }
 
     private void takeLastSteps(Instant begun) {
-        LOG.warn("the stop has timed out, so the process ends at once timeout={}s", ServerMain.STOP_MAX.toSeconds());
+        LOG.warn("the stop has timed out, so the process does not wait for it timeout={}s", ServerMain.STOP_MAX.toSeconds());
         removeSocketFiles(begun);
         try {
             RemovedMember.setAside(config);

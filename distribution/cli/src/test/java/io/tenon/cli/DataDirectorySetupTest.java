@@ -6,10 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.tenon.api.config.Flags;
+import io.tenon.api.config.NodeConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,12 +41,14 @@ class DataDirectorySetupTest {
     @Test
     void memberHasLogOnceAWalFileExists() throws IOException {
         var directory = new DataDirectorySetup(temp);
-        assertFalse(directory.hasLog(directory.walFolder()));
-        Files.createDirectories(directory.walFolder());
-        Files.createFile(directory.walFolder().resolve("0.tmp"));
-        assertFalse(directory.hasLog(directory.walFolder()));
-        Files.createFile(directory.walFolder().resolve("0000000000000000-0000000000000000.wal"));
-        assertTrue(directory.hasLog(directory.walFolder()));
+        NodeConfig config = Flags.parse(Map.of("data-dir", directory.path().toString()));
+        Path wal = directory.path().resolve("member/wal");
+        assertFalse(DataDirectorySetup.hasLog(config));
+        Files.createDirectories(wal);
+        Files.createFile(wal.resolve("0.tmp"));
+        assertFalse(DataDirectorySetup.hasLog(config));
+        Files.createFile(wal.resolve("0000000000000000-0000000000000000.wal"));
+        assertTrue(DataDirectorySetup.hasLog(config));
     }
 
     @Test

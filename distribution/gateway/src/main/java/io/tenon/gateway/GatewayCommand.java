@@ -1,7 +1,6 @@
 package io.tenon.gateway;
 
 import io.tenon.api.config.UrlAddress;
-import io.tenon.cli.SrvDiscovery;
 import io.tenon.cli.log.LogLine;
 import io.tenon.cli.log.LogLine.Severity;
 import io.tenon.cli.log.LoggingSetup;
@@ -9,6 +8,7 @@ import io.tenon.cli.process.Signals;
 import io.tenon.cli.process.SystemdNotifier;
 import io.tenon.spi.command.CommandCall;
 import io.tenon.spi.command.OfflineCommand;
+import io.tenon.tls.DnsResolver;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -104,7 +104,7 @@ public abstract sealed class GatewayCommand implements OfflineCommand {
 
     private static void serve(String command, GatewayOptions options, Runnable ready) throws IOException {
         List<UrlAddress> endpoints = options.text("discovery-srv").isEmpty() ? options.endpoints()
-                : new EndpointDiscovery(SrvDiscovery.systemResolver(), options).discover();
+                : new EndpointDiscovery(DnsResolver.forStart(), options).discover();
         try (TcpGateway gateway = TcpGateway.open(options.listen(), endpoints, options.retryDelay())) {
             if (command.equals(GRPC_PROXY)) {
                 log(new LogLine(Severity.WARN, "grpc-proxy only forwards connections: watches and leases are not coalesced, and clients see the members"));

@@ -7,7 +7,6 @@ import io.tenon.api.config.Flag;
 import io.tenon.api.config.Flag.Group;
 import io.tenon.api.config.Flag.Standing;
 import io.tenon.api.config.FlagTable;
-import java.util.ArrayList;
 import java.util.List;
 
 /** The text of {@code --help}. */
@@ -36,7 +35,6 @@ final class HelpText {
                 Show the flags.
             """;
 
-    private static final int COLUMNS = 110;
     private static final int COLUMNS_MAX = 130;
     private static final int FLAG_COLUMNS = 44;
 
@@ -96,29 +94,7 @@ final class HelpText {
     }
 
     private static void refused(StringBuilder text, List<Flag> flags) {
-        if (flags.isEmpty()) {
-            return;
-        }
         text.append("\nFlags of etcd that accept only their default in this version:\n");
-        wrap(text, flags.stream().filter(flag -> flag.wayOut().isEmpty()).map(flag -> "--" + flag.name()).toList());
-        flags.stream().filter(flag -> !flag.wayOut().isEmpty()).forEach(flag -> text.append("  --").append(flag.name()).append("\n      ")
-                .append(flag.wayOut()).append('\n'));
-    }
-
-    private static void wrap(StringBuilder text, List<String> words) {
-        if (words.isEmpty()) {
-            return;
-        }
-        var lines = new ArrayList<String>();
-        var line = new StringBuilder(" ");
-        for (String word : words) {
-            if (line.length() + 1 + word.length() > COLUMNS) {
-                lines.add(line.toString());
-                line = new StringBuilder(" ");
-            }
-            line.append(' ').append(word);
-        }
-        lines.add(line.toString());
-        text.append(String.join("\n", lines)).append('\n');
+        flags.forEach(flag -> text.append("  --").append(flag.name()).append("\n      ").append(flag.wayOut()).append('\n'));
     }
 }

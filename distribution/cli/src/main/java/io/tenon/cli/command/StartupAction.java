@@ -7,6 +7,7 @@ import io.tenon.api.config.DataVersions;
 import io.tenon.api.config.FlagTable;
 import io.tenon.api.config.Flags;
 import io.tenon.api.config.GivenFlags;
+import io.tenon.api.config.ManagingBundle;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.config.Secrets;
 import io.tenon.cli.compat.CompatChoice;
@@ -18,6 +19,7 @@ import io.tenon.cli.file.IgnoredSetting;
 import io.tenon.cli.image.InstalledFlags;
 import io.tenon.cli.log.LogLine;
 import io.tenon.cli.log.LogLine.Severity;
+import io.tenon.spi.transport.ClusterLookup;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -28,6 +30,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The action that the command line and the environment request. */
@@ -40,6 +44,30 @@ public sealed interface StartupAction {
      * @param versionFixedBy the setting that names the version of etcd; without one the node follows its cluster
      */
     record Start(NodeConfig config, List<LogLine> notices, Optional<String> versionFixedBy) implements StartupAction {
+
+        /**
+         * The first start of a member whose version nothing fixes. A joining member takes the version of its cluster. If the lookup gets no answer, the node
+         * asks again, and restarts if the cluster is newer. Blocks on the network.
+         *
+         * @param withData reads the flags again, for data that has these versions
+         */
+        public StartupAction asFirstStart(Supplier<Optional<ClusterLookup>> lookup, Function<VersionSource, StartupAction> withData) {
+            if (config.bootstrap().state() == NodeConfig.Bootstrap.State.NEW) {
+                // A managed member has this state too, and learns only later whether it founds a cluster.
+                return ManagingBundle.of(config.flags()).isPresent() ? this : with(new LogLine(Severity.INFO,
+                        "a new cluster behaves as etcd 3.5; unless it needs the v2 API or members of 3.5, set --tenon-compat=3.7"));
+            }
+            try {
+                String version = lookup.get().orElseThrow(() -> new IOException("no transport can ask for it")).clusterVersion(config);
+                return withData.apply(_ -> new DataVersions(Optional.empty(), Optional.of(version), Optional.empty()));
+            } catch (IOException unknown) {
+                return with(new LogLine(Severity.INFO, "the version of the cluster is not known yet").with("reason", String.valueOf(unknown.getMessage())));
+            }
+        }
+
+        private Start with(LogLine notice) {
+            return new Start(config, joined(notices, List.of(notice)), versionFixedBy);
+        }
     }
 
     /** Prints and exits. */

@@ -2,7 +2,6 @@ package io.tenon.cli.compat;
 
 import io.tenon.api.config.Compat;
 import io.tenon.api.config.DataVersions;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -60,21 +59,26 @@ public final class CompatChoice {
         Compat newest = Compat.values()[Compat.values().length - 1];
         return Optional.of(Compat.ofCluster(version.get()).orElseThrow(() -> new CompatException("the cluster has version " + version.get()
                 + ", and this Tenon supports etcd " + Compat.V3_5.minorVersion() + " to " + newest.minorVersion()
-                + ": start a newer Tenon, or downgrade the cluster first (etcdctl downgrade enable " + newest.minorVersion() + ")")));
+                + ": start a newer Tenon, or " + downgradeAdvice(newest))));
     }
 
     private static void refuseOlder(Compat asked, Optional<Compat> lowest, DataVersions data) throws CompatException {
         if (lowest.isPresent() && !asked.atLeast(lowest.get())) {
             throw new CompatException("--tenon-compat=" + asked.minorVersion() + " is older than the cluster, which has version "
-                    + data.cluster().or(data::downgrade).orElseThrow() + ": leave the flag out or take a newer image, or downgrade the cluster first (etcdctl downgrade enable "
-                    + Compat.values()[lowest.get().ordinal() - 1].minorVersion()
-                    + "). If all members are stopped, as after a restore, run for each: tenon util convert DATA-DIR --to " + asked.minorVersion());
+                    + data.cluster().or(data::downgrade).orElseThrow() + ": leave the flag out or take a newer image, or "
+                    + downgradeAdvice(Compat.values()[lowest.get().ordinal() - 1])
+                    + ". If all members are stopped, as after a restore, run for each: tenon util convert DATA-DIR --to " + asked.minorVersion());
         }
+    }
+
+    private static String downgradeAdvice(Compat target) {
+        return "downgrade the cluster first (etcdctl downgrade enable " + target.minorVersion() + "). A downgrade waits for every member, also for a learner "
+                + "that has never run: if this member stays down, remove it before (etcdctl member remove), and add it again afterwards";
     }
 
     /** A newer Tenon may have followed a version that this one does not know. */
     private static Optional<Compat> played(DataVersions data) {
-        return data.played().flatMap(version -> Arrays.stream(Compat.values()).filter(compat -> compat.minorVersion().equals(version)).findFirst());
+        return data.played().flatMap(Compat::ofMinor);
     }
 
     /** No supported etcd version fits; the message names the versions and says what the operator can do. */

@@ -35,8 +35,10 @@ import java.util.regex.Pattern;
  */
 public record ConfigFile(Map<String, String> flags, Map<String, Integer> lines, List<LogLine> notices, List<IgnoredSetting> ignored) {
     private static final String DISCOVERY = "discovery-config";
-    /** The sections below {@link #DISCOVERY}. */
-    private static final Set<String> INNER_SECTIONS = Set.of("secure", "auth");
+    /** The sections below {@link #DISCOVERY}. Their keys may also stand directly in it. */
+    private static final Set<String> INNER_SECTIONS = Set.of("client", "secure", "auth");
+    /** Of sections; aliases could repeat deeper ones exponentially often. */
+    private static final int MAX_DEPTH = 3;
 
     private static final int NOTICES_MAX = 30;
     /** More than a file can have without aliases, which can repeat a section exponentially often. */
@@ -83,16 +85,20 @@ public record ConfigFile(Map<String, String> flags, Map<String, Integer> lines, 
 
         void top(Mapping mapping) throws ConfigFileException {
             for (Entry entry : mapping.entries()) {
-                String name = entry.key().strip().toLowerCase(Locale.ROOT);
+                String name = nameOf(entry);
                 if (FileKey.sections().contains(name)) {
-                    section(name, entry);
+                    section(name, entry, 1);
                 } else {
                     key("", entry);
                 }
             }
         }
 
-        private void section(String section, Entry entry) throws ConfigFileException {
+        private static String nameOf(Entry entry) {
+            return entry.key().strip().toLowerCase(Locale.ROOT);
+        }
+
+        private void section(String section, Entry entry, int depth) throws ConfigFileException {
             if (entry.value() instanceof Scalar scalar && scalar.isNull()) {
                 return;
             }
@@ -100,10 +106,11 @@ public record ConfigFile(Map<String, String> flags, Map<String, Integer> lines, 
                 throw new FileLocation(file, entry.line()).refuse(section + ": has a value where keys should be, each on a line of its own and indented");
             }
             for (Entry below : mapping.entries()) {
-                if (section.equals(DISCOVERY) && INNER_SECTIONS.contains(below.key()) && below.value() instanceof Mapping inner) {
-                    for (Entry innermost : inner.entries()) {
-                        key(section, innermost);
-                    }
+                if (section.equals(DISCOVERY) && INNER_SECTIONS.contains(nameOf(below)) && below.value() instanceof Mapping && depth < MAX_DEPTH) {
+                    section(section, below, depth + 1);
+                } else if (nameOf(entry).equals("auth") && nameOf(below).equals("token")) {
+                    // This token logs in to the discovery cluster, and must not be taken for that of the new cluster.
+                    notice(() -> line("key of the configuration file is not supported and is ignored; use username and password", below));
                 } else {
                     key(section, below);
                 }
@@ -131,7 +138,7 @@ public record ConfigFile(Map<String, String> flags, Map<String, Integer> lines, 
 
         /** Also walks through a section with a misspelled name. Keys that begin with {@code x-} or a dot hold anchors, by convention. */
         private void ignore(String section, Entry entry) {
-            String key = entry.key().strip().toLowerCase(Locale.ROOT);
+            String key = nameOf(entry);
             if (key.startsWith("x-") || key.startsWith(".") || ignored.size() == MAX_IGNORED_KEYS) {
                 return;
             }
@@ -181,7 +188,7 @@ public record ConfigFile(Map<String, String> flags, Map<String, Integer> lines, 
                 new FileKey("", "experimental-snapshot-catchup-entries"), new FileKey("", "experimental-snapshot-catch-up-entries"),
                 new FileKey("", "snapshot-catch-up-entries"), new FileKey("", "snapshot-catchup-entries"),
                 new FileKey("discovery-config", "discovery-token"), new FileKey("discovery-config", "token"),
-                new FileKey("discovery-config", "username"), new FileKey("discovery-config", "user"));
+                new FileKey("discovery-config", "user"), new FileKey("discovery-config", "username"));
 
         private final Map<FileKey, String> flags = new HashMap<>();
         /** Known keys by their spelling in the file, to suggest one for an unknown key. */

@@ -93,9 +93,7 @@ final class RotatingFile extends OutputStream {
 
     private void cleanUpAfter(Thread before) {
         try {
-            if (before.getState() != Thread.State.NEW) {
-                before.join();
-            }
+            before.join();
             deleteAndCompress(Instant.now());
         } catch (IOException e) {
             org.slf4j.LoggerFactory.getLogger(RotatingFile.class).warn("cannot compress or delete old log files", e);
@@ -135,13 +133,6 @@ final class RotatingFile extends OutputStream {
         Files.setLastModifiedTime(unfinished, Files.getLastModifiedTime(full));
         DurableFiles.renameUnsynced(unfinished, full.resolveSibling(full.getFileName() + COMPRESSED));
         Files.delete(full);
-    }
-
-    /** For tests: waits until old files are cleaned up. */
-    void awaitCleanUp() throws InterruptedException {
-        if (cleanUp.getState() != Thread.State.NEW) {
-            cleanUp.join();
-        }
     }
 
     @Override

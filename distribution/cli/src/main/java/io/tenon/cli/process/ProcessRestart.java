@@ -4,9 +4,11 @@ import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 
+import java.io.File;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.nio.charset.StandardCharsets;
@@ -15,8 +17,10 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -26,8 +30,41 @@ import org.slf4j.LoggerFactory;
 public final class ProcessRestart {
     private static final Path COMMAND_LINE = Path.of("/proc/self/cmdline");
     private static final Path PROGRAM = Path.of("/proc/self/exe");
+    /** F_SETFD and FD_CLOEXEC of fcntl(2). */
+    private static final int SET_DESCRIPTOR_FLAGS = 2;
+    private static final int CLOSE_ON_EXEC = 1;
+
+    private static volatile Map<Integer, Path> inherited = Map.of();
 
     private ProcessRestart() {
+    }
+
+    /** Called before the process opens files. Those that are open now stay open in a restart, because a flag may name one, such as {@code /dev/fd/3}. */
+    public static void noteInheritedFiles() {
+        inherited = openFiles();
+    }
+
+    /** The files and sockets of this process by descriptor; none without {@code /proc}, where no restart is possible either. */
+    private static Map<Integer, Path> openFiles() {
+        var files = new HashMap<Integer, Path>();
+        for (File link : Objects.requireNonNullElse(new File("/proc/self/fd").listFiles(), new File[0])) {
+            try {
+                files.put(Integer.valueOf(link.getName()), Files.readSymbolicLink(link.toPath()));
+            } catch (IOException closed) {
+                // The descriptor was closed after the listing.
+            }
+        }
+        return files;
+    }
+
+    /** Java leaves its descriptors open across an exec. After a stop that has timed out, they would keep the ports bound and the log locked. */
+    private static void closeOwnFilesOnExec() {
+        MethodHandle fcntl = Libc.function("fcntl", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT), Linker.Option.firstVariadicArg(2));
+        openFiles().forEach((descriptor, file) -> {
+            if (descriptor > 2 && !file.equals(inherited.get(descriptor))) {
+                Libc.call(() -> (int) fcntl.invokeExact(descriptor.intValue(), SET_DESCRIPTOR_FLAGS, CLOSE_ON_EXEC));
+            }
+        });
     }
 
     /**
@@ -48,6 +85,7 @@ public final class ProcessRestart {
             variables.forEach((name, value) -> set(arena, name, value));
             MethodHandle execv = Libc.failingFunction("execv", FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS));
             MemorySegment callState = Libc.callState(arena);
+            closeOwnFilesOnExec();
             if (!Signals.letGo()) {
                 return;
             }

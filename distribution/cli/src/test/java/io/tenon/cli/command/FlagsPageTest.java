@@ -30,7 +30,7 @@ class FlagsPageTest {
 
             Generated from the table of flags and from those that the bundles [declare](extending.md#flags), and compared by a test (`distribution/tests/run FlagsPageTest -Dtenon.docs.rewrite=true` updates it).
 
-            Tenon accepts the flags of etcd 3.5, 3.6 and 3.7, whichever version it follows. A flag that it does not support is refused with a line that names the alternative; a flag without effect is logged.
+            Tenon accepts the flags of etcd 3.5 to 3.8, whichever version it follows. A flag that it does not support is refused with a line that names the alternative; a flag without effect is logged.
 
             * **Command line**: `--name m1`, `--name=m1`, `-name m1`; booleans as `--pre-vote` or `--pre-vote=false`.
             * **Environment**: `ETCD_` and the name in upper case with `_` for `-`. A flag together with its variable is an error.
@@ -52,7 +52,7 @@ class FlagsPageTest {
 
             A key is the flag's name, unless the tables give another one; `a: b` is the key `b` in the section `a`. Unknown keys are logged. The file may have up to 1 MiB. Tenon accepts [more notations of values](differences.md#configuration) than etcd, and its own flags take [units](units.md) such as `7d` and `64MiB`.
 
-            The versions after a default are those of etcd that have the flag, or this default.
+            The versions after a default are those of etcd that have the flag, or this default. 3.8 stands for its development version 3.8.0-alpha.0.
             """;
 
     @Test
@@ -65,7 +65,7 @@ class FlagsPageTest {
 
     private static String page() {
         var page = new StringBuilder(HEAD);
-        List<Flag> flags = FlagTable.newestNames(Compat.V3_7);
+        List<Flag> flags = FlagTable.newestNames(Compat.V3_8);
         for (Group group : Group.values()) {
             page.append(section(group.title(), flags.stream()
                     .filter(flag -> flag.group() == group && flag.standing() != Standing.LEGACY && DeclaredFlags.owner(flag.name()).isEmpty()).toList()));
@@ -94,7 +94,7 @@ class FlagsPageTest {
         var versions = new LinkedHashMap<String, List<String>>();
         for (Compat compat : Compat.values()) {
             Flag then = FlagTable.of(compat).get(flag.name());
-            if (then.versions().include(compat) || FlagTable.find("experimental-" + flag.name()).isPresent()) {
+            if (then.versions().include(compat) || FlagTable.find("experimental-" + flag.name()).filter(old -> old.versions().include(compat)).isPresent()) {
                 versions.computeIfAbsent(code(then.defaultValue()), value -> new ArrayList<>()).add(compat.minorVersion());
             }
         }
@@ -120,7 +120,7 @@ class FlagsPageTest {
 
                 ## Older names
 
-                Etcd 3.5 only has the older names, 3.6 both, 3.7 the newer ones. They mean the same; a flag under both names is refused. Their keys in the file are their names.
+                Etcd 3.5 only has the older names, 3.6 both, later versions the newer ones. They mean the same; a flag under both names is refused. Their keys in the file are their names.
 
                 | older | newer |
                 |---|---|

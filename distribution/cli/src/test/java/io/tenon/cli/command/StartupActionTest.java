@@ -1,12 +1,14 @@
 package io.tenon.cli.command;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.api.config.Compat;
 import io.tenon.api.config.DataVersions;
 import io.tenon.api.config.NodeConfig;
+import io.tenon.cli.ShippedFlags;
 import io.tenon.cli.command.StartupAction.Print;
 import io.tenon.cli.command.StartupAction.Refuse;
 import io.tenon.cli.command.StartupAction.Start;
@@ -14,6 +16,7 @@ import io.tenon.cli.compat.CompatChoice;
 import io.tenon.cli.compat.StoredVersions.VersionSource;
 import io.tenon.cli.log.LogLine;
 import io.tenon.cli.log.LogLine.Severity;
+import io.tenon.spi.transport.ClusterLookup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +24,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 class StartupActionTest {
@@ -163,7 +168,7 @@ class StartupActionTest {
     void refusalsNameTheReason() {
         assertEquals("'extra' is not a valid flag", error(refuse(Map.of(), "extra")));
         assertEquals("--heartbeat-interval must be >0 (set to 0ms)", error(refuse(Map.of(), "--heartbeat-interval=0")));
-        assertEquals("--tenon-compat must be 3.5, 3.6 or 3.7 (set to 2)", error(refuse(Map.of(), "--tenon-compat=2")));
+        assertEquals("--tenon-compat must be 3.5, 3.6, 3.7 or 3.8 (set to 2)", error(refuse(Map.of(), "--tenon-compat=2")));
     }
 
     @Test
@@ -227,7 +232,7 @@ class StartupActionTest {
 
     @Test
     void unsupportedVersionIsOneFatalLine() {
-        for (String[] arguments : new String[][] {{"3.6.0", "--tenon-compat=3.5"}, {"3.8.0", "--name=n1"}}) {
+        for (String[] arguments : new String[][] {{"3.6.0", "--tenon-compat=3.5"}, {"3.9.0", "--name=n1"}}) {
             var refuse = assertInstanceOf(Refuse.class, StartupAction.of(List.of(arguments[1]), Map.of(), BUILD, folder -> versions(arguments[0])));
             assertEquals(Severity.FATAL, refuse.reason().severity());
             assertTrue(refuse.reason().fields().get("error").contains(arguments[0]), refuse.reason().toString());
@@ -277,5 +282,62 @@ class StartupActionTest {
     private static String error(Refuse refuse) {
         assertEquals("failed to verify flags", refuse.reason().text());
         return refuse.reason().fields().get("error");
+    }
+
+    private record FakeLookup(Optional<String> version) implements ClusterLookup {
+
+        @Override
+        public NodeConfig withMembers(NodeConfig config) {
+            return config;
+        }
+
+        @Override
+        public String clusterVersion(NodeConfig config) throws IOException {
+            return version.orElseThrow(() -> new IOException("refused"));
+        }
+    }
+
+    private static StartupAction firstStart(Optional<String> version, String... arguments) {
+        Start start = assertInstanceOf(Start.class, StartupAction.of(List.of(arguments), Map.of(), BuildInfo.current(), _ -> DataVersions.NONE));
+        return start.asFirstStart(() -> Optional.of(new FakeLookup(version)),
+                data -> StartupAction.of(List.of(arguments), Map.of(), BuildInfo.current(), data));
+    }
+
+    @Test
+    void joiningMemberStartsWithTheVersionOfItsCluster(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("tenon.yml"), "initial-cluster-state: existing\n");
+        for (String argument : List.of("--initial-cluster-state=existing", "--config-file=" + file)) {
+            Start start = assertInstanceOf(Start.class, firstStart(Optional.of("3.7.0"), argument));
+            assertEquals(Compat.V3_7, start.config().compat());
+            assertEquals(Optional.empty(), start.versionFixedBy(), "it still follows its peers");
+        }
+    }
+
+    @Test
+    @ExtendWith(ShippedFlags.class)
+    void onlyAFounderIsAdvisedToChooseAVersion() {
+        Predicate<StartupAction> advises = action -> assertInstanceOf(Start.class, action).notices().toString().contains("--tenon-compat=3.7");
+        assertTrue(advises.test(firstStart(Optional.empty(), "--name=a")));
+        assertFalse(advises.test(firstStart(Optional.empty(), "--tenon-peers=http://127.0.0.1:1", "--initial-advertise-peer-urls=http://127.0.0.1:1")));
+    }
+
+    @Test
+    void joinOfUnsupportedClusterIsRefusedBeforeTheStart() {
+        String error = assertInstanceOf(Refuse.class, firstStart(Optional.of("3.99.0"), "--initial-cluster-state=existing")).reason().fields().get("error");
+        assertTrue(error.contains("the cluster has version 3.99.0") && error.contains("etcdctl member remove"), error);
+    }
+
+    @Test
+    void joiningMemberStartsAlthoughLookupFails() {
+        Start start = assertInstanceOf(Start.class, firstStart(Optional.empty(), "--initial-cluster-state=existing"));
+        assertEquals(Compat.V3_5, start.config().compat());
+        assertEquals("refused", start.notices().getLast().fields().get("reason"));
+    }
+
+    @Test
+    void newClusterAsksNoPeerAndNamesTheFlag() {
+        Start start = assertInstanceOf(Start.class, firstStart(Optional.of("3.7.0")));
+        assertEquals(Compat.V3_5, start.config().compat());
+        assertTrue(start.notices().getLast().text().contains("--tenon-compat"));
     }
 }

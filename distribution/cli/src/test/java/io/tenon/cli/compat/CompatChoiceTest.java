@@ -20,6 +20,7 @@ class CompatChoiceTest {
             ,    ,    3.5.0, ,      3.5
             ,    ,    3.6.0, ,      3.6
             ,    ,    3.7.0, ,      3.7
+            ,    ,    3.8.0, ,      3.8
             ,    ,    3.0.0, ,      3.5
             # An upgrade that began with this member goes on without the flag.
             ,    3.6, 3.5.0, ,      3.6
@@ -34,7 +35,7 @@ class CompatChoiceTest {
             3.5, 3.5, 3.5.0, 3.4.0, 3.5
             ,    ,    3.8.0, 3.7.0, 3.7
             # A newer Tenon may have been here.
-            ,    3.8, 3.7.0, ,      3.7
+            ,    3.9, 3.8.0, ,      3.8
             """)
     void flagOverridesTheVersionOfTheData(String flag, String played, String cluster, String downgrade, String chosen) throws CompatChoice.CompatException {
         assertEquals(chosen, choose(flag, played, cluster, downgrade).minorVersion());
@@ -42,10 +43,10 @@ class CompatChoiceTest {
 
     @ParameterizedTest
     @CsvSource(textBlock = """
-            ,    3.8.0, ,      3.8.0, 3.5 to 3.7,         downgrade enable 3.7
-            3.7, 3.8.0, ,      3.8.0, 3.5 to 3.7,         newer Tenon
-            ,    4.0.0, ,      4.0.0, 3.5 to 3.7,         newer Tenon
-            ,    none,  ,      none,  3.5 to 3.7,         newer Tenon
+            ,    3.9.0, ,      3.9.0, 3.5 to 3.8,         downgrade enable 3.8
+            3.7, 3.9.0, ,      3.9.0, 3.5 to 3.8,         newer Tenon
+            ,    4.0.0, ,      4.0.0, 3.5 to 3.8,         newer Tenon
+            ,    none,  ,      none,  3.5 to 3.8,         newer Tenon
             3.5, 3.6.0, ,      3.6.0, --tenon-compat=3.5, downgrade enable 3.5
             3.6, 3.7.0, ,      3.7.0, --tenon-compat=3.6, leave the flag out
             3.5, 3.7.0, 3.6.0, 3.7.0, --tenon-compat=3.5, downgrade enable 3.5

@@ -36,7 +36,11 @@ class RotatingFileTest {
             for (int line = 0; line < lines; line++) {
                 log.write(String.format("line %04d\n", line).getBytes(StandardCharsets.UTF_8));
             }
-            log.awaitCleanUp();
+        }
+        for (Thread thread : Thread.getAllStackTraces().keySet()) {
+            if (thread.getName().equals("tenon-log-rotation")) {
+                thread.join();
+            }
         }
     }
 

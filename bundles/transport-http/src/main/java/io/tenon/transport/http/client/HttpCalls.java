@@ -99,8 +99,7 @@ public final class HttpCalls implements PeerCalls, AutoCloseable {
     private static Tls tls(NodeConfig config, NodeControl node) {
         try {
             TlsFlags flags = new TlsFlags(config.flags(), config.dataDirectory());
-            Tls tls = Tls.of(flags.ofPeers(config.urls().listenPeer().stream().map(UrlAddress::host).map(host -> host.isEmpty() ? "localhost" : host).distinct()
-                    .toList()));
+            Tls tls = tlsOfPeers(config);
             if (config.urls().listenPeer().stream().anyMatch(url -> "https".equals(url.getScheme()))) {
                 flags.sharedAuthority().ifPresent(authority -> LOG.warn("clients and members share the certificate authority \"{}\": any client's certificate "
                         + "may act as a member; set --peer-cert-allowed-cn or --peer-cert-allowed-hostname", authority));
@@ -110,6 +109,11 @@ public final class HttpCalls implements PeerCalls, AutoCloseable {
             node.fail(e.getMessage());
             return Tls.none();
         }
+    }
+
+    static Tls tlsOfPeers(NodeConfig config) throws IOException {
+        return Tls.of(new TlsFlags(config.flags(), config.dataDirectory())
+                .ofPeers(config.urls().listenPeer().stream().map(UrlAddress::host).map(host -> host.isEmpty() ? "localhost" : host).distinct().toList()));
     }
 
     /** The TLS settings of connections to and from peers. */
@@ -304,7 +308,7 @@ public final class HttpCalls implements PeerCalls, AutoCloseable {
     }
 
     /** Sends a small request over a connection of its own. Blocks until there is an answer; closing the socket aborts it. */
-    private static PeerAnswer ask(PeerHttpConnection connection, PeerRequest request, Duration limit) throws IOException {
+    static PeerAnswer ask(PeerHttpConnection connection, PeerRequest request, Duration limit) throws IOException {
         SequencedMap<String, String> headers = new LinkedHashMap<>(request.headers());
         headers.put("Connection", "close");
         String path = request.query().isEmpty() ? request.path() : request.path() + "?" + request.query();

@@ -1,4 +1,4 @@
-package io.tenon.cli;
+package io.tenon.transport.http.client;
 
 import io.tenon.api.config.BadFlagException;
 import io.tenon.api.config.Flags;
@@ -7,7 +7,6 @@ import io.tenon.api.config.UrlAddress;
 import io.tenon.tls.DnsResolver;
 import java.io.IOException;
 import java.net.URI;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -24,8 +23,6 @@ import java.util.stream.Collectors;
 public final class SrvDiscovery {
     private static final String DOMAIN = "discovery-srv";
     private static final String SUFFIX = "discovery-srv-name";
-    private static final Duration DNS_FIRST_TIMEOUT = Duration.ofSeconds(1);
-    private static final int DNS_ATTEMPTS = 4;
 
     private final DnsResolver records;
     private final UnaryOperator<String> resolve;
@@ -34,11 +31,6 @@ public final class SrvDiscovery {
     public SrvDiscovery(DnsResolver records, UnaryOperator<String> resolve) {
         this.records = records;
         this.resolve = resolve;
-    }
-
-    /** Asks the name servers of this machine. A start can wait for them: each gets 15 seconds in all. */
-    public static DnsResolver systemResolver() {
-        return new DnsResolver(DnsResolver.SYSTEM_SERVERS, DNS_FIRST_TIMEOUT, DNS_ATTEMPTS);
     }
 
     /** True if the flags ask for SRV discovery. */
@@ -63,8 +55,7 @@ public final class SrvDiscovery {
         String domain = config.text(DOMAIN);
         String suffix = config.text(SUFFIX);
         String ending = suffix.isEmpty() ? "" : "-" + suffix;
-        Set<String> own = config.urls().initialAdvertisePeer().stream()
-                .map(this::resolved).collect(Collectors.toSet());
+        Set<String> own = config.urls().initialAdvertisePeer().stream().map(url -> UrlAddress.resolved(url, resolve)).collect(Collectors.toSet());
         List<String> failures = new ArrayList<>();
         List<URI> found = new ArrayList<>();
         found.addAll(urls("https", "etcd-server-ssl" + ending, domain, failures));
@@ -75,16 +66,10 @@ public final class SrvDiscovery {
         List<String> members = new ArrayList<>();
         int number = 0;
         for (URI url : found) {
-            boolean self = own.contains(resolved(url));
+            boolean self = own.contains(UrlAddress.resolved(url, resolve));
             members.add((self ? config.name() : String.valueOf(number++)) + "=" + url);
         }
         return String.join(",", members);
-    }
-
-    /** A URL without an address is compared as text. */
-    private String resolved(URI url) {
-        return UrlAddress.of(url).map(address -> url.getScheme() + "://" + resolve.apply(address.host()) + ":" + address.port())
-                .orElseGet(url::toString);
     }
 
     private List<URI> urls(String scheme, String service, String domain, List<String> failures) {

@@ -1,4 +1,4 @@
-package io.tenon.cli;
+package io.tenon.transport.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -11,6 +11,7 @@ import io.tenon.api.config.NodeConfig;
 import io.tenon.testkit.FakeDnsServer;
 import io.tenon.tls.DnsResolver;
 import io.tenon.tls.DnsResolver.Target;
+import io.tenon.transport.http.client.SrvDiscovery;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.time.Duration;
