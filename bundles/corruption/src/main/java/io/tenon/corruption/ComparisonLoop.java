@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -51,9 +52,13 @@ final class ComparisonLoop implements Loop, MemberComparison {
     private static final Duration CATCH_UP = Duration.ofMillis(500);
     private static final Duration COMPACTION_LIMIT = Duration.ofSeconds(5);
     private static final int MOST_CALLERS = 64;
+    /** The factor of the pause between comparisons after uncertain entries, which clients can cause. Reads of their keys wait for these. */
+    private static final long PAUSE_FACTOR_OF_UNCERTAINTY = 100;
+    private static final long MIN_PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final Services services;
     private final Schedule schedule;
+    private final DifferenceGuard guard;
     private final Consumer<ComparisonResult> found;
     private final Inbox<Caller> callers = new Inbox<>(MOST_CALLERS);
     private volatile Optional<ComparisonResult> latest = Optional.empty();
@@ -70,6 +75,11 @@ final class ComparisonLoop implements Loop, MemberComparison {
     private boolean isRepeated;
     private long revision;
     private long comparedCompaction;
+    /** The uncertain entries before the present comparison, and whether it has found their effect on another member too. */
+    private Optional<DifferenceGuard.Uncertainty> examined = Optional.empty();
+    private boolean isConfirmed;
+    /** When uncertain entries may cause the next comparison; empty for at once. */
+    private Optional<Long> uncertainDueNanos = Optional.empty();
     /** Judged if whole keyspaces are not compared; empty if it would change nothing. */
     private Optional<CompactionHashes> compactionToJudge = Optional.empty();
 
@@ -110,7 +120,8 @@ final class ComparisonLoop implements Loop, MemberComparison {
     }
 
     /** @param found called with each result, in a step of the loop */
-    ComparisonLoop(Services services, Schedule schedule, Consumer<ComparisonResult> found) {
+    ComparisonLoop(Services services, Schedule schedule, DifferenceGuard guard, Consumer<ComparisonResult> found) {
+        this.guard = guard;
         this.services = services;
         this.schedule = schedule;
         this.found = found;
@@ -119,6 +130,7 @@ final class ComparisonLoop implements Loop, MemberComparison {
     void onWork(Runnable wake) {
         services.hashRequests.onWork(wake);
         callers.onOffer(wake);
+        guard.onUncertainty(wake);
     }
 
     @Override
@@ -140,7 +152,8 @@ final class ComparisonLoop implements Loop, MemberComparison {
     @Override
     public long wakeAtNanos() {
         return switch (state) {
-            case IDLE -> schedule.interval.isZero() ? NEVER : dueNanos.orElse(nowNanos);
+            case IDLE -> Loop.earlier(schedule.interval.isZero() ? NEVER : dueNanos.orElse(nowNanos),
+                    guard.uncertainty().isPresent() ? uncertainDueNanos.orElse(nowNanos) : NEVER);
             case CATCHING_UP -> catchUpNanos;
             case ASKING -> NEVER;
         };
@@ -154,6 +167,10 @@ final class ComparisonLoop implements Loop, MemberComparison {
             dueNanos = Optional.of(schedule.next(nowNanos));
             wholeDueNanos = nowNanos;
         }
+        if (schedule.interval.isZero()) {
+            // The operator wants no comparison that is not asked for, so no read could wait for one.
+            guard.uncertainty().ifPresent(guard::confirm);
+        }
         if (state == State.CATCHING_UP && nowNanos - catchUpNanos >= 0) {
             state = State.ASKING;
             hashThisMember();
@@ -165,8 +182,9 @@ final class ComparisonLoop implements Loop, MemberComparison {
             forgetDeparted();
         }
         boolean hasOthers = services.hashRequests.book().page().members().size() > 1;
-        if (state == State.IDLE && (isDue && hasOthers || !waiting.isEmpty())) {
-            if (!waiting.isEmpty() || nowNanos - wholeDueNanos >= 0) {
+        boolean isAsked = !waiting.isEmpty() || guard.uncertainty().isPresent() && nowNanos - uncertainDueNanos.orElse(nowNanos) >= 0;
+        if (state == State.IDLE && (isDue && hasOthers || isAsked)) {
+            if (isAsked || nowNanos - wholeDueNanos >= 0) {
                 begin();
             } else {
                 compareCompaction();
@@ -176,7 +194,7 @@ final class ComparisonLoop implements Loop, MemberComparison {
         return done;
     }
 
-    /** A member that differed and was removed is no longer named, and the others are compared again. */
+    /** A member that differed and was removed is no longer named, and the others are compared again. The guard waits for that comparison. */
     private void forgetDeparted() {
         latest.ifPresent(result -> {
             PeerBook.Page page = services.hashRequests.book().page();
@@ -191,10 +209,27 @@ final class ComparisonLoop implements Loop, MemberComparison {
 
     /** Begins a comparison of whole keyspaces. While nothing is written the others have this revision already. */
     private void begin() {
+        examined = guard.uncertainty();
+        isConfirmed = false;
+        if (examined.isPresent()) {
+            // Readers may not see the entry yet. The others need no pause, because each is asked to catch up.
+            state = State.ASKING;
+            catchUp(() -> {
+                revision = services.history.revision();
+                hashThisMember();
+            }, this::giveUp);
+            return;
+        }
         long newest = services.history.revision();
         catchUpNanos = newest == revision ? nowNanos : nowNanos + CATCH_UP.toNanos();
         revision = newest;
         state = State.CATCHING_UP;
+    }
+
+    /** Waits until readers of this member see all entries that are committed now. */
+    private void catchUp(Runnable then, Consumer<Refusal> refused) {
+        services.cluster.memberList(MemberListRequest.newBuilder().setLinearizable(true).build(), HashRequests.CALL,
+                services.hashRequests.back(_ -> then.run(), refused));
     }
 
     /** A member that is asked for the revision of its last compaction answers with the hash from before it, and so is asked for the newest one. */
@@ -205,7 +240,7 @@ final class ComparisonLoop implements Loop, MemberComparison {
             revision = asked == 0 ? own.revision() : asked;
             long ownNanos = nowNanos - startNanos;
             hashNanos = isRepeated ? Math.max(hashNanos, ownNanos) : ownNanos;
-            if (ownNanos > LONGEST_HASH.toNanos() && !isRepeated && waiting.stream().noneMatch(Caller::isDemanding)) {
+            if (ownNanos > LONGEST_HASH.toNanos() && !isRepeated && examined.isEmpty() && waiting.stream().noneMatch(Caller::isDemanding)) {
                 compactionToJudge.ifPresentOrElse(this::judgeCompaction, this::leaveToOperator);
             } else {
                 readOwnTexts(texts -> askOthers(own, texts));
@@ -240,18 +275,43 @@ final class ComparisonLoop implements Loop, MemberComparison {
     private void askOthers(HashAnswer own, OwnTexts texts) {
         long self = services.hashRequests.self().memberId();
         List<ClusterMember> others = texts.members.stream().filter(member -> member.id() != self).toList();
-        var survey = new MemberSurvey(services.hashRequests, () -> nowNanos,
-                services.hashRequests.question(revision > own.compactRevision() ? revision : 0), others);
-        survey.ask(readings -> {
+        var survey = new MemberSurvey(services.hashRequests, () -> nowNanos, revision > own.compactRevision() ? revision : 0, others);
+        examined.ifPresent(_ -> survey.catchUpFirst());
+        survey.ask(told -> withRevisions(told, readings -> {
+            var subject = new DifferenceHistory.Subject(revision, own.compactRevision(), schedule.time.instant(), self);
+            isConfirmed = others.isEmpty() || isConfirmedBy(readings, reading -> confirms(reading, own, subject, survey));
             List<PeerReading> all = new ArrayList<>(readings);
             texts.members.stream().filter(member -> member.id() == self).map(member -> new PeerReading(member, services.program,
                     Optional.of(own), ComparedMember.Verdict.NOT_COMPARED, PeerReading.listOf(texts.members), texts.auth)).forEach(all::add);
             hashNanos = Math.max(hashNanos, survey.longestNanos());
             pause(PAUSE_FACTOR);
             // The others were asked one after the other: if users or members changed meanwhile, their answers do not fit together.
-            readOwnTexts(now -> judge(new DifferenceHistory.Subject(revision, own.compactRevision(), schedule.time.instant(), self),
-                    now.equals(texts) ? all : all.stream().map(PeerReading::ofKeysOnly).toList()));
+            readOwnTexts(now -> judge(subject, now.equals(texts) ? all : all.stream().map(PeerReading::ofKeysOnly).toList()));
+        }));
+    }
+
+    /** A member with a later revision is only ahead, unless this one still lacks that revision when it has applied all entries. */
+    private void withRevisions(List<PeerReading> readings, Consumer<List<PeerReading>> then) {
+        if (readings.stream().flatMap(reading -> reading.hash().stream()).allMatch(hash -> hash.revision() <= services.history.revision())) {
+            then.accept(readings);
+            return;
+        }
+        catchUp(() -> then.accept(readings.stream().map(reading -> reading.besides(services.history.revision())).toList()), refusal -> {
+            LOG.info("revisions of members not compared reason=\"{}\"", refusal.text());
+            then.accept(readings);
         });
+    }
+
+    /** Other members of Tenon have made the same guess, and the member of etcd that has proposed the entry may be alone with its result. */
+    private static boolean isConfirmedBy(List<PeerReading> readings, Predicate<PeerReading> confirms) {
+        List<PeerReading> etcd = readings.stream().filter(PeerReading::runsEtcd).toList();
+        return etcd.isEmpty() ? readings.stream().anyMatch(confirms) : 2 * etcd.stream().filter(confirms).count() >= etcd.size();
+    }
+
+    /** If the last uncertain entry has made no revision here, the hash does not cover it: then the other member must have made none either. */
+    private boolean confirms(PeerReading reading, HashAnswer own, DifferenceHistory.Subject subject, MemberSurvey survey) {
+        return examined.isPresent() && reading.hash().filter(subject::fits).filter(hash -> reading.vote() == own.hash()
+                && (revision > examined.get().revision() || hash.revision() == revision && survey.hasCaughtUp(reading.member().id()))).isPresent();
     }
 
     /**
@@ -262,7 +322,9 @@ final class ComparisonLoop implements Loop, MemberComparison {
         ComparisonResult result = history.judge(subject, readings);
         if (!isRepeated && history.hasNewDifference(result)) {
             isRepeated = true;
-            begin();
+            settleUncertainty();
+            revision = services.history.revision();
+            state = State.CATCHING_UP;
             catchUpNanos = nowNanos + CATCH_UP.toNanos();
             return;
         }
@@ -283,6 +345,7 @@ final class ComparisonLoop implements Loop, MemberComparison {
     private void count(ComparisonResult result) {
         history.add(result);
         pause(result.hasDifference() ? PAUSE_FACTOR_OF_DIFFERENCE : PAUSE_FACTOR);
+        guard.onResult(result);
         publish(result);
         end(reply -> reply.accept(result));
     }
@@ -293,11 +356,27 @@ final class ComparisonLoop implements Loop, MemberComparison {
     }
 
     private void end(Consumer<Reply<ComparisonResult>> answer) {
+        settleUncertainty();
         state = State.IDLE;
         isRepeated = false;
         compactionToJudge = Optional.empty();
         waiting.forEach(caller -> answer.accept(caller.reply));
         waiting.clear();
+    }
+
+    /** Tells the guard the outcome. The pause is longer if no read waits, or if members differ, so that a confirmation is unlikely. */
+    private void settleUncertainty() {
+        examined.ifPresent(entries -> {
+            if (isConfirmed) {
+                guard.confirm(entries);
+            } else {
+                guard.leaveUnconfirmed();
+            }
+            boolean canWait = entries.keys().isEmpty() || !isConfirmed && latest.filter(ComparisonResult::hasDifference).isPresent();
+            uncertainDueNanos = Optional.of(nowNanos + Math.clamp((canWait ? PAUSE_FACTOR_OF_DIFFERENCE : PAUSE_FACTOR_OF_UNCERTAINTY) * hashNanos,
+                    MIN_PAUSE_NANOS, LONGEST_PAUSE_NANOS));
+        });
+        examined = Optional.empty();
     }
 
     private void giveUp(Refusal refusal) {
@@ -315,7 +394,7 @@ final class ComparisonLoop implements Loop, MemberComparison {
         CompactionHash own = newest.get();
         state = State.ASKING;
         comparedCompaction = own.revision();
-        services.hashRequests.others(own.revision(), COMPACTION_LIMIT, peers -> {
+        services.hashRequests.othersAndLearners(own.revision(), COMPACTION_LIMIT, peers -> {
             state = State.IDLE;
             Map<Long, HashAnswer> all = new HashMap<>(peers.hashes());
             // A member that has applied the compaction in another process has no hash of it.

@@ -40,13 +40,15 @@ public final class ComparisonMonitor implements MemberComparison, MetricSource {
                              @Reference(target = Slot.TARGET) Cluster cluster, @Reference(target = Slot.TARGET) Auth auth,
                              @Reference(target = Slot.TARGET) Proposals proposals,
                              @Reference(target = Slot.TARGET) PeerCalls calls, @Reference(target = Slot.TARGET) PeerBook book,
-                             @Reference(target = Slot.TARGET) LoopHost host, @Reference LocalMember self, @Reference NodeConfig config) {
+                             @Reference(target = Slot.TARGET) LoopHost host, @Reference LocalMember self, @Reference NodeConfig config,
+                             @Reference DifferenceGuard guard) {
         reporter = new ComparisonReporter(config.isOn("tenon-compare-alarm") ? Optional.of(new CorruptAlarm(proposals, config.compat())) : Optional.empty());
         Duration interval = CorruptionChecks.atLeastMinPeriod(config.duration("tenon-compare-interval"));
         HashRequests hashRequests = new HashRequests(new HashRequests.Services(keys, calls, book), self);
         loop = new ComparisonLoop(new ComparisonLoop.Services(hashRequests, cluster, auth, history, keys::compactionHashes,
                 PeerReading.tenon(bundles.getBundle().getVersion().toString())),
-                new ComparisonLoop.Schedule(interval, nowNanos -> host.nextBeatNanos(nowNanos, interval.toNanos()), InstantSource.system()), reporter);
+                new ComparisonLoop.Schedule(interval, nowNanos -> host.nextBeatNanos(nowNanos, interval.toNanos()), InstantSource.system()), guard,
+                reporter);
         handle = host.attach(LoopRole.WATCH, "member-comparison", loop);
         loop.onWork(handle::wake);
     }

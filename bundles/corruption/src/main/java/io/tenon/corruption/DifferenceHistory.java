@@ -36,7 +36,7 @@ final class DifferenceHistory {
     record Subject(long revision, long compactRevision, Instant time, long self) {
 
         /** A member that was asked for its newest revision may have gone on meanwhile. */
-        private boolean fits(HashAnswer answer) {
+        boolean fits(HashAnswer answer) {
             return answer.compactRevision() == compactRevision && (revision > compactRevision || answer.revision() == revision);
         }
     }
@@ -44,7 +44,7 @@ final class DifferenceHistory {
     /** The verdicts about all members. Changes nothing here, so that a comparison can be repeated before it counts. */
     ComparisonResult judge(Subject subject, List<PeerReading> readings) {
         Judgement ofKeys = Judgement.of(readings.stream().filter(reading -> reading.hash().filter(subject::fits).isPresent())
-                .map(reading -> new Judgement.Vote(reading.member().id(), reading.program(), reading.hash().orElseThrow().hash())).toList(), lostKeys);
+                .map(reading -> new Judgement.Vote(reading.member().id(), reading.program(), reading.vote())).toList(), lostKeys);
         // A member that is still catching up has old users and an old list, too.
         List<PeerReading> equal = readings.stream().filter(reading -> ofKeys.verdicts().get(reading.member().id()) == Verdict.AGREES).toList();
         Texts users = Texts.of(equal, PeerReading::auth);

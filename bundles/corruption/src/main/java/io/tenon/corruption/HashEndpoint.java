@@ -5,6 +5,7 @@ import io.tenon.api.Refusal;
 import io.tenon.api.Refusals;
 import io.tenon.api.Reply;
 import io.tenon.api.Slot;
+import io.tenon.api.cluster.Cluster;
 import io.tenon.api.cluster.JsonReader;
 import io.tenon.api.cluster.MemberIds;
 import io.tenon.api.kv.KeyValues;
@@ -14,6 +15,7 @@ import io.tenon.spi.transport.PeerEndpoint;
 import io.tenon.spi.transport.PeerRequest;
 import io.tenon.wire.etcdserverpb.HashKVRequest;
 import io.tenon.wire.etcdserverpb.HashKVResponse;
+import io.tenon.wire.etcdserverpb.MemberListRequest;
 import java.util.List;
 import java.util.Map;
 import org.osgi.framework.BundleContext;
@@ -21,13 +23,19 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 
-/** Tells other members this one's HashKV. As in etcd the method is GET, and the revision is in its body. Thread-safe. */
+/**
+ * Tells other members this one's HashKV. As in etcd the method is GET, and the revision is in its body. A learner does not tell it to a check that can raise an
+ * alarm or fail a start, and such a check skips a member that answers with an error (ADR 79). Thread-safe.
+ */
 @Component(service = PeerEndpoint.class, immediate = true)
 public final class HashEndpoint implements PeerEndpoint {
     static final String PATH = "/members/hashkv";
     static final String CLUSTER_ID = "X-Etcd-Cluster-ID";
     /** By this header members of Tenon know one another. Those of etcd ignore it. */
     static final String TENON_VERSION = "X-Tenon-Version";
+    /** Marks a question of such a check on a member of Tenon. */
+    static final String ENFORCED = "X-Tenon-Enforced";
+    private static final int UNAVAILABLE = 503;
     private static final int MOST_BODY_BYTES = 64 << 10;
     private static final int OK = 200;
     private static final int BAD_REQUEST = 400;
@@ -36,16 +44,30 @@ public final class HashEndpoint implements PeerEndpoint {
     private static final CallContext PEER = new CallContext(Runnable::run, "");
 
     private final KeyValues keys;
+    private final Voting voting;
     private final String clusterId;
     private final String version;
 
+    /** Tells whether the hash of this member may have consequences for others. */
+    interface Voting {
+        void counts(Reply<Boolean> reply);
+
+        /** A member that joins is in no list of its own until it has caught up, and is not known to be a learner either. */
+        static Voting of(Cluster cluster, LocalMember self, DifferenceGuard guard) {
+            return reply -> cluster.memberList(MemberListRequest.getDefaultInstance(), PEER, reply.step(list -> reply.accept(!guard.differsAsLearner()
+                    && list.getMembersList().stream().anyMatch(member -> member.getID() == self.memberId() && !member.getIsLearner()))));
+        }
+    }
+
     @Activate
-    public HashEndpoint(BundleContext bundles, @Reference(target = Slot.TARGET) KeyValues keys, @Reference LocalMember self) {
-        this(keys, self, bundles.getBundle().getVersion().toString());
+    public HashEndpoint(BundleContext bundles, @Reference(target = Slot.TARGET) KeyValues keys, @Reference(target = Slot.TARGET) Cluster cluster,
+                        @Reference LocalMember self, @Reference DifferenceGuard guard) {
+        this(keys, self, Voting.of(cluster, self, guard), bundles.getBundle().getVersion().toString());
     }
 
     /** @param version of this bundle */
-    HashEndpoint(KeyValues keys, LocalMember self, String version) {
+    HashEndpoint(KeyValues keys, LocalMember self, Voting voting, String version) {
+        this.voting = voting;
         this.keys = keys;
         this.version = version;
         clusterId = MemberIds.hex(self.clusterId());
@@ -73,6 +95,20 @@ public final class HashEndpoint implements PeerEndpoint {
             reply.accept(PeerAnswer.text(OTHER_CLUSTER, "cluster ID mismatch"));
             return;
         }
+        if (!request.mayBeFromEtcd() && request.header(ENFORCED).isEmpty()) {
+            hash(request, reply);
+            return;
+        }
+        voting.counts(reply.step(counts -> {
+            if (counts) {
+                hash(request, reply);
+            } else {
+                reply.accept(PeerAnswer.text(UNAVAILABLE, "a learner of Tenon compares its data itself, and tells no hash that could raise an alarm"));
+            }
+        }));
+    }
+
+    private void hash(PeerRequest request, Reply<PeerAnswer> reply) {
         try {
             long revision = JsonReader.object(request.body().toStringUtf8()).unsigned("revision");
             keys.hashKv(HashKVRequest.newBuilder().setRevision(revision).build(), PEER, new Answer(reply));

@@ -17,6 +17,7 @@ import io.tenon.spi.transport.PeerRequest;
 import io.tenon.wire.etcdserverpb.HashKVRequest;
 import io.tenon.wire.etcdserverpb.RangeRequest;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -54,13 +55,15 @@ final class HashRequests {
     /** One question to all others. */
     private static final class Round {
         private final long revision;
+        private final PeerRequest question;
         private final Duration limit;
         private final Consumer<PeerHashes> then;
         private final Map<Long, HashAnswer> hashes = new TreeMap<>(Long::compareUnsigned);
         private int asked;
         private int awaited;
 
-        Round(long revision, Duration limit, Consumer<PeerHashes> then) {
+        Round(long revision, PeerRequest question, Duration limit, Consumer<PeerHashes> then) {
+            this.question = question;
             this.revision = revision;
             this.limit = limit;
             this.then = then;
@@ -103,20 +106,36 @@ final class HashRequests {
         services.keys.hashKv(HashKVRequest.newBuilder().setRevision(revision).build(), CALL, back(response -> then.accept(HashAnswer.of(response)), refused));
     }
 
-    /** The number of this member's keys at a revision. */
-    void countKeys(long revision, Consumer<Long> then, Consumer<Refusal> refused) {
+    /**
+     * Tells whether a hash of this member can be compared. That of a keyspace without keys has every row that a compaction has not removed yet, so it changes
+     * while a compaction runs, and each member runs it at its own pace.
+     */
+    void isComparable(HashAnswer own, Consumer<Boolean> then, Consumer<Refusal> refused) {
+        if (own.compactRevision() < 0) {
+            then.accept(true);
+            return;
+        }
+        long revision = own.revision();
         ByteString all = ByteString.copyFrom(new byte[1]);
         services.keys.range(RangeRequest.newBuilder().setKey(all).setRangeEnd(all).setRevision(revision).setCountOnly(true).setSerializable(true).build(),
-                NodeOwner.READER, back(result -> then.accept(result.count()), refused));
+                NodeOwner.READER, back(result -> then.accept(result.count() > 0), refused));
     }
 
     /**
-     * Asks the others for their hashes at a revision. A member that does not answer is logged.
+     * Asks the others for their hashes at a revision, for a check that raises an alarm or ends the start. A member that does not answer is logged.
      *
      * @param limit of each call; a member is called at one address after the other
      */
     void others(long revision, Duration limit, Consumer<PeerHashes> then) {
-        Round round = new Round(revision, limit, then);
+        ask(new Round(revision, question(revision, Map.of(HashEndpoint.ENFORCED, "true")), limit, then));
+    }
+
+    /** As {@link #others}, for a comparison that only reports. Learners of Tenon answer it too. */
+    void othersAndLearners(long revision, Duration limit, Consumer<PeerHashes> then) {
+        ask(new Round(revision, question(revision), limit, then));
+    }
+
+    private void ask(Round round) {
         round.awaited = 1; // This method counts as one, so that the round does not end before all members were asked.
         for (PeerAddress peer : services.book.page().members()) {
             if (peer.id() != self.memberId()) {
@@ -129,7 +148,7 @@ final class HashRequests {
     }
 
     private void ask(Round round, PeerAddress peer) {
-        call(peer, question(round.revision), round.limit, Reply.of(answer -> answered(round, peer, answer), refusal -> {
+        call(peer, round.question, round.limit, Reply.of(answer -> answered(round, peer, answer), refusal -> {
             notTold(round, peer, refusal.text());
             answered(round);
         }));
@@ -137,9 +156,13 @@ final class HashRequests {
 
     /** The question for a hash at a revision; 0 is the newest. */
     PeerRequest question(long revision) {
-        return new PeerRequest("GET", HashEndpoint.PATH, "",
-                Map.of("Content-Type", "application/json", HashEndpoint.CLUSTER_ID, MemberIds.hex(self.clusterId())),
-                ByteString.copyFromUtf8("{\"revision\":" + revision + "}"));
+        return question(revision, Map.of());
+    }
+
+    private PeerRequest question(long revision, Map<String, String> marks) {
+        Map<String, String> headers = new HashMap<>(marks);
+        headers.putAll(Map.of("Content-Type", "application/json", HashEndpoint.CLUSTER_ID, MemberIds.hex(self.clusterId())));
+        return new PeerRequest("GET", HashEndpoint.PATH, "", headers, ByteString.copyFromUtf8("{\"revision\":" + revision + "}"));
     }
 
     /**

@@ -58,13 +58,29 @@ final class InitialCheck implements Loop {
     }
 
     private void compare(HashAnswer own, HashRequests.PeerHashes peerHashes) {
-        long[] different = {0};
+        if (peerHashes.hashes().values().stream().noneMatch(peer -> peer.compactRevision() == own.compactRevision() && peer.hash() != own.hash())) {
+            logDifferences(own, peerHashes);
+            pass(own, peerHashes);
+            return;
+        }
+        hashRequests.isComparable(own, isComparable -> {
+            if (isComparable) {
+                logDifferences(own, peerHashes);
+                fail.accept(name() + " found data inconsistency with peers");
+            } else {
+                LOG.warn("the hashes differ, but this member has no keys, so a compaction may be removing the last rows revision={} next=\"compare --now\"",
+                        own.revision());
+                passed = true;
+            }
+        }, this::cannotHash);
+    }
+
+    private static void logDifferences(HashAnswer own, HashRequests.PeerHashes peerHashes) {
         peerHashes.hashes().forEach((member, peer) -> {
             if (peer.hash() == own.hash()) {
                 return;
             }
             if (peer.compactRevision() == own.compactRevision()) {
-                different[0]++;
                 LOG.error("member has another hash of the same revision member={} revision={} compact-revision={} hash={} own-hash={}",
                         MemberIds.hex(member), own.revision(), own.compactRevision(), peer.hash(), own.hash());
             } else {
@@ -72,10 +88,9 @@ final class InitialCheck implements Loop {
                         MemberIds.hex(member), own.revision(), peer.compactRevision(), own.compactRevision());
             }
         });
-        if (different[0] > 0) {
-            fail.accept(name() + " found data inconsistency with peers");
-            return;
-        }
+    }
+
+    private void pass(HashAnswer own, HashRequests.PeerHashes peerHashes) {
         LOG.info("initial corruption checking passed; no corruption revision={} compact-revision={} compared={} others={}", own.revision(),
                 own.compactRevision(), peerHashes.hashes().size(), peerHashes.asked());
         passed = true;

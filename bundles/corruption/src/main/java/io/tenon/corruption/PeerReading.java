@@ -17,10 +17,16 @@ import java.util.stream.Collectors;
  * @param otherwise  the verdict without a hash
  * @param memberList the members that it knows, as {@link #listOf} writes them; empty if it did not tell
  * @param auth       the digest of its users and roles, which only Tenon tells; empty if it did not
+ * @param hasMoreRevisions than this member, although this one has applied all of its entries
  */
-record PeerReading(ClusterMember member, String program, Optional<HashAnswer> hash, Verdict otherwise, String memberList, String auth) {
+record PeerReading(ClusterMember member, String program, Optional<HashAnswer> hash, Verdict otherwise, String memberList, String auth,
+                   boolean hasMoreRevisions) {
     private static final int OK = 200;
     private static final String FUTURE = "future revision";
+
+    PeerReading(ClusterMember member, String program, Optional<HashAnswer> hash, Verdict otherwise, String memberList, String auth) {
+        this(member, program, hash, otherwise, memberList, auth, false);
+    }
 
     static PeerReading unreachable(ClusterMember member) {
         return new PeerReading(member, "", Optional.empty(), Verdict.NO_ANSWER, "", "");
@@ -37,6 +43,10 @@ record PeerReading(ClusterMember member, String program, Optional<HashAnswer> ha
 
     static String tenon(String version) {
         return "tenon " + version;
+    }
+
+    boolean runsEtcd() {
+        return program.startsWith("etcd ");
     }
 
     /** With the answer of {@code /version}, which tells the program unless it is known. */
@@ -62,9 +72,19 @@ record PeerReading(ClusterMember member, String program, Optional<HashAnswer> ha
         return answer.status() == OK ? new PeerReading(member, program, hash, otherwise, memberList, answer.body().toStringUtf8()) : this;
     }
 
+    /** @param ownRevision of this member, after a linearizable read that began after the other member's answer */
+    PeerReading besides(long ownRevision) {
+        return new PeerReading(member, program, hash, otherwise, memberList, auth, hash.filter(told -> told.revision() > ownRevision).isPresent());
+    }
+
+    /** What the member votes with. Equal hashes at one revision are no agreement if the same entries have made further revisions on one member only. */
+    long vote() {
+        return hash.orElseThrow().hash() | (hasMoreRevisions ? 1L << Integer.SIZE : 0);
+    }
+
     /** Without users and the list of members. */
     PeerReading ofKeysOnly() {
-        return new PeerReading(member, program, hash, otherwise, "", "");
+        return new PeerReading(member, program, hash, otherwise, "", "", hasMoreRevisions);
     }
 
     /** What members have to agree on: ids, peer URLs and who is a learner. */

@@ -5,6 +5,7 @@ import io.tenon.api.cluster.MemberIds;
 import io.tenon.api.proposal.Proposals;
 import java.time.Duration;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,36 +35,32 @@ final class PeriodicCheck extends LeaderCheckLoop {
     }
 
     private void compare(HashAnswer first, HashAnswer second, Map<Long, HashAnswer> peers) {
-        if (second.revision() != first.revision() || second.compactRevision() != first.compactRevision() || second.hash() == first.hash()) {
-            comparePeers(first, second, peers);
+        boolean hasChanged = second.revision() == first.revision() && second.compactRevision() == first.compactRevision() && second.hash() != first.hash();
+        Predicate<HashAnswer> differs = peer -> peer.compactRevision() == first.compactRevision() && peer.hash() != first.hash();
+        if (!hasChanged && peers.values().stream().noneMatch(differs)) {
+            comparePeers(first, second, peers, differs);
             return;
         }
-        Runnable changed = () -> {
-            suspect(hashRequests.self().memberId(), "its hash changed and its revision did not");
-            comparePeers(first, second, peers);
-        };
-        if (first.compactRevision() < 0) {
-            changed.run();
-            return;
-        }
-        // The hash of a keyspace without keys has every row that a compaction has not removed yet, so it changes while that runs.
-        hashRequests.countKeys(first.revision(), count -> {
-            if (count > 0) {
-                changed.run();
-            } else {
-                LOG.info("members not compared, because a compaction removes the last rows revision={}", first.revision());
-                over();
+        hashRequests.isComparable(first, isComparable -> {
+            if (!isComparable) {
+                LOG.info("hashes not compared, because a compaction may be removing the last rows revision={}", first.revision());
+                comparePeers(first, second, peers, _ -> false);
+                return;
             }
+            if (hasChanged) {
+                suspect(hashRequests.self().memberId(), "its hash changed and its revision did not");
+            }
+            comparePeers(first, second, peers, differs);
         }, this::giveUp);
     }
 
-    private void comparePeers(HashAnswer first, HashAnswer second, Map<Long, HashAnswer> peers) {
+    private void comparePeers(HashAnswer first, HashAnswer second, Map<Long, HashAnswer> peers, Predicate<HashAnswer> differs) {
         peers.forEach((member, peer) -> {
             if (peer.revision() > second.revision()) {
                 suspect(member, "its revision " + peer.revision() + " is beyond the leader's " + second.revision());
             } else if (peer.compactRevision() > second.compactRevision()) {
                 suspect(member, "its compact revision " + peer.compactRevision() + " is beyond the leader's " + second.compactRevision());
-            } else if (peer.compactRevision() == first.compactRevision() && peer.hash() != first.hash()) {
+            } else if (differs.test(peer)) {
                 suspect(member, "its hash at revision " + first.revision() + " is " + peer.hash() + ", the leader's " + first.hash());
             }
         });

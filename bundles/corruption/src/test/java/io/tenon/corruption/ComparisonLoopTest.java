@@ -1,6 +1,7 @@
 package io.tenon.corruption;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
@@ -8,15 +9,18 @@ import io.tenon.api.Refusals;
 import io.tenon.api.Reply;
 import io.tenon.api.auth.Auth;
 import io.tenon.api.cluster.Cluster;
+import io.tenon.api.cluster.ClusterMember;
 import io.tenon.api.comparison.ComparedMember;
 import io.tenon.api.comparison.ComparedMember.Difference;
 import io.tenon.api.comparison.ComparedMember.Verdict;
 import io.tenon.api.comparison.ComparisonResult;
 import io.tenon.api.comparison.ComparisonResult.Finding;
+import io.tenon.api.consensus.LeaderView;
 import io.tenon.api.kv.KeyHistory;
 import io.tenon.api.kv.KeyValues;
 import io.tenon.api.kv.KeyValues.CompactionHash;
 import io.tenon.api.loop.Loop;
+import io.tenon.spi.call.CallPermit;
 import io.tenon.spi.transport.PeerAddress;
 import io.tenon.spi.transport.PeerAnswer;
 import io.tenon.spi.transport.PeerBook;
@@ -31,6 +35,7 @@ import io.tenon.wire.etcdserverpb.ResponseHeader;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.net.URI;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -43,6 +48,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** When member 1 of three compares itself with the others, and which results count. */
 class ComparisonLoopTest implements PeerCalls, PeerBook {
@@ -77,6 +84,11 @@ class ComparisonLoopTest implements PeerCalls, PeerBook {
     private long compactRevisionOfSecond = 3;
     private Instant time = Instant.EPOCH;
     private long nowNanos = Long.MAX_VALUE - 1_000_000;
+    /** Of members that have another one than this member, although they have applied all entries. */
+    private final Map<Long, Long> revisions = new HashMap<>();
+    /** Its findings are never written. */
+    private final DifferenceGuard guard = new DifferenceGuard(fake(LeaderView.class, (self, method, arguments) -> false),
+            new FindingFiles(Path.of("absent"), _ -> { }));
     private final ComparisonLoop loop = loop(INTERVAL);
 
     private ComparisonLoop loop(Duration interval) {
@@ -84,7 +96,8 @@ class ComparisonLoopTest implements PeerCalls, PeerBook {
         KeyValues keys = fake(KeyValues.class, (self, method, arguments) -> hashOwn((HashKVRequest) arguments[0], (Reply<?>) arguments[2]));
         HashRequests hashRequests = new HashRequests(new HashRequests.Services(keys, this, this), CorruptionFixture.SELF);
         return new ComparisonLoop(new ComparisonLoop.Services(hashRequests, cluster(), auth(), history, () -> compactionHashes, "tenon 0.1.0"),
-                new ComparisonLoop.Schedule(interval, now -> now + INTERVAL.toNanos() / interval.toNanos() * interval.toNanos(), () -> time), found::add);
+                new ComparisonLoop.Schedule(interval, now -> now + INTERVAL.toNanos() / interval.toNanos() * interval.toNanos(), () -> time), guard,
+                found::add);
     }
 
     private static <T> T fake(Class<T> contract, InvocationHandler methods) {
@@ -122,8 +135,8 @@ class ComparisonLoopTest implements PeerCalls, PeerBook {
     }
 
     private HashKVResponse hash(long member) {
-        return HashKVResponse.newBuilder().setHeader(ResponseHeader.newBuilder().setRevision(revision)).setHash(hashes.getOrDefault(member, HASH).intValue())
-                .setCompactRevision(member == 2 ? compactRevisionOfSecond : compactRevision).build();
+        return HashKVResponse.newBuilder().setHeader(ResponseHeader.newBuilder().setRevision(revisions.getOrDefault(member, revision)))
+                .setHash(hashes.getOrDefault(member, HASH).intValue()).setCompactRevision(member == 2 ? compactRevisionOfSecond : compactRevision).build();
     }
 
     @Override
@@ -145,7 +158,10 @@ class ComparisonLoopTest implements PeerCalls, PeerBook {
     private void answer(long member, PeerRequest request, Reply<PeerAnswer> reply) {
         if (silent.contains(member)) {
             reply.refuse(Refusals.TOO_MANY_REQUESTS);
-        } else if (lagging.contains(member) && request.path().equals("/members/hashkv")) {
+        } else if (lagging.contains(member) && request.path().equals("/downgrade/enabled")) {
+            reply.refuse(Refusals.REQUEST_TIMED_OUT);
+        } else if (request.path().equals("/members/hashkv") && (lagging.contains(member)
+                || Long.parseLong(request.body().toStringUtf8().replaceAll("\\D", "")) > revisions.getOrDefault(member, revision))) {
             reply.accept(PeerAnswer.text(400, "mvcc: required revision is a future revision"));
         } else {
             Map<String, String> headers = tenonMembers.contains(member) ? Map.of("X-Tenon-Version", "0.1.0") : Map.of();
@@ -387,9 +403,12 @@ class ComparisonLoopTest implements PeerCalls, PeerBook {
     @Test
     void undecidedMemberAgreesWhenOthersAreRemoved() {
         hashes.putAll(Map.of(2L, 78L, 3L, 78L));
+        guard.onResult(new ComparisonResult(8, time, 1, Finding.NO_MAJORITY, List.of(
+                new ComparedMember(new ClusterMember(1, List.of(), true, "", List.of()), "", Optional.empty(), Verdict.DIFFERS, Optional.empty()))));
         assertEquals(Finding.PROGRAMS_DIFFER, minute().finding());
         memberCount = 1;
         assertEquals(List.of(Verdict.AGREES), verdicts(minute()));
+        assertTrue(guard.differsAsLearner(), "only a new comparison ends the finding, because members may have been added");
     }
 
     @Test
@@ -423,5 +442,64 @@ class ComparisonLoopTest implements PeerCalls, PeerBook {
         RecordedReply<ComparisonResult> refused = RecordedReply.of(onDemand::compareNow);
         settle(onDemand);
         assertEquals(Refusals.TOO_MANY_REQUESTS, refused.refusal());
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {7, 9})
+    void otherRevisionAfterTheSameEntriesIsADifference(long ofOthers) {
+        revisions.putAll(Map.of(2L, ofOthers, 3L, ofOthers));
+        hashes.put(1L, ofOthers < revision ? HASH + 1 : HASH);
+        ComparisonResult result = minute();
+        assertEquals(Finding.PROGRAMS_DIFFER, result.finding());
+        assertEquals(List.of(8L, ofOthers, ofOthers), result.members().stream().map(member -> member.data().orElseThrow().revision()).toList());
+    }
+
+    private RecordedReply<CallPermit> readAfterUncertainEntry(long revisionBefore) {
+        guard.onUncertainEntry(revisionBefore, List.of(DifferenceGuardTest.put("k")));
+        RecordedReply<CallPermit> read = DifferenceGuardTest.read(guard, "k", "");
+        assertFalse(read.done());
+        nowNanos += Duration.ofSeconds(2).toNanos();
+        settle(loop);
+        return read;
+    }
+
+    @Test
+    void uncertainEntryIsComparedAtOnce() {
+        hashes.put(2L, HASH + 1);
+        assertEquals(CallPermit.NONE, readAfterUncertainEntry(7).answer(), "half of the members of etcd are enough");
+        assertEquals(CallPermit.NONE, readAfterUncertainEntry(8).answer());
+        assertEquals(Optional.empty(), guard.uncertainty());
+    }
+
+    @Test
+    void entryThatOnlyTheOthersHaveAppliedIsNotConfirmed() {
+        revisions.putAll(Map.of(2L, 9L, 3L, 9L));
+        assertEquals(DifferenceGuard.UNCONFIRMED, readAfterUncertainEntry(8).refusal());
+    }
+
+    @Test
+    void memberThatLagsConfirmsNothingUntilItHasCaughtUp() {
+        lagging.addAll(Set.of(2L, 3L));
+        assertEquals(DifferenceGuard.UNCONFIRMED, readAfterUncertainEntry(8).refusal());
+        lagging.clear();
+        nowNanos += Duration.ofSeconds(2).toNanos();
+        settle(loop);
+        assertEquals(Optional.empty(), guard.uncertainty());
+    }
+
+    @Test
+    void memberOfTenonConfirmsNothingAgainstEtcd() {
+        tenonMembers.add(2L);
+        hashes.put(3L, HASH + 1);
+        assertEquals(DifferenceGuard.UNCONFIRMED, readAfterUncertainEntry(7).refusal());
+    }
+
+    @Test
+    void uncertainEntryIsNotComparedWithoutAnInterval() {
+        ComparisonLoop onDemand = loop(Duration.ZERO);
+        guard.onUncertainEntry(7, List.of(DifferenceGuardTest.put("k")));
+        settle(onDemand);
+        assertEquals(List.of(), askedRevisions);
+        assertTrue(DifferenceGuardTest.read(guard, "k", "").done());
     }
 }

@@ -24,6 +24,7 @@ class CorruptionTest {
 
     private final CorruptionFixture member = new CorruptionFixture();
     private LeaderCheckLoop check = check(Compat.V3_6);
+    private boolean isVoter = true;
 
     private LeaderCheckLoop check(Compat compat) {
         return new PeriodicCheck(member, member.requests(CorruptionFixture.SELF), PERIOD, new CorruptAlarm(member, compat));
@@ -100,6 +101,25 @@ class CorruptionTest {
     }
 
     @Test
+    void slowerCompactionOfAPeerRaisesNoAlarm() {
+        member.keyCount = 0;
+        round(hash(8, Judgement.NO_KEYS, 7), hash(8, Judgement.NO_KEYS, 7), told(8, 77, 7), told(8, Judgement.NO_KEYS, 7));
+        assertEquals(List.of(), member.alarmed);
+        round(hash(8, Judgement.NO_KEYS, 7), hash(8, Judgement.NO_KEYS, 7), told(9, 77, 7), told(8, Judgement.NO_KEYS, 7));
+        assertEquals(List.of(3L), member.alarmed, "revisions are still compared");
+    }
+
+    @Test
+    void learnerTellsNoHashThatCanRaiseAnAlarm() {
+        round(hash(8, 77, 3), hash(8, 77, 3), told(8, 77, 3), told(8, 77, 3));
+        PeerRequest ofEtcd = new PeerRequest("GET", "/members/hashkv", "", Map.of("User-Agent", "Go-http-client/1.1"), ByteString.copyFromUtf8("{}"));
+        member.answers.addAll(List.of(hash(4, 1, -1), hash(4, 1, -1), hash(4, 1, -1)));
+        assertEquals(List.of(200, 200), List.of(ask(ofEtcd).status(), ask(member.lastQuestion).status()));
+        isVoter = false;
+        assertEquals(List.of(503, 503, 200), List.of(ask(ofEtcd).status(), ask(member.lastQuestion).status(), ask(get("{}")).status()));
+    }
+
+    @Test
     void alarmOfVersion35NamesNoMember() {
         check = check(Compat.V3_5);
         round(hash(8, 77, 3), hash(8, 77, 3), told(8, 78, 3), told(8, 77, 3));
@@ -139,7 +159,8 @@ class CorruptionTest {
     }
 
     private PeerAnswer ask(PeerRequest request) {
-        return RecordedReply.<PeerAnswer>of(reply -> new HashEndpoint(member.keys, CorruptionFixture.SELF, "0.1.0").handle(request, reply)).answer();
+        return RecordedReply.<PeerAnswer>of(reply -> new HashEndpoint(member.keys, CorruptionFixture.SELF, counts -> counts.accept(isVoter), "0.1.0")
+                .handle(request, reply)).answer();
     }
 
     private static PeerRequest get(String body) {

@@ -16,6 +16,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** One comparison before the member serves, with the answers of recorded etcd 3.5 members. */
 class InitialCheckTest {
@@ -69,6 +71,18 @@ class InitialCheckTest {
         member.settle(check);
         assertTrue(check.passed());
         assertEquals(List.of(), failures);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, true", "1, false"})
+    void compactedKeyspaceIsComparedOnlyIfItHasKeys(long keys, boolean passes) {
+        member.keyCount = keys;
+        member.answers.add(HashKVResponse.newBuilder().setHeader(ResponseHeader.newBuilder().setRevision(9)).setHash(1).setCompactRevision(3).build());
+        check.begin();
+        member.settle(check);
+        member.takePeerReplies().forEach(reply -> reply.accept(OTHER_COMPACTION));
+        member.settle(check);
+        assertEquals(List.of(passes, passes), List.of(check.passed(), failures.isEmpty()));
     }
 
     @Test
