@@ -14,9 +14,15 @@
   <name>Tenon distribution: offline</name>
   <description>"tenon util": snapshots, and data directories that no node has open. Uses the bundles as plain jars.</description>
 
+  <properties>
+    <!-- The server waits for this module, so hardly any other one runs beside it. -->
+    <test.forks>2</test.forks>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-api</artifactId></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-wire</artifactId></dependency>
+    <dependency><groupId>io.tenon</groupId><artifactId>tenon-member</artifactId></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-runtime</artifactId></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-cli</artifactId></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-bolt</artifactId></dependency>

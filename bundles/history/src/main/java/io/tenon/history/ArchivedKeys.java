@@ -45,11 +45,11 @@ final class ArchivedKeys implements KeyRestorer.KeySource, Closeable {
     }
 
     @Override
-    public Optional<KeyRestorer.WantedKey> next() throws InterruptedException {
+    public Optional<WantedKey> next() throws InterruptedException {
         Optional<HistoryArchive.Key> next = read(keys::next,
                 "the continuous backup has failed while its values were read; the same command continues, from another source if need be: ");
         count += next.isPresent() ? 1 : 0;
-        return next.map(key -> new KeyRestorer.WantedKey(key.kv(), () -> key.deletedAgain() || isDeletedLater.test(key.kv().getKey())));
+        return next.map(key -> new WantedKey(key.kv(), () -> key.deletedAgain() || isDeletedLater.test(key.kv().getKey())));
     }
 
     /** The keys so far. */

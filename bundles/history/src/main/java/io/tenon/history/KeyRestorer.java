@@ -35,7 +35,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiPredicate;
-import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -57,8 +56,6 @@ final class KeyRestorer {
     /** Of transactions of one key whose comparisons fail. */
     private static final int MAX_ATTEMPTS = 20;
     private static final int ENOUGH_BYTES = 256 << 10;
-    /** Of the numbers and tags around a key and its value. */
-    private static final int FRAME_BYTES = 64;
     /** Of the transaction of one key. */
     private static final int MAX_COMPARISONS = 2;
     private static final long ANSWER_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -111,59 +108,6 @@ final class KeyRestorer {
         Optional<WantedKey> next() throws InterruptedException, IOException;
     }
 
-    /**
-     * A key as it should be again.
-     *
-     * @param deletedAgain whether a later value of the key was deleted, too: then the key stays absent
-     * @param kind         of its object; empty for other keys
-     * @param plan         present if an interpreter has decided to write it
-     */
-    record WantedKey(KeyValue kv, BooleanSupplier deletedAgain, String kind, Optional<RestorePlan.Write> plan) {
-
-        WantedKey(KeyValue kv, BooleanSupplier deletedAgain) {
-            this(kv, deletedAgain, "", Optional.empty());
-        }
-
-        /** A key that is restored whatever was deleted since. */
-        WantedKey(KeyValue kv) {
-            this(kv, () -> false);
-        }
-
-        /** Reads the value. */
-        WantedKey(RestorePlan.Write plan) {
-            this(KeyValue.newBuilder().setKey(plan.item().key()).setValue(plan.role() == Role.REMOVED ? ByteString.EMPTY : plan.value().get()).build(),
-                    () -> false, plan.item().kind(), Optional.of(plan));
-        }
-
-        ByteString key() {
-            return kv.getKey();
-        }
-
-        ByteString value() {
-            return kv.getValue();
-        }
-
-        long lease() {
-            return kv.getLease();
-        }
-
-        int sizeBytes() {
-            return key().size() + value().size();
-        }
-
-        private long requestBytes() {
-            return (long) sizeBytes() + key().size() + FRAME_BYTES + plan.flatMap(RestorePlan.Write::absentKey).map(ByteString::size).orElse(0);
-        }
-
-        boolean has(Role role) {
-            return plan.filter(write -> write.role() == role).isPresent();
-        }
-
-        private boolean isFulfilledBy(Optional<KeyValue> now) {
-            return has(Role.REMOVED) ? now.isEmpty() : now.isPresent() && now.get().getValue().equals(value());
-        }
-    }
-
     /** An object that is expected to stay, and the revision in which it was written. */
     record Written(RestoreItem item, long revision, Role role, Supplier<ByteString> value) {
     }
@@ -192,7 +136,7 @@ final class KeyRestorer {
 
     /** Restores a key, at the latest in {@link #awaitAll}. Each key comes once. */
     void add(WantedKey key) throws InterruptedException {
-        boolean isAlone = !key.kind.isEmpty() || settings.needsOwnRevision.test(key.kv);
+        boolean isAlone = !key.kind().isEmpty() || settings.needsOwnRevision.test(key.kv());
         if (isAlone || unsent.size() == maxKeys || unsentBytes + key.requestBytes() > Math.min(ENOUGH_BYTES, node.mostRequestBytes() / 2)) {
             send();
         }
@@ -264,7 +208,7 @@ final class KeyRestorer {
     }
 
     private static List<Guard> absenceGuards(WantedKey wanted) {
-        return wanted.plan.flatMap(RestorePlan.Write::absentKey).map(key -> new Guard(key, CompareResult.EQUAL, 0)).stream().toList();
+        return wanted.plan().flatMap(RestorePlan.Write::absentKey).map(key -> new Guard(key, CompareResult.EQUAL, 0)).stream().toList();
     }
 
     private boolean isSent(ByteString key) {
@@ -288,22 +232,22 @@ final class KeyRestorer {
     }
 
     private void keep(WantedKey wanted, Outcome outcome, String reason) {
-        if (wanted.plan.isPresent()) {
+        if (wanted.plan().isPresent()) {
             unwritten.put(wanted.key(), outcome);
         }
-        keep(new RestoreItem(wanted.key(), wanted.kind, outcome, reason));
+        keep(new RestoreItem(wanted.key(), wanted.kind(), outcome, reason));
     }
 
     /** The outcome of a key that does not end as asked. An object or a planned key never passes for a success. */
     private static Outcome missed(WantedKey wanted) {
-        return wanted.plan.isPresent() || !wanted.kind.isEmpty() ? Outcome.CONFLICT : Outcome.SKIP;
+        return wanted.plan().isPresent() || !wanted.kind().isEmpty() ? Outcome.CONFLICT : Outcome.SKIP;
     }
 
     private void skip(WantedKey wanted, String reason) {
-        if (wanted.plan.isPresent()) {
+        if (wanted.plan().isPresent()) {
             unwritten.put(wanted.key(), Outcome.CONFLICT);
         }
-        listener.onItem(new RestoreItem(wanted.key(), wanted.kind, missed(wanted), reason));
+        listener.onItem(new RestoreItem(wanted.key(), wanted.kind(), missed(wanted), reason));
     }
 
     private void skipDeletedAgain(WantedKey wanted) {
@@ -406,11 +350,11 @@ final class KeyRestorer {
             keep(wanted, Outcome.UNCHANGED, now.isPresent() ? "it exists with this value" : "it is deleted already");
         } else if (now.isPresent() && wanted.has(Role.DERIVED)) {
             count(new KeyWrite(wanted, 0, 0, guards, 0), revision);
-        } else if (wanted.plan.filter(plan -> plan.seenRevision() != revision).isPresent()) {
+        } else if (wanted.plan().filter(plan -> plan.seenRevision() != revision).isPresent()) {
             return replan(new KeyWrite(wanted, revision, 0, guards, 0), now);
-        } else if (now.isPresent() && wanted.plan.isEmpty() && settings.existing == Existing.KEEP) {
+        } else if (now.isPresent() && wanted.plan().isEmpty() && settings.existing == Existing.KEEP) {
             keep(wanted, missed(wanted), "it exists with another value");
-        } else if (now.isEmpty() && wanted.deletedAgain.getAsBoolean()) {
+        } else if (now.isEmpty() && wanted.deletedAgain().getAsBoolean()) {
             skipDeletedAgain(wanted);
         } else {
             return attach(new KeyWrite(wanted, revision, 0, guards, 0));
@@ -421,7 +365,7 @@ final class KeyRestorer {
     /** For a key that a client has changed since it was read. */
     private Optional<KeyWrite> replan(KeyWrite write, Optional<KeyValue> now) {
         WantedKey wanted = write.wanted();
-        Optional<RestorePlan.Replanner> replanner = wanted.plan.flatMap(RestorePlan.Write::replanner);
+        Optional<RestorePlan.Replanner> replanner = wanted.plan().flatMap(RestorePlan.Write::replanner);
         if (now.isEmpty() || replanner.isEmpty()) {
             keep(wanted, missed(wanted), now.isEmpty() ? "a client deleted it during the restore" : CHANGED_MEANWHILE);
             return Optional.empty();
@@ -432,7 +376,7 @@ final class KeyRestorer {
             return Optional.empty();
         }
         ByteString value = again.value().get();
-        RestorePlan.Write first = wanted.plan.orElseThrow();
+        RestorePlan.Write first = wanted.plan().orElseThrow();
         Role role = first.role() == Role.REMOVED ? Role.OBJECT : first.role();
         var plan = new RestorePlan.Write(again.item(), () -> value, now.get().getModRevision(), first.absentKey(), role, replanner);
         return Optional.of(new KeyWrite(new WantedKey(plan), plan.seenRevision(), 0, write.guards(), write.attempts()));
@@ -444,7 +388,7 @@ final class KeyRestorer {
         boolean ended = wanted.lease() != 0 && !leases.contains(wanted.lease());
         leaseEnded += ended ? 1 : 0;
         if (ended && settings.leaseless == Leaseless.LEAVE_OUT) {
-            listener.onItem(new RestoreItem(wanted.key(), wanted.kind, Outcome.SKIP, "its lease has ended"));
+            listener.onItem(new RestoreItem(wanted.key(), wanted.kind(), Outcome.SKIP, "its lease has ended"));
             return Optional.empty();
         }
         return Optional.of(new KeyWrite(wanted, write.seenRevision(), ended ? 0 : wanted.lease(), write.guards(), write.attempts()));
@@ -456,11 +400,11 @@ final class KeyRestorer {
         restored++;
         bytes += wanted.sizeBytes();
         withLease += write.lease() == 0 ? 0 : 1;
-        RestoreItem item = wanted.plan.map(RestorePlan.Write::item)
-                .orElseGet(() -> new RestoreItem(wanted.key(), wanted.kind, write.seenRevision() == 0 ? Outcome.CREATE : Outcome.OVERWRITE, ""));
+        RestoreItem item = wanted.plan().map(RestorePlan.Write::item)
+                .orElseGet(() -> new RestoreItem(wanted.key(), wanted.kind(), write.seenRevision() == 0 ? Outcome.CREATE : Outcome.OVERWRITE, ""));
         listener.onItem(item);
         if ((wanted.has(Role.OBJECT) || wanted.has(Role.DERIVED)) && settings.mode == Mode.WRITE) {
-            RestorePlan.Write plan = wanted.plan.orElseThrow();
+            RestorePlan.Write plan = wanted.plan().orElseThrow();
             watched.add(new Written(item, revision, plan.role(), plan.value()));
         }
     }
@@ -541,7 +485,7 @@ final class KeyRestorer {
             count(new KeyWrite(wanted, write.seenRevision(), now.map(KeyValue::getLease).orElse(0L), write.guards(), 0), revision);
             return Optional.empty();
         }
-        if (now.isEmpty() && wanted.deletedAgain.getAsBoolean()) {
+        if (now.isEmpty() && wanted.deletedAgain().getAsBoolean()) {
             skipDeletedAgain(wanted);
             return Optional.empty();
         }

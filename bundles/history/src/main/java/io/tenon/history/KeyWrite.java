@@ -2,7 +2,6 @@ package io.tenon.history;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.history.KeyPattern;
-import io.tenon.history.KeyRestorer.WantedKey;
 import io.tenon.spi.history.RestorePlan.Role;
 import io.tenon.wire.etcdserverpb.Compare;
 import io.tenon.wire.etcdserverpb.Compare.CompareResult;

@@ -12,7 +12,6 @@ import io.tenon.api.history.RestoreResult;
 import io.tenon.history.DeletedGroups.Group;
 import io.tenon.history.KeyRestorer.Existing;
 import io.tenon.history.KeyRestorer.KeySource;
-import io.tenon.history.KeyRestorer.WantedKey;
 import io.tenon.spi.history.HistoryArchive;
 import io.tenon.spi.history.KeyInterpreter;
 import io.tenon.spi.history.RestorePlan;

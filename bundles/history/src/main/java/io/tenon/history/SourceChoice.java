@@ -12,7 +12,6 @@ import io.tenon.api.history.RestoreOrigin.Kind;
 import io.tenon.api.kv.KeyHistory;
 import io.tenon.history.DeletedGroups.Group;
 import io.tenon.history.KeyRestorer.KeySource;
-import io.tenon.history.KeyRestorer.WantedKey;
 import io.tenon.history.ScheduledSnapshots.Saved;
 import io.tenon.spi.history.HistoryArchive;
 import io.tenon.wire.mvccpb.KeyValue;

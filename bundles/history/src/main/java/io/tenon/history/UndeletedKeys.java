@@ -7,7 +7,6 @@ import io.tenon.api.history.RestoreOptions.Handling;
 import io.tenon.api.kv.KeyHistory;
 import io.tenon.api.kv.KeyHistory.DeletedKey;
 import io.tenon.history.DeletedGroups.Group;
-import io.tenon.history.KeyRestorer.WantedKey;
 import io.tenon.wire.mvccpb.KeyValue;
 import java.io.Closeable;
 import java.io.IOException;

@@ -16,7 +16,6 @@ import io.tenon.api.history.UndoRequest;
 import io.tenon.api.history.UndoRequest.Revisions;
 import io.tenon.api.history.UndoResult;
 import io.tenon.history.DeletedGroups.Group;
-import io.tenon.history.KeyRestorer.WantedKey;
 import io.tenon.history.KeyTrace.Kept;
 import io.tenon.spi.history.KeyInterpreter;
 import io.tenon.spi.history.RestorePlan;

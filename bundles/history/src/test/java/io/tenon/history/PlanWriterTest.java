@@ -13,7 +13,6 @@ import io.tenon.api.history.RestoreRequest.Leaseless;
 import io.tenon.api.history.RestoreRequest.Mode;
 import io.tenon.api.history.RestoreResult;
 import io.tenon.history.KeyRestorer.Existing;
-import io.tenon.history.KeyRestorer.WantedKey;
 import io.tenon.history.LoggedKeyspace.Fate;
 import io.tenon.spi.history.KeyInterpreter;
 import io.tenon.spi.history.RestorePlan;

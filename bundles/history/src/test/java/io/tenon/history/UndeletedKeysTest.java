@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.tenon.history.KeyRestorer.WantedKey;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

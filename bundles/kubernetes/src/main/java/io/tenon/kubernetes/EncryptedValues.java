@@ -66,8 +66,8 @@ final class EncryptedValues {
     }
 
     private void add(ObjectKey key, KeyValue stored) {
-        // An interrupted run of this restore has written it. kube-apiserver gives its own Service an address that no other one gets.
-        if (plan.candidate(key).filter(planned -> planned.value().get().equals(stored.getValue())).isPresent() || key.path().equals("default/kubernetes")) {
+        // An interrupted run of this restore has written it, or it cannot collide.
+        if (plan.candidate(key).filter(planned -> planned.value().get().equals(stored.getValue())).isPresent() || key.equals(ObjectKey.API_SERVER_SERVICE)) {
             return;
         }
         // A Node gets its network once, and reports its status all the time.

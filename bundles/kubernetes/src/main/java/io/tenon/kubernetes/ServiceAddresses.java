@@ -69,7 +69,8 @@ final class ServiceAddresses {
                 service.conflict((isPort ? "its node port " : "its cluster IP ") + address + " " + obstacle.get());
                 return;
             }
-            if (!isPort && recorded.isEmpty() && !holders().containsKey(address)) {
+            // kube-apiserver may be creating its own Service again at any moment, and writes the IPAddress first.
+            if (!isPort && recorded.isEmpty() && !holders().containsKey(address) && !service.key().equals(ObjectKey.API_SERVER_SERVICE)) {
                 service.requireAbsent(record);
             }
         }

@@ -108,6 +108,16 @@ class RestorePlannerTest {
     }
 
     @Test
+    void onlyTheServiceOfTheApiServerMayFindItsAddressRecorded() {
+        namespaceExists();
+        cluster.put("namespaces/default", object("Namespace", "d", "", ""));
+        deleted("services/specs/default/kubernetes", object("Service", "k", "", "'spec':{'clusterIP':'10.0.0.1'}"));
+        deleted("services/specs/shop/web", SERVICE);
+        assertEquals(List.of(Optional.empty(), Optional.of(FakeCluster.key("ipaddresses/10.0.0.7"))),
+                plan(Purpose.RECREATE).stages().getFirst().units().stream().map(unit -> unit.getFirst().absentKey()).toList());
+    }
+
+    @Test
     void versionBeforeTheMarkIsPreferred() {
         namespaceExists();
         String clean = object("Secret", "a", "'finalizers':['one','two']", "");

@@ -22,6 +22,7 @@ import io.tenon.offline.rescue.RescueCommand;
 import io.tenon.offline.snapshot.BackupCommand;
 import io.tenon.offline.snapshot.HashKvCommand;
 import io.tenon.offline.snapshot.SnapshotCommand;
+import io.tenon.offline.store.StoredVersion;
 import io.tenon.spi.command.CommandException;
 import io.tenon.wal.disk.FileInUseException;
 import java.io.IOException;
@@ -54,23 +55,15 @@ public final class Util extends CommandGroup {
     private static final int WIDTH = 100;
     private static final long RETRY_MILLIS = 100;
 
-    /** Checked when it is used: a command without figures ignores it. */
-    @Option(names = {"-w", "--write-out"}, paramLabel = "FORMAT", defaultValue = "simple", scope = ScopeType.INHERIT,
+    /** {@link OutputFormat#chosen} checks it when it is used: a command without figures ignores it. */
+    @SuppressWarnings("UnusedVariable") // That method reads it through picocli.
+    @Option(names = {"-w", OutputFormat.OPTION}, paramLabel = "FORMAT", defaultValue = "simple", scope = ScopeType.INHERIT,
             description = "Output format: simple, json, table or fields (default: ${DEFAULT-VALUE}).")
     private String format;
 
     @Option(names = "--timeout", paramLabel = "DURATION", defaultValue = "0s", scope = ScopeType.INHERIT,
             description = "How long to wait while another process uses the data directory, such as 5s (default: ${DEFAULT-VALUE}).")
     private String timeout;
-
-    /**
-     * The chosen format. Commands that need it ask first, so that a wrong one is reported before a large file is read.
-     *
-     * @throws CommandException there is no such format
-     */
-    public static OutputFormat format(CommandSpec command) throws CommandException {
-        return OutputFormat.of(((Util) command.root().userObject()).format);
-    }
 
     /** @param arguments as on the command line */
     public static void main(String[] arguments) {
@@ -199,8 +192,7 @@ public final class Util extends CommandGroup {
         @Override
         public void run() {
             PrintWriter out = command.commandLine().getOut();
-            // A container image has the version of its tag.
-            Compat compat = Compat.ofCluster(System.getenv().getOrDefault("TENON_ETCD_VERSION", "")).orElse(Compat.V3_5);
+            Compat compat = StoredVersion.ofTool();
             out.println("etcdutl version: " + compat.serverVersion());
             out.println("API version: " + compat.minorVersion());
             out.println("Tenon version: " + command.root().version()[0].replaceAll(".* ", ""));

@@ -2,15 +2,26 @@ package io.tenon.offline;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.util.function.Function;
 import picocli.CommandLine;
 
 /** How a command ended, and what it printed. */
 public record UtilResult(int exit, String out, String err) {
 
     public static UtilResult of(Object... arguments) {
+        return run(Util.line(), arguments);
+    }
+
+    /** Runs commands one after the other with one parser, whose construction takes longer than a short command. picocli resets the options each time. */
+    public static Function<Object[], UtilResult> withOneParser() {
+        CommandLine line = Util.line();
+        return arguments -> run(line, arguments);
+    }
+
+    private static UtilResult run(CommandLine line, Object[] arguments) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
-        CommandLine line = Util.line().setOut(new PrintWriter(out, true)).setErr(new PrintWriter(err, true));
+        line.setOut(new PrintWriter(out, true)).setErr(new PrintWriter(err, true));
         String[] words = new String[arguments.length];
         for (int i = 0; i < words.length; i++) {
             words[i] = arguments[i].toString();

@@ -24,6 +24,8 @@ public record ObjectKey(String resource, String namespace, String name) {
     public static final String VOLUMES = "persistentvolumes";
     public static final String CLAIMS = "persistentvolumeclaims";
     public static final String PODS = "pods";
+    /** The Service of kube-apiserver, which gets an address that no other one gets. */
+    public static final ObjectKey API_SERVER_SERVICE = new ObjectKey(SERVICES, "default", "kubernetes");
     /** A namespace and a name have 63 and 253 characters, and so have a resource and its group. */
     private static final int MAX_BYTES = 1 << 10;
     /** The kinds whose folder is not their plural. */

@@ -1,10 +1,12 @@
 package io.tenon.offline.command;
 
+import io.tenon.api.text.JsonStrings;
 import io.tenon.spi.command.CommandException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
+import picocli.CommandLine.Model.CommandSpec;
 
 /** The output formats of etcd's tools. */
 public enum OutputFormat {
@@ -17,7 +19,7 @@ public enum OutputFormat {
     JSON {
         @Override
         public String text(List<Figure> figures) {
-            return figures.stream().map(figure -> "\"" + figure.jsonName + "\":" + figure.value).collect(Collectors.joining(",", "{", "}"));
+            return figures.stream().map(figure -> "\"" + figure.jsonName + "\":" + figure.json).collect(Collectors.joining(",", "{", "}"));
         }
     },
     TABLE {
@@ -43,10 +45,22 @@ public enum OutputFormat {
         }
     };
 
+    /** The option of the root command that names a format. */
+    public static final String OPTION = "--write-out";
+
     public abstract String text(List<Figure> figures);
 
     private static String row(List<String> cells) {
         return cells.stream().collect(Collectors.joining(" | ", "| ", " |"));
+    }
+
+    /**
+     * The chosen format. Commands that need it ask first, so that a wrong one is reported before a large file is read.
+     *
+     * @throws CommandException there is no such format
+     */
+    public static OutputFormat chosen(CommandSpec command) throws CommandException {
+        return of(command.root().findOption(OPTION).<String>getValue());
     }
 
     /** @param word the value of {@code --write-out} */
@@ -60,11 +74,20 @@ public enum OutputFormat {
     }
 
     /**
-     * One number with its names.
+     * One number or text with its names.
      *
+     * @param value for the format {@code fields}
      * @param shown for people
      */
-    public record Figure(String jsonName, String fieldName, String title, long value, String shown) {
+    public record Figure(String jsonName, String fieldName, String title, String value, String json, String shown) {
+
+        public Figure(String jsonName, String fieldName, String title, long value, String shown) {
+            this(jsonName, fieldName, title, Long.toString(value), Long.toString(value), shown);
+        }
+
+        public static Figure ofText(String jsonName, String fieldName, String title, String text) {
+            return new Figure(jsonName, fieldName, title, text, JsonStrings.GO.quote(text), text);
+        }
 
         public static Figure of(String jsonName, String fieldName, String title, long value) {
             return new Figure(jsonName, fieldName, title, value, Long.toString(value));

@@ -47,7 +47,7 @@ public final class ConvertCommand implements Callable<Integer> {
     @Parameters(paramLabel = "DIR", description = "The data directory.")
     private Path directory;
 
-    @Option(names = "--to", required = true, paramLabel = "X.Y", description = "Version of etcd: 3.5, 3.6 or 3.7.")
+    @Option(names = "--to", required = true, paramLabel = "X.Y", description = "Version of etcd: 3.5, 3.6, 3.7 or 3.8.")
     private String target;
 
     @Option(names = "--wal-dir", paramLabel = "DIR", description = "The write-ahead log, if it is not in DIR.")
@@ -115,6 +115,9 @@ public final class ConvertCommand implements Callable<Integer> {
                     member.moveTo(engine);
                 }
                 Compat before = version(member, Compat.V3_5);
+                if (before.atLeast(Compat.V3_7)) {
+                    log.repair();
+                }
                 changeVersion(member);
                 if (before != target || target.atLeast(Compat.V3_6)) {
                     log.save(snapshot(member));

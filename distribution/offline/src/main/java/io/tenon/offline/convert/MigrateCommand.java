@@ -24,7 +24,7 @@ public final class MigrateCommand implements Callable<Integer> {
     @Mixin
     private MemberFolder.DirectoryOptions directory;
 
-    @Option(names = "--target-version", required = true, paramLabel = "X.Y", description = "3.5, 3.6 or 3.7.")
+    @Option(names = "--target-version", required = true, paramLabel = "X.Y", description = "3.5, 3.6, 3.7 or 3.8.")
     private String target;
 
     @Option(names = "--force", description = "Migrate even if the cluster has a newer version; etcd then refuses to start.")
@@ -44,6 +44,9 @@ public final class MigrateCommand implements Callable<Integer> {
                 if (!forced && cluster.isPresent() && !version.atLeast(cluster.get())) {
                     throw new CommandException("the cluster has version " + cluster.get().clusterVersion()
                             + ": downgrade it while it runs (etcdctl downgrade enable " + version.minorVersion() + "), or use \"tenon util convert\"");
+                }
+                if (StoredVersion.ofStorage(view).atLeast(Compat.V3_7) && !version.atLeast(Compat.V3_7)) {
+                    store.repairLog();
                 }
             }
             StoredVersion.putStorage(changes, version);

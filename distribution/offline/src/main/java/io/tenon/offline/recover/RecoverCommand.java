@@ -2,7 +2,7 @@ package io.tenon.offline.recover;
 
 import io.tenon.api.config.BadFlagException;
 import io.tenon.api.text.Times;
-import io.tenon.offline.Util;
+import io.tenon.offline.command.OutputFormat;
 import io.tenon.offline.recover.Decision.Chosen;
 import io.tenon.offline.recover.Destination.Plan;
 import io.tenon.spi.command.BackupReader.Limit;
@@ -91,7 +91,7 @@ public final class RecoverCommand implements Callable<Integer> {
         if (endsWithInput) {
             Thread.ofPlatform().daemon().name("tenon-input").start(RecoverCommand::haltAtEndOfInput);
         }
-        Report report = new Report(command.commandLine().getOut(), Util.format(command));
+        Report report = new Report(command.commandLine().getOut(), OutputFormat.chosen(command));
         try {
             Optional<Path> kept = destination.keptDirectory();
             if (kept.isPresent()) {

@@ -3,7 +3,6 @@ package io.tenon.offline.snapshot;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.bolt.BoltFile;
 import io.tenon.mvcc.StoredHash;
-import io.tenon.offline.Util;
 import io.tenon.offline.command.OutputFormat;
 import io.tenon.offline.command.OutputFormat.Figure;
 import io.tenon.offline.command.ProgressLine;
@@ -44,7 +43,7 @@ public final class HashKvCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        OutputFormat format = Util.format(command);
+        OutputFormat format = OutputFormat.chosen(command);
         StoredHash hash = hash();
         command.commandLine().getOut().println(format.text(List.of(Figure.ofHash("Hash", hash.hash()),
                 Figure.of("hashRevision", "HashRevision", "HASH REVISION", hash.revision()),

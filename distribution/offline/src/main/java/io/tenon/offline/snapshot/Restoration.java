@@ -8,6 +8,7 @@ import io.tenon.api.config.Compat;
 import io.tenon.api.config.DataVersions;
 import io.tenon.api.config.Flags;
 import io.tenon.api.config.NodeConfig;
+import io.tenon.api.config.UrlAddress;
 import io.tenon.api.consensus.ConfState;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.api.consensus.Snapshot;
@@ -25,7 +26,6 @@ import io.tenon.offline.store.OfflineStore;
 import io.tenon.offline.store.PrivateFiles;
 import io.tenon.offline.store.RowChanges;
 import io.tenon.offline.store.StoredVersion;
-import io.tenon.runtime.member.bootstrap.FirstStart;
 import io.tenon.runtime.member.bootstrap.NewCluster;
 import io.tenon.spi.command.CommandException;
 import io.tenon.spi.log.LogBeginning;
@@ -69,7 +69,7 @@ public final class Restoration {
         this.target = target;
         this.progress = progress;
         NodeConfig config = Flags.parse(flags);
-        BootstrapCheck.check(config, FirstStart::address);
+        BootstrapCheck.check(config, UrlAddress::lookUp);
         cluster = new NewCluster(config);
         askedVersion = flags.containsKey(VERSION_FLAG) ? Optional.of(config.compat()) : Optional.empty();
     }

@@ -3,7 +3,6 @@ package io.tenon.offline.snapshot;
 import io.tenon.api.cluster.ClusterMember;
 import io.tenon.api.cluster.MemberIds;
 import io.tenon.cluster.EtcdDatabase;
-import io.tenon.offline.Util;
 import io.tenon.offline.command.CommandGroup;
 import io.tenon.offline.command.OutputFormat;
 import io.tenon.offline.command.ProgressLine;
@@ -15,6 +14,7 @@ import io.tenon.offline.snapshot.SnapshotFile.HashCheck;
 import io.tenon.offline.store.Engines;
 import io.tenon.offline.store.MemberFolder;
 import io.tenon.offline.store.MemberStore;
+import io.tenon.offline.store.StoredVersion;
 import io.tenon.spi.command.CommandException;
 import io.tenon.spi.log.LogIdentity;
 import io.tenon.spi.storage.EngineView;
@@ -60,9 +60,9 @@ public final class SnapshotCommand extends CommandGroup {
 
         @Override
         public Integer call() throws IOException {
-            OutputFormat format = Util.format(command);
+            OutputFormat format = OutputFormat.chosen(command);
             ProgressLine progress = ProgressLine.onTerminal();
-            command.commandLine().getOut().println(format.text(SnapshotFile.of(file).checkedStatus(progress).figures()));
+            command.commandLine().getOut().println(format.text(SnapshotFile.of(file).checkedStatus(progress).figures(file, StoredVersion.ofTool())));
             return 0;
         }
     }

@@ -1,18 +1,23 @@
 package io.tenon.offline.snapshot;
 
+import io.tenon.api.config.Compat;
 import io.tenon.api.text.Sizes;
 import io.tenon.bolt.BoltException;
 import io.tenon.bolt.BoltFile;
 import io.tenon.bolt.BoltVisitor;
+import io.tenon.mvcc.read.StoredKeyValue;
 import io.tenon.offline.command.OutputFormat.Figure;
 import io.tenon.offline.command.ProgressLine;
 import io.tenon.spi.storage.Bucket;
+import io.tenon.spi.storage.EngineCorruptException;
 import io.tenon.spi.storage.RowKeys;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /**
@@ -26,6 +31,7 @@ import java.util.zip.CRC32C;
 record SnapshotStatus(int hash, long revision, long totalKeys, long sizeBytes) {
     /** The rows of the bucket {@code meta} that have the revision of a compaction. */
     static final List<String> COMPACTION_MARKS = List.of("scheduledCompactRev", "finishedCompactRev");
+    private static final byte[] STORAGE_VERSION = "storageVersion".getBytes(StandardCharsets.US_ASCII);
 
     /** 0 if the value is no revision. */
     static long revisionOfMark(byte[] value) {
@@ -50,6 +56,37 @@ record SnapshotStatus(int hash, long revision, long totalKeys, long sizeBytes) {
         return List.of(Figure.ofHash("Hash", hash), Figure.of("revision", "Revision", "REVISION", revision),
                 Figure.of("totalKey", "Keys", "TOTAL KEYS", totalKeys),
                 new Figure("totalSize", "Size", "TOTAL SIZE", sizeBytes, Sizes.format(sizeBytes)));
+    }
+
+    /**
+     * The figures of etcdutl 3.6 and later if the file has a storage version, or if the tool follows such a version: they count the keys that exist, and add
+     * that version. Otherwise those of etcdutl 3.5.
+     */
+    List<Figure> figures(Path file, Compat tool) throws IOException {
+        try (BoltFile database = BoltFile.open(file)) {
+            Optional<String> version = database.value(Reader.META, STORAGE_VERSION).map(text -> new String(text, StandardCharsets.UTF_8));
+            if (version.isEmpty() && !tool.atLeast(Compat.V3_6)) {
+                return figures();
+            }
+            return Stream.concat(new SnapshotStatus(hash, revision, liveKeys(database), sizeBytes).figures().stream(),
+                    Stream.of(Figure.ofText("version", "Version", "VERSION", version.orElse("")))).toList();
+        } catch (BoltException | EngineCorruptException damage) {
+            throw new IOException(file + ": " + damage.getMessage(), damage);
+        }
+    }
+
+    private static long liveKeys(BoltFile database) throws IOException {
+        LiveKeys live = new LiveKeys();
+        database.scan(Reader.KEYS, new byte[0], new byte[0], (row, value) -> {
+            byte[] key = StoredKeyValue.parse(value).keyBytes();
+            if (RowKeys.isTombstone(row)) {
+                live.delete(key);
+            } else {
+                live.put(key);
+            }
+            return true;
+        });
+        return live.count();
     }
 
     private static final class Reader implements BoltVisitor {

@@ -19,8 +19,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Log and store of a stopped member, of Tenon or etcd. Both are locked until this is closed, and the log is not changed. A directory of etcd stays one: the
- * engine's own files beside etcd's database are in the system's folder for temporary files meanwhile.
+ * Log and store of a stopped member, of Tenon or etcd. Both are locked until this is closed, and the entries are not changed. A directory of etcd stays one:
+ * the engine's own files beside etcd's database are in the system's folder for temporary files meanwhile.
  */
 public final class MemberStore implements AutoCloseable {
     private final OfflineLog log;
@@ -131,7 +131,20 @@ public final class MemberStore implements AutoCloseable {
 
     private static EngineSession ofEtcd(MemberFolder folder, OfflineLog log, StorageEngine bolt, Path companions) throws IOException {
         EtcdDatabaseFiles.in(folder.snap()).putReceivedInPlace(log.inspected().recovery().snapshot().index());
-        return bolt.openInUse(companions, folder.database(), Engines.OPTIONS);
+        EngineSession session = bolt.openInUse(companions, folder.database(), Engines.OPTIONS);
+        try {
+            log.inspected().requireSnapshotFile(session);
+            return session;
+        } catch (IOException | RuntimeException refused) {
+            try (session) {
+                throw refused;
+            }
+        }
+    }
+
+    /** See {@link OfflineLog#repair}. Only for a store that was opened for a change. */
+    public void repairLog() throws IOException {
+        log.repair();
     }
 
     public EngineSession session() {

@@ -69,6 +69,11 @@ public final class OfflineLog implements AutoCloseable {
         return session.get();
     }
 
+    /** Repairs the log as a start does. That writes the snapshot file which etcd 3.8 leaves out, and which a store before 3.7 needs. */
+    public void repair() throws IOException {
+        session();
+    }
+
     /** Durable on return. */
     public void save(Snapshot snapshot) throws IOException {
         CompletableFuture<Void> saved = new CompletableFuture<>();

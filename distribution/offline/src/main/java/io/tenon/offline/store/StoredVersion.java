@@ -24,9 +24,13 @@ public final class StoredVersion {
 
     /** @param word such as {@code 3.6} */
     public static Compat parse(String flag, String word) throws CommandException {
-        return Arrays.stream(Compat.values()).filter(version -> version.minorVersion().equals(word)).findFirst()
-                .orElseThrow(() -> new CommandException(flag + " must be one of "
-                        + Arrays.stream(Compat.values()).map(Compat::minorVersion).collect(Collectors.joining(", ")) + " (set to " + word + ")"));
+        return Compat.ofMinor(word).orElseThrow(() -> new CommandException(flag + " must be one of "
+                + Arrays.stream(Compat.values()).map(Compat::minorVersion).collect(Collectors.joining(", ")) + " (set to " + word + ")"));
+    }
+
+    /** The version of etcdutl that this tool follows. A container image has the version of its tag. */
+    public static Compat ofTool() {
+        return Compat.ofCluster(System.getenv().getOrDefault("TENON_ETCD_VERSION", "")).orElse(Compat.V3_5);
     }
 
     /** etcd 3.5 writes none. */

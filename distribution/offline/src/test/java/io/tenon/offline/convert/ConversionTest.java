@@ -89,6 +89,24 @@ class ConversionTest {
     }
 
     @Test
+    void directoryOf38GetsItsSnapshotFileBeforeAnOlderVersion() throws IOException {
+        for (String version : List.of("3.6", "3.7", "3.8")) {
+            UtilResult.of("convert", data.root(), "--to", version).ok();
+        }
+        String hash = UtilResult.of("hashkv", data.root()).ok();
+        try (Stream<Path> files = Files.list(data.snap())) {
+            for (Path file : files.filter(path -> path.toString().endsWith(".snap")).toList()) {
+                Files.delete(file);
+            }
+        }
+        // As after a purge, the log no longer begins at entry 0.
+        Path log = data.log().walDirectory();
+        Files.move(log.resolve("0000000000000000-0000000000000000.wal"), log.resolve("0000000000000001-0000000000000001.wal"));
+        UtilResult.of("migrate", "--data-dir", data.root(), "--target-version", "3.6", "--force").ok();
+        assertEquals(hash, UtilResult.of("hashkv", data.root()).ok());
+    }
+
+    @Test
     void oldEngineFilesAreRemoved() throws IOException {
         String hash = UtilResult.of("hashkv", data.root()).ok();
         UtilResult.of("convert", data.root(), "--to", "3.5", "--engine", "mvstore").ok();

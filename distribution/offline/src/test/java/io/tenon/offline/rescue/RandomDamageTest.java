@@ -10,6 +10,7 @@ import io.tenon.offline.store.MemberFolder;
 import io.tenon.offline.store.MemberStore;
 import io.tenon.spi.storage.EngineView;
 import io.tenon.testkit.TestEffort;
+import io.tenon.testkit.disk.MemoryTempDir;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,7 +48,7 @@ class RandomDamageTest {
     /** The files that tell how long the log was. If they are damaged together with the end of the log, nothing shows the loss. */
     private static final Set<String> WITNESSES = Set.of("member/wal/SYNCED", "member/tenon/FINGERPRINT", "member/tenon");
 
-    @TempDir
+    @TempDir(factory = MemoryTempDir.class)
     private Path folder;
     private final Map<String, Integer> outcomes = new TreeMap<>();
 

@@ -64,6 +64,7 @@ class RescueTest {
     private static final int CASES = Boolean.getBoolean("tenon.test.long") ? 300 : 12;
     private static final int ENTRIES = 40;
     private static final int PAGE_BYTES = 4096;
+    private static final int SHORT_LOG_BYTES = 256 << 10;
     private static final ByteString VALUE = ByteString.copyFromUtf8("value ".repeat(30));
     private static final String LOG = "member/wal/0000000000000000-0000000000000000.wal";
     private static final String DATABASE = "member/snap/db";
@@ -107,6 +108,13 @@ class RescueTest {
             store.session().flush();
         }
         Files.deleteIfExists(member.snap().resolve("db.imported"));
+    }
+
+    /** Cuts most of the 64 MB of zeros behind the log, which each of many cases would read three times. Tests of a single case keep them. */
+    private void shortenLog() throws IOException {
+        try (RandomAccessFile log = new RandomAccessFile(damaged.resolve(LOG).toFile(), "rw")) {
+            log.setLength(SHORT_LOG_BYTES);
+        }
     }
 
     @Test
@@ -228,6 +236,7 @@ class RescueTest {
     /** Go etcd's file has no checksums, so whole pages are damaged here: a changed letter within a value cannot be noticed. */
     @Test
     void lostPagesOfEtcdsDatabaseAreNamed() throws IOException {
+        shortenLog();
         Content whole = read(damaged);
         byte[] file = Files.readAllBytes(damaged.resolve(DATABASE));
         Random random = new Random(1);
@@ -295,6 +304,7 @@ class RescueTest {
     void changedBytesOfAnEngineAreNamed(String engine, String files) throws IOException {
         Content whole = read(damaged);
         moveTo(engine);
+        shortenLog();
         Path largest;
         try (Stream<Path> all = Files.walk(damaged.resolve(files))) {
             largest = all.filter(Files::isRegularFile).max((a, b) -> Long.compare(a.toFile().length(), b.toFile().length())).orElseThrow();
@@ -314,6 +324,7 @@ class RescueTest {
 
     @Test
     void truncatedDatabaseGivesItsFirstPart() throws IOException {
+        shortenLog();
         Content whole = read(damaged);
         byte[] file = Files.readAllBytes(damaged.resolve(DATABASE));
         Random random = new Random(3);
@@ -328,6 +339,7 @@ class RescueTest {
 
     @Test
     void logIsReadUpToAGapThatIsNamed() throws IOException {
+        shortenLog();
         Content whole = read(damaged);
         byte[] log = Files.readAllBytes(damaged.resolve(LOG));
         int end = log.length;

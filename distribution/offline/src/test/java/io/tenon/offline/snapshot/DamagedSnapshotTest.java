@@ -8,12 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.tenon.api.disk.DurableFiles;
 import io.tenon.api.maintenance.SnapshotTrailer;
 import io.tenon.offline.UtilResult;
+import io.tenon.testkit.disk.MemoryTempDir;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Random;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,11 +26,12 @@ class DamagedSnapshotTest {
     private static final int RESTORED_OF = 10;
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
-    @TempDir
+    @TempDir(factory = MemoryTempDir.class)
     private Path folder;
+    private final Function<Object[], UtilResult> util = UtilResult.withOneParser();
 
     private UtilResult call(Object... words) {
-        UtilResult result = assertTimeoutPreemptively(LIMIT, () -> UtilResult.of(words));
+        UtilResult result = assertTimeoutPreemptively(LIMIT, () -> util.apply(words));
         if (result.exit() == 0) {
             result.ok();
         } else {
