@@ -22,6 +22,7 @@
   <dependencies>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-bolt</artifactId></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-lz4</artifactId></dependency>
+    <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-tls</artifactId></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-backup-directory</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

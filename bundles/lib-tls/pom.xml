@@ -19,6 +19,13 @@
   </properties>
 
   <dependencies>
+    <!-- Its classes, which are the same for all processors, are packed into this jar. The image has its native libraries. -->
+    <dependency>
+      <groupId>software.amazon.cryptools</groupId>
+      <artifactId>AmazonCorrettoCryptoProvider</artifactId>
+      <classifier>linux-x86_64</classifier>
+      <scope>provided</scope>
+    </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>

@@ -25,6 +25,7 @@ final class CertificateVerifier extends X509ExtendedTrustManager {
         // Every handshake has a verifier. Members without TLS have none, and do not spend the time to load the JDK's security providers.
         if (!Tls.isInApplication()) {
             CertificateParser.install();
+            NativeCrypto.install();
         }
         this.authorities = authorities;
         this.access = access;

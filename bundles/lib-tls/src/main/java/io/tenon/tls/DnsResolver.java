@@ -24,6 +24,8 @@ import javax.naming.directory.InitialDirContext;
 public record DnsResolver(String server, Duration firstTimeout, int attempts) {
     /** The name servers that this machine is configured with. */
     public static final String SYSTEM_SERVERS = "dns:";
+    private static final Duration START_FIRST_TIMEOUT = Duration.ofSeconds(1);
+    private static final int START_ATTEMPTS = 4;
 
     /** The fields of an SRV record are priority, weight, port and target (RFC 2782). */
     private static final int SRV_FIELDS = 4;
@@ -34,6 +36,11 @@ public record DnsResolver(String server, Duration firstTimeout, int attempts) {
         if (firstTimeout.toMillis() < 1 || firstTimeout.toMillis() > Integer.MAX_VALUE || attempts < 1) {
             throw new IllegalArgumentException("a DNS lookup needs a timeout and at least one attempt, not " + firstTimeout + " and " + attempts);
         }
+    }
+
+    /** Asks the name servers of this machine. A start can wait for them: each gets 15 seconds in all. */
+    public static DnsResolver forStart() {
+        return new DnsResolver(SYSTEM_SERVERS, START_FIRST_TIMEOUT, START_ATTEMPTS);
     }
 
     /** The target of an SRV record. The host has no final dot. */

@@ -96,7 +96,7 @@ final class ReloadingKeyManager extends X509ExtendedKeyManager {
 
         /** @throws TlsException a file cannot be read, or the two do not belong together */
         static Credentials read(Path certificate, Path key) throws IOException {
-            Credentials read = new Credentials(Pem.certificates(certificate), Pem.privateKey(key));
+            Credentials read = new Credentials(Pem.certificates(certificate), NativeCrypto.prepared(Pem.privateKey(key)));
             if (!read.belongTogether()) {
                 throw new TlsException("tls: private key does not match public key");
             }

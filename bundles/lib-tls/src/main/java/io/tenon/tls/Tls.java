@@ -108,6 +108,7 @@ public final class Tls {
         if (settings.isUnset()) {
             return none();
         }
+        NativeCrypto.install();
         TlsSettings.Access access = settings.access();
         if (!access.names().isEmpty() && !access.hostnames().isEmpty()) {
             throw new TlsException("AllowedCNs and AllowedHostnames are mutually exclusive (cns=" + quoted(access.names()) + ", hostnames="

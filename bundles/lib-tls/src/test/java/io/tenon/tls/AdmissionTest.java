@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,13 +28,16 @@ class AdmissionTest {
     private static final int POINTER = 12;
     private static final Access SAME_ADDRESS = new Access(true, List.of(), List.of(), Optional.empty(), true);
 
+    private static LocalAuthority authority;
+    private static List<X509Certificate> wildcard;
+
     @TempDir
     private Path folder;
-    private List<X509Certificate> wildcard;
 
-    @BeforeEach
-    void makeCertificate() throws IOException {
-        wildcard = Pem.certificates(LocalAuthority.in(folder).issue("member", "dns:*.example.invalid").certificate());
+    @BeforeAll
+    static void makeCertificate(@TempDir Path certificates) throws IOException {
+        authority = LocalAuthority.in(certificates);
+        wildcard = Pem.certificates(authority.issue("member", "dns:*.example.invalid").certificate());
     }
 
     private void check(ReverseLookup names, String address) throws IOException {
@@ -60,8 +63,7 @@ class AdmissionTest {
 
     @Test
     void wildcardNameIsNotResolved() throws IOException {
-        List<X509Certificate> certificate = Pem.certificates(LocalAuthority.in(Files.createDirectories(folder.resolve("local")))
-                .issue("member", "dns:*.localhost").certificate());
+        List<X509Certificate> certificate = Pem.certificates(authority.issue("local", "dns:*.localhost").certificate());
         Admission admission = Admission.of(SAME_ADDRESS, new ReverseLookup(folder.resolve("none"), "dns://127.0.0.1:1"));
         assertThrows(SSLException.class, () -> admission.check(certificate, InetAddress.ofLiteral("127.0.0.1")));
     }

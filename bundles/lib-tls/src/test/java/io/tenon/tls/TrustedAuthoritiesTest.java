@@ -31,10 +31,13 @@ class TrustedAuthoritiesTest {
     @TempDir
     private static Path folder;
     private static LocalAuthority authority;
+    /** Shared by the tests, because each certificate of the authority costs a start of keytool. */
+    private static Issued valid;
 
     @BeforeAll
     static void makeAuthority() throws IOException {
         authority = LocalAuthority.in(Files.createDirectories(folder.resolve("valid")));
+        valid = authority.issue("valid");
     }
 
     private static void verify(Path trusted, Issued certificate) throws IOException, CertificateException {
@@ -48,7 +51,7 @@ class TrustedAuthoritiesTest {
 
     @Test
     void certificateOfATrustedAuthorityIsVerified() throws Exception {
-        verify(authority.certificate(), authority.issue("alice"));
+        verify(authority.certificate(), valid);
     }
 
     @Test
@@ -69,22 +72,21 @@ class TrustedAuthoritiesTest {
         Issued alice = expired.issue("alice");
         assertRefused("certificate authority \"CN=Test CA\" expired on 20\\S+Z", expired.certificate(), alice);
         Path both = Files.writeString(folder.resolve("both.pem"), Files.readString(expired.certificate()) + Files.readString(authority.certificate()));
-        verify(both, authority.issue("bob"));
+        verify(both, valid);
         assertRefused("certificate authority \"CN=Test CA\" expired on 20\\S+Z", both, alice);
     }
 
     @Test
     void unknownAuthorityIsNamed() throws IOException {
         LocalAuthority other = LocalAuthority.in(Files.createDirectories(folder.resolve("other")));
-        assertRefused("certificate \"CN=alice\" is signed by unknown authority \"CN=Test CA\"", authority.certificate(), other.issue("alice"));
+        assertRefused("certificate \"CN=valid\" is signed by unknown authority \"CN=Test CA\"", other.certificate(), valid);
     }
 
     /** Whoever has its key would else be every user. */
     @Test
     void trustedCertificateThatIsNoAuthorityVouchesForItselfAlone() throws Exception {
-        Issued alice = authority.issue("carol");
-        verify(alice.certificate(), alice);
-        assertRefused(".*unknown authority.*", alice.certificate(), authority.issue("dave"));
+        verify(valid.certificate(), valid);
+        assertRefused(".*unknown authority.*", valid.certificate(), authority.issue("dave"));
     }
 
     @Test

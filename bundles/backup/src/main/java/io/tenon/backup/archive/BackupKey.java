@@ -1,5 +1,6 @@
 package io.tenon.backup.archive;
 
+import io.tenon.tls.NativeCrypto;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -62,6 +63,7 @@ public final class BackupKey {
 
     /** AES-256-GCM for one object. The salt is random, so no key is used twice, and the nonce may be constant. */
     Cipher cipher(int mode, byte[] salt) throws GeneralSecurityException {
+        NativeCrypto.install();
         Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
         cipher.init(mode, new SecretKeySpec(derive(salt, "tenon backup object"), "AES"), new GCMParameterSpec(TAG_BITS, new byte[NONCE_BYTES]));
         return cipher;
