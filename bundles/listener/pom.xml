@@ -17,6 +17,8 @@
   <properties>
     <bundle.name>io.tenon.listener</bundle.name>
     <bundle.folder>4-edges</bundle.folder>
+    <!-- The tests wait for sockets and timeouts most of the time. -->
+    <test.forks>2</test.forks>
   </properties>
 
   <dependencies>

@@ -14,7 +14,9 @@ import io.tenon.api.metrics.MetricSink;
 import io.tenon.api.metrics.MetricSource;
 import io.tenon.api.request.RequestMemory;
 import io.tenon.grpc.call.NodeCalls;
+import io.tenon.grpc.port.KeptPort;
 import io.tenon.grpc.port.KeptPorts;
+import io.tenon.grpc.port.WarmUp;
 import io.tenon.listener.grpc.CallCounts;
 import io.tenon.listener.grpc.ServiceRegistry;
 import io.tenon.listener.grpc.WaitingCalls;
@@ -28,6 +30,9 @@ import io.tenon.spi.node.ClientDrain;
 import io.tenon.tls.Tls;
 import io.tenon.tls.TlsFlags;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.util.ArrayList;
 import java.util.Hashtable;
 import java.util.List;
 import java.util.Map;
@@ -55,7 +60,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The client ports as a component. A thread prepares them while the node boots. It opens them when the kernel publishes this node's identity, after the node
- * has applied its committed entries; the ports of {@code --listen-metrics-urls} do not wait for that.
+ * has applied its committed entries, and after the {@link WarmUp}. The ports of {@code --listen-metrics-urls} do not wait for that.
  * The sockets belong to the library and stay when this component goes.
  */
 @Component(service = {}, immediate = true)
@@ -82,6 +87,7 @@ public final class Listener {
     private final ServiceRegistration<MetricSource> metrics;
     private final ServiceRegistration<ClientDrain> drain;
     private volatile boolean stopping;
+    private volatile Optional<WarmUp> warmUp = Optional.empty();
     /** Written only by the opener thread; null before the ports exist, when no client can call. */
     private volatile ClientPorts ports;
     /** Written only by the opener thread. */
@@ -118,7 +124,11 @@ public final class Listener {
                 ports.openProbes();
                 served.await();
             }
-            if (!stopping) {
+            List<KeptPort> unserved = new ArrayList<>();
+            warmUp.ifPresent(present -> warmUp(present, settings, unserved));
+            if (stopping) {
+                unserved.forEach(KeptPort::close);
+            } else {
                 ports.open();
                 serving = Optional.of(context.registerService(ClientAddresses.class, new ClientAddresses(ports.addresses()), new Hashtable<>()));
                 LOG.info("ready to serve client requests");
@@ -131,6 +141,43 @@ public final class Listener {
             node.fail("the client ports cannot be opened: " + e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    /** A failure only makes the first requests slow, so the ports open after it, too. */
+    private void warmUp(WarmUp present, PortSettings settings, List<KeptPort> unserved) {
+        try (var port = new PrivatePort(new PrivatePort.Shared(settings, services, requests), context.getDataFile("").toPath(), () -> stopping,
+                () -> beginWarmUp(settings, unserved))) {
+            present.run(port);
+        } catch (IOException | RuntimeException | LinkageError failure) {
+            LOG.warn("the warm-up has failed, so the first requests may be slow error=\"{}\"", failure.toString());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /**
+     * Answers probes from now on, and lets connections of clients wait in the system's queue, as etcd does while it starts. gRPC's clients use no connection
+     * before its handshake. After a refused connection they would wait for several seconds more than the warm-up takes (ADR 81).
+     */
+    private void beginWarmUp(PortSettings settings, List<KeptPort> unserved) {
+        try {
+            ports.openProbes();
+            for (ListenAddress one : settings.listen()) {
+                if (one.services().hasGrpc() && one.address() instanceof InetSocketAddress) {
+                    unserved.add(bind(one.address()));
+                }
+            }
+        } catch (ClientPortException e) {
+            node.fail(e.getMessage());
+        }
+    }
+
+    private KeptPort bind(SocketAddress address) throws ClientPortException {
+        try {
+            return sockets.open(address);
+        } catch (IOException e) {
+            throw ClientPortException.of(e, List.of(address));
         }
     }
 
@@ -182,6 +229,15 @@ public final class Listener {
     /** Ports that are open stay open: the identity of a serving node does not change. */
     void unbindIdentity(NodeIdentity identity) {
         LOG.debug("identity withdrawn");
+    }
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    void bindWarmUp(WarmUp service) {
+        warmUp = Optional.of(service);
+    }
+
+    void unbindWarmUp(WarmUp service) {
+        warmUp = warmUp.filter(present -> !present.equals(service));
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)

@@ -13,6 +13,7 @@ import io.tenon.api.kv.KeyValues;
 import io.tenon.api.maintenance.LocalHealth;
 import io.tenon.api.metrics.MetricSink;
 import io.tenon.api.metrics.MetricSource;
+import io.tenon.api.status.Lack;
 import io.tenon.wire.etcdserverpb.AlarmMember;
 import io.tenon.wire.etcdserverpb.AlarmType;
 import io.tenon.wire.etcdserverpb.RangeRequest;
@@ -23,6 +24,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
 import org.osgi.service.component.annotations.Activate;
@@ -52,6 +54,8 @@ public final class HealthChecks implements MetricSource {
     private final Map<Key, Outcomes> checks = new ConcurrentSkipListMap<>(Comparator.comparing(Key::type).thenComparing(Key::name));
     /** Whether the client ports have opened. The ports of {@code --listen-metrics-urls} may open before them. */
     private volatile boolean serving;
+    /** The reasons for which bundles keep the client ports closed. */
+    private final List<Lack> delays = new CopyOnWriteArrayList<>();
 
     @Activate
     public HealthChecks(@Reference(target = Slot.TARGET) LocalHealth local, @Reference(target = Slot.TARGET) KeyValues keyValues,
@@ -69,6 +73,15 @@ public final class HealthChecks implements MetricSource {
     @SuppressWarnings("unused") // Declarative Services calls it.
     void unbindClientAddresses(ClientAddresses addresses) {
         // The sockets stay open while the listener is updated, so the member still serves.
+    }
+
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    void bindDelay(Lack delay) {
+        delays.add(delay);
+    }
+
+    void unbindDelay(Lack delay) {
+        delays.remove(delay);
     }
 
     private record Key(String type, String name) {
@@ -130,7 +143,7 @@ public final class HealthChecks implements MetricSource {
     /** Reads a key, as a client would, and returns the text of an error. If the client lacks permissions, the node is still healthy. */
     CompletableFuture<Optional<String>> read(Read kind, Executor executor) {
         if (kind == Read.LINEARIZABLE && !serving) {
-            return CompletableFuture.completedFuture(Optional.of(NOT_SERVING));
+            return CompletableFuture.completedFuture(Optional.of(NOT_SERVING + delays.stream().findFirst().map(delay -> ": " + delay.reason()).orElse("")));
         }
         // A read needs neither the disk nor the watch loop, so it would succeed on a member whose writes or watches all hang.
         Optional<Stall.Cause> stall = kind == Read.LINEARIZABLE ? blockingStall() : Optional.empty();

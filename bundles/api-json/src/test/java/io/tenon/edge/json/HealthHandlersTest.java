@@ -1,6 +1,7 @@
 package io.tenon.edge.json;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.api.ClientAddresses;
 import io.tenon.api.Refusals;
@@ -9,6 +10,7 @@ import io.tenon.api.config.Compat;
 import io.tenon.api.consensus.Stall;
 import io.tenon.api.kv.KeyValues;
 import io.tenon.api.maintenance.Maintenance;
+import io.tenon.api.status.Lack;
 import io.tenon.listener.ClientPorts;
 import io.tenon.listener.PortSettings;
 import io.tenon.wire.etcdserverpb.AlarmType;
@@ -104,6 +106,17 @@ class HealthHandlersTest {
         assertEquals(OK + "{\"health\":\"true\",\"reason\":\"\"}", get("/health?serializable=true"));
         assertEquals("503 text/plain; charset=utf-8 {\"health\":\"false\",\"reason\":\"RANGE ERROR:etcdserver: not ready to serve client requests\"}\n",
                 get("/health"));
+    }
+
+    @Test
+    void readyzNamesTheDelayOfTheClientPorts() throws Exception {
+        var checks = new HealthChecks(node, node.as(KeyValues.class), node);
+        ports.http().addHandler("/readyz", () -> new ProbeHandler.ReadyzHandler(checks));
+        var delay = new Lack("compiled code", "the client ports", "it warms up");
+        checks.bindDelay(delay);
+        assertTrue(get("/readyz").contains("not ready to serve client requests: it warms up\n"), get("/readyz"));
+        checks.unbindDelay(delay);
+        assertTrue(get("/readyz").contains("not ready to serve client requests\n"), get("/readyz"));
     }
 
     @Test

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
 /** A connection to a node's socket. One request at a time; only {@link #interrupt} may come from another thread. */
-final class NodeConnection implements AutoCloseable {
+public final class NodeConnection implements AutoCloseable {
     // The same values as in io.tenon.shell.ShellSession.
     private static final String INTERRUPT = "\u0003";
     private static final String COMPLETE = "\t";
@@ -27,7 +27,7 @@ final class NodeConnection implements AutoCloseable {
     private static final int END = 0;
     private static final String CLOSED = "the node closed the connection";
     /** Longer than a node without a quorum takes to open its shell. */
-    static final Duration PATIENCE = Duration.ofSeconds(20);
+    public static final Duration PATIENCE = Duration.ofSeconds(20);
     private static final Duration PAUSE = Duration.ofMillis(20);
     /** The lock files that the launcher creates, one for each process that uses the data directory. */
     private static final String LOCKS = "felix-*.lock";
@@ -49,7 +49,7 @@ final class NodeConnection implements AutoCloseable {
      *
      * @throws IOException if no node answers in time, or if no process uses the data directory
      */
-    static NodeConnection open(Path socket, Duration patience) throws IOException {
+    public static NodeConnection open(Path socket, Duration patience) throws IOException {
         long untilNanos = System.nanoTime() + patience.toNanos();
         while (true) {
             try {
@@ -92,7 +92,7 @@ final class NodeConnection implements AutoCloseable {
      * @return whether it succeeded
      * @throws IOException the node closed the connection
      */
-    boolean run(String command, OutputStream print) throws IOException {
+    public boolean run(String command, OutputStream print) throws IOException {
         // Gogo ignores the leading space. It keeps the command's first character from being read as another kind of request.
         return ask(" " + command.replace('\n', ' '), print);
     }

@@ -2,6 +2,7 @@ package io.tenon.shell.command;
 
 import io.tenon.api.Slot;
 import io.tenon.api.consensus.ConsensusStatus;
+import io.tenon.api.status.Lack;
 import io.tenon.api.status.NodeStatus;
 import io.tenon.api.status.OptionStatus;
 import io.tenon.api.status.StatusBoard;
@@ -14,9 +15,12 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
 
 /** {@code tenon:status}: the node's parts and state. */
 @Component(service = Command.class, immediate = true)
@@ -28,6 +32,8 @@ public final class StatusCommand extends Command {
             "status    member, role, indexes, engine, election options and the rules in force"), "status");
 
     private final StatusBoard board;
+    /** The reasons for which bundles keep the client ports closed. */
+    private final List<Lack> delays = new CopyOnWriteArrayList<>();
 
     @Activate
     public StatusCommand(@Reference(target = Slot.TARGET) StatusBoard board) {
@@ -35,9 +41,20 @@ public final class StatusCommand extends Command {
         this.board = board;
     }
 
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    void bindDelay(Lack delay) {
+        delays.add(delay);
+    }
+
+    void unbindDelay(Lack delay) {
+        delays.remove(delay);
+    }
+
     @Override
     protected String run(CommandArguments arguments) {
-        return arguments.end().answer(report(board.read()));
+        Report report = report(board.read());
+        delays.stream().findFirst().map(Lack::reason).ifPresent(why -> report.fact("not serving", Cell.of(why).reads(String.join("\n", wrapped(why)))));
+        return arguments.end().answer(report);
     }
 
     /** A node's status as facts. */

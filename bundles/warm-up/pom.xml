@@ -1,0 +1,24 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>io.tenon</groupId>
+    <artifactId>tenon-bundles</artifactId>
+    <version>${revision}</version>
+    <relativePath>../pom.xml</relativePath>
+  </parent>
+
+  <artifactId>tenon-warm-up</artifactId>
+  <name>Tenon bundle: warm-up</name>
+  <description>Lets the JVM compile the path of requests before a member that restarts in a busy cluster serves clients.</description>
+
+  <properties>
+    <bundle.name>io.tenon.warm.up</bundle.name>
+  </properties>
+
+  <dependencies>
+    <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-grpc</artifactId></dependency>
+  </dependencies>
+</project>
