@@ -31,6 +31,7 @@
     <module>raft</module>
     <module>raft-prevote</module>
     <module>raft-checkquorum</module>
+    <module>raft-priority</module>
     <module>transport-local</module>
     <module>transport-http</module>
     <module>discovery</module>
@@ -51,6 +52,7 @@
     <module>watch</module>
     <module>cluster</module>
     <module>listener</module>
+    <module>warm-up</module>
     <module>api-grpc</module>
     <module>api-json</module>
     <module>api-v2</module>

@@ -175,7 +175,8 @@ final class Follower implements Role {
 
     @Override
     public void transferLeader(long target) {
-        if (leader != 0) {
+        // The leader would refuse writes for an election timeout, while it waits for a campaign that never comes.
+        if (leader != 0 && !(target == member.id() && member.refusesLeadership())) {
             member.out().transferLeader(leader, target, member.term());
         }
     }

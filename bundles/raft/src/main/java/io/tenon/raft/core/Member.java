@@ -272,6 +272,10 @@ final class Member {
                 && electionElapsedTicks < electionTimeoutTicks + (long) STALL_DELAY_ELECTIONS * options.electionTicks();
     }
 
+    boolean refusesLeadership() {
+        return leaving || yieldsToOthers();
+    }
+
     void endLeaving() {
         if (leaving && role instanceof Follower) {
             // Without a transport it has heard no leader, which is no reason to depose one.

@@ -39,6 +39,8 @@ final class LeaderlessVoters {
     private final int[][] delays;
     private long sent;
     private int now;
+    /** In most steps of time no member gets an input, so none can have become the leader. */
+    private boolean hasChanged = true;
 
     /**
      * The kind of cluster.
@@ -53,7 +55,7 @@ final class LeaderlessVoters {
     /** Whether members learn that the leader's process has ended. */
     enum Report { NONE, AT_ONCE }
 
-    private record Survivor(RaftCore core, int phase, boolean deaf, boolean mute) {
+    private record Survivor(long id, RaftCore core, int phase, boolean deaf, boolean mute) {
     }
 
     private record Flight(int at, long number, Message message) implements Comparable<Flight> {
@@ -82,7 +84,7 @@ final class LeaderlessVoters {
                 continue;
             }
             RaftCore core = follower(id, leader);
-            survivors.add(new Survivor(core, random.nextInt(STEPS), id == cutOff && direction != 0, id == cutOff && direction != 1));
+            survivors.add(new Survivor(id, core, random.nextInt(STEPS), id == cutOff && direction != 0, id == cutOff && direction != 1));
             boolean knows = !settings.goMembers || random.nextBoolean();
             if (report == Report.AT_ONCE && knows) {
                 core.step(new Input.ReportUnreachable(leader));
@@ -117,9 +119,10 @@ final class LeaderlessVoters {
                 }
             }
             deliver();
-            if (survivors.stream().anyMatch(survivor -> survivor.core.status().isLeader())) {
+            if (hasChanged && survivors.stream().anyMatch(survivor -> survivor.core.status().isLeader())) {
                 return now;
             }
+            hasChanged = false;
             now++;
         }
         return now;
@@ -128,15 +131,18 @@ final class LeaderlessVoters {
     private void deliver() {
         while (!network.isEmpty() && network.peek().at <= now) {
             Message message = network.remove().message;
-            survivors.stream().filter(survivor -> survivor.core.status().id() == message.to() && !survivor.deaf).findFirst().ifPresent(survivor -> {
-                survivor.core.step(new Input.Receive(message));
-                carryOut(survivor);
-            });
+            for (Survivor survivor : survivors) {
+                if (survivor.id == message.to() && !survivor.deaf) {
+                    survivor.core.step(new Input.Receive(message));
+                    carryOut(survivor);
+                }
+            }
         }
     }
 
     /** Everything is durable at once. */
     private void carryOut(Survivor survivor) {
+        hasChanged = true;
         while (survivor.core.hasOutput()) {
             Outbox outbox = survivor.core.take();
             outbox.messages().forEach(message -> send(survivor, message));

@@ -1,0 +1,2 @@
+/** Raft option: leadership moves to the healthy member with the highest priority. */
+package io.tenon.raft.priority;
