@@ -11,7 +11,8 @@ import picocli.CommandLine.Command;
             KeepAliveCommand.class, EchoCommand.class, CompareServersCommand.class, FootprintCommand.class, EnginesCommand.class, CompareClustersCommand.class,
             FailoverCommand.class, CatchUpCommand.class, StartTimeCommand.class, ColdCommand.class, OrdinaryCommand.class, KubernetesCommand.class,
             ControlPlaneCommand.class, CostsCommand.class, UpdatesCommand.class, RollingCommand.class, BackupCostCommand.class, RecoveryCommand.class,
-            NoisyCommand.class, NoiseCommand.class, OverheadCommand.class, StatesCommand.class, TrainCommand.class, ScrapeCommand.class, ReportCommand.class})
+            NoisyCommand.class, NoiseCommand.class, OverheadCommand.class, StatesCommand.class, RestartCommand.class, TrainCommand.class,
+            CertificatesCommand.class, ScrapeCommand.class, ReportCommand.class})
 public final class Bench {
 
     /** @param args as on the command line */

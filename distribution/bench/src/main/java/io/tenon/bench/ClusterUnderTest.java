@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -46,23 +47,26 @@ final class ClusterUnderTest implements AutoCloseable {
     }
 
     ClusterUnderTest(String text, int size, Security security) throws IOException {
-        server = NamedCommand.parse(text);
+        this(Collections.nCopies(size, NamedCommand.parse(text)), security);
+    }
+
+    /** @param servers one for each member. The last one names the cluster, and runs the members that are added later */
+    ClusterUnderTest(List<NamedCommand> servers, Security security) throws IOException {
+        server = servers.getLast();
         folder = Files.createTempDirectory("tenon-bench-" + server.name());
         tls = switch (security) {
             case CLEARTEXT -> Optional.empty();
             case TLS -> Optional.of(certificates(folder));
         };
-        for (int number = 0; number < size; number++) {
-            place();
-        }
+        servers.forEach(this::place);
     }
 
-    /** Whether clients use TLS and certificates. */
+    /** Whether clients and peers use TLS, with RSA certificates on both sides. */
     enum Security { CLEARTEXT, TLS }
 
     private static MemberUnderTest.Tls certificates(Path folder) throws IOException {
-        LocalAuthority authority = LocalAuthority.in(folder);
-        LocalAuthority.Issued issued = authority.issue("bench", "ip:127.0.0.1");
+        LocalAuthority authority = LocalAuthority.withRsaIn(folder);
+        LocalAuthority.Issued issued = authority.issue("bench", "ip:127.0.0.1", "dns:localhost");
         return new MemberUnderTest.Tls(authority.certificate(), issued.certificate(), issued.key());
     }
 
@@ -79,9 +83,9 @@ final class ClusterUnderTest implements AutoCloseable {
         return tls;
     }
 
-    /** The options of a client that calls all members, without TLS. */
+    /** The options of a client that calls all members. */
     LoadOptions access() {
-        return LoadOptions.of(members.stream().map(member -> member.addresses().endpoint()).toList());
+        return members.getFirst().secured(LoadOptions.of(members.stream().map(member -> member.addresses().endpoint()).toList()));
     }
 
     /** Of all members, since their start. */
@@ -99,22 +103,22 @@ final class ClusterUnderTest implements AutoCloseable {
         members.forEach(member -> member.launch(Stream.concat(bootstrapFlags("new").stream(), flags.stream()).toList()));
     }
 
-    private MemberUnderTest place() {
-        MemberUnderTest member = new MemberUnderTest(server.command(), "m" + ++named, folder, ServerAddresses.loopback(), tls);
+    private MemberUnderTest place(NamedCommand program) {
+        MemberUnderTest member = new MemberUnderTest(program.command(), "m" + ++named, folder, ServerAddresses.loopback(), tls);
         members.add(member);
         return member;
     }
 
     private List<String> bootstrapFlags(String state) {
-        return List.of("--initial-cluster", members.stream().map(member -> member.name() + "=" + member.addresses().peerUrl())
+        return List.of("--initial-cluster", members.stream().map(member -> member.name() + "=" + member.peerUrl())
                 .collect(Collectors.joining(",")), "--initial-cluster-state", state);
     }
 
     /** Adds a member and starts its process. */
     MemberUnderTest add() throws Exception {
         MemberUnderTest via = leader();
-        MemberUnderTest member = place();
-        via.connection().await(ADD, MemberAddRequest.newBuilder().addPeerURLs(member.addresses().peerUrl()).build().toByteArray());
+        MemberUnderTest member = place(server);
+        via.connection().await(ADD, MemberAddRequest.newBuilder().addPeerURLs(member.peerUrl()).build().toByteArray());
         member.launch(bootstrapFlags("existing"));
         return member;
     }
@@ -122,8 +126,8 @@ final class ClusterUnderTest implements AutoCloseable {
     /** Adds a learner and starts its process with further flags. Unlike a voter, it does not stop a cluster of one until it has caught up. */
     MemberUnderTest addLearner(List<String> flags) throws Exception {
         MemberUnderTest via = leader();
-        MemberUnderTest member = place();
-        via.connection().await(ADD, MemberAddRequest.newBuilder().addPeerURLs(member.addresses().peerUrl()).setIsLearner(true).build().toByteArray());
+        MemberUnderTest member = place(server);
+        via.connection().await(ADD, MemberAddRequest.newBuilder().addPeerURLs(member.peerUrl()).setIsLearner(true).build().toByteArray());
         member.launch(Stream.concat(bootstrapFlags("existing").stream(), flags.stream()).toList());
         return member;
     }
@@ -183,14 +187,19 @@ final class ClusterUnderTest implements AutoCloseable {
 
     /** Waits until a member that was just started answers a linearizable read. */
     void awaitFirstAnswer(MemberUnderTest member) throws Exception {
-        while (!member.addresses().isOpen()) {
+        // An open port may let its connections wait for longer than the client's limit for a handshake.
+        while (!member.addresses().isOpen() || !answersStatus(member)) {
             if (!member.isAlive()) {
                 throw new IllegalStateException(name() + " does not start:\n" + member.log());
             }
             TimeUnit.MILLISECONDS.sleep(2);
         }
-        member.connection().channel(0).resetConnectBackoff();
         member.connection().await(RangeCommand.RANGE, READ);
+    }
+
+    private static boolean answersStatus(MemberUnderTest member) throws InterruptedException {
+        member.connection().reconnect();
+        return member.status().isPresent();
     }
 
     void await(String what, Condition condition) throws Exception {
@@ -224,6 +233,11 @@ final class ClusterUnderTest implements AutoCloseable {
                 throw new IllegalArgumentException("each --server needs a name of its own");
             }
             return names;
+        }
+
+        /** The same server, on these cores alone. */
+        NamedCommand on(String cores) {
+            return new NamedCommand(name, Stream.concat(Stream.of("taskset", "-c", cores), command.stream()).toList());
         }
 
         /** @param text {@code NAME=COMMAND}; the command may have arguments, with spaces between them */

@@ -19,6 +19,8 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
+import io.tenon.servers.BalancedChannel;
+import io.tenon.tls.NativeCrypto;
 import io.tenon.tls.Pem;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -52,13 +54,9 @@ final class Connections implements AutoCloseable {
         group = new MultiThreadIoEventLoopGroup(options.threads, epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
         List<Login> logins = new ArrayList<>();
         for (int at = 0; at < count; at++) {
-            String endpoint = options.endpoints.get(at % options.endpoints.size()).replaceFirst("^https?://", "");
-            int colon = endpoint.lastIndexOf(':');
-            if (colon < 0) {
-                throw new IllegalArgumentException("endpoint " + endpoint + " is not HOST:PORT");
-            }
-            InetSocketAddress address = new InetSocketAddress(endpoint.substring(0, colon), Integer.parseInt(endpoint.substring(colon + 1)));
-            NettyChannelBuilder channel = NettyChannelBuilder.forAddress(address).directExecutor().eventLoopGroup(group)
+            NettyChannelBuilder target = options.balanced ? BalancedChannel.builder(options.endpoints)
+                    : NettyChannelBuilder.forAddress(address(options.endpoints.get(at % options.endpoints.size())));
+            NettyChannelBuilder channel = target.directExecutor().eventLoopGroup(group)
                     .channelType(epoll ? EpollSocketChannel.class : NioSocketChannel.class).maxInboundMessageSize(LARGEST_MESSAGE_BYTES)
                     .flowControlWindow(1 << 20);
             tls.ifPresentOrElse(channel::sslContext, channel::usePlaintext);
@@ -69,6 +67,15 @@ final class Connections implements AutoCloseable {
             channels.add(channel.build());
         }
         logIn(logins);
+    }
+
+    private static InetSocketAddress address(String url) {
+        String endpoint = url.replaceFirst("^https?://", "");
+        int colon = endpoint.lastIndexOf(':');
+        if (colon < 0) {
+            throw new IllegalArgumentException("endpoint " + endpoint + " is not HOST:PORT");
+        }
+        return new InetSocketAddress(endpoint.substring(0, colon), Integer.parseInt(endpoint.substring(colon + 1)));
     }
 
     /** One after the other: each login costs the server a bcrypt hash. */
@@ -88,6 +95,8 @@ final class Connections implements AutoCloseable {
             return Optional.empty();
         }
         try {
+            // The generator shares its cores with the servers.
+            NativeCrypto.install();
             // Netty reads keys in PKCS #8 only, which is not what kubeadm and cfssl write.
             SslContextBuilder context = GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK)
                     .trustManager(Pem.certificates(options.authorities.get().toPath()));
@@ -103,6 +112,11 @@ final class Connections implements AutoCloseable {
 
     ManagedChannel channel(int client) {
         return channels.get(client % channels.size());
+    }
+
+    /** Connections that wait for their next attempt make it now. */
+    void reconnect() {
+        channels.forEach(ManagedChannel::resetConnectBackoff);
     }
 
     int size() {

@@ -59,14 +59,14 @@ final class ControlPlaneCommand implements Callable<Integer> {
         List<String> names = ClusterUnderTest.NamedCommand.names(servers);
         if (warmupSeconds > 0) {
             System.err.println("warming this generator up");
-            try (ClusterUnderTest cluster = new ClusterUnderTest(servers.getLast(), 1)) {
+            try (ClusterUnderTest cluster = new ClusterUnderTest(servers.getLast(), 1, options.security())) {
                 new Round(cluster, options.withPods(WARMUP_PODS)).load(warmupSeconds);
             }
         }
         FigureTable table = new FigureTable(names);
         for (int round = 0; round < rounds; round++) {
             for (String server : Rounds.order(servers, round)) {
-                try (ClusterUnderTest cluster = new ClusterUnderTest(server, members)) {
+                try (ClusterUnderTest cluster = new ClusterUnderTest(server, members, options.security())) {
                     System.err.printf("%s, round %d of %d%n", cluster.name(), round + 1, rounds);
                     Round measured = new Round(cluster, options);
                     HostTime before = HostTime.now();

@@ -41,6 +41,9 @@ final class ControlPlaneLoad implements AutoCloseable {
     private static final long ANSWER_TIMEOUT_SECONDS = 120;
     /** In the place of an object's revision while its update is open. */
     private static final long UPDATING = -1;
+    /** By this key, undo recognizes a store of Kubernetes, and does more work at each compaction. */
+    private static final ByteString DEFAULT_NAMESPACE = ByteString.copyFromUtf8("/registry/namespaces/default");
+    private static final String DEFAULT_NAMESPACE_JSON = "{\"apiVersion\":\"v1\",\"kind\":\"Namespace\",\"metadata\":{\"name\":\"default\"}}";
     private static final MethodDescriptor<byte[], byte[]> GRANT = RawMethods.of(MethodType.UNARY, "Lease/LeaseGrant");
     private static final MethodDescriptor<byte[], byte[]> COMPACT = RawMethods.of(MethodType.UNARY, "KV/Compact");
 
@@ -75,7 +78,12 @@ final class ControlPlaneLoad implements AutoCloseable {
 
     /** Goes on with the objects of a load that has ended, on new connections. */
     ControlPlaneLoad(ControlPlaneLoad before) {
-        this(before.options, before.access);
+        this(before, before.access);
+    }
+
+    /** As {@link #ControlPlaneLoad(ControlPlaneLoad)}, with other endpoints. */
+    ControlPlaneLoad(ControlPlaneLoad before, LoadOptions access) {
+        this(before.options, access);
         copyRevisions(before.nodeLeases, nodeLeases);
         copyRevisions(before.pods, pods);
         eventsSent = before.eventsSent;
@@ -92,7 +100,7 @@ final class ControlPlaneLoad implements AutoCloseable {
         return new Resource(new ResourceClient(name, access), new ObjectValues(valueBytes), new AtomicLongArray(objects));
     }
 
-    private List<ResourceClient> clients() {
+    List<ResourceClient> clients() {
         return List.of(nodeLeases.client, pods.client, events.client);
     }
 
@@ -101,6 +109,7 @@ final class ControlPlaneLoad implements AutoCloseable {
         Semaphore open = new Semaphore(CREATES_IN_FLIGHT);
         RunProgress progress = RunProgress.start(System.nanoTime(), 0);
         int done = 0;
+        call(TxnMixedCommand.TXN, StorageRequests.create(DEFAULT_NAMESPACE, ByteString.copyFromUtf8(DEFAULT_NAMESPACE_JSON), 0), _ -> { });
         for (Resource resource : List.of(nodeLeases, pods)) {
             for (int number = 0; number < resource.revisions.length() && times.failures().isEmpty(); number++) {
                 int object = number;
@@ -145,7 +154,12 @@ final class ControlPlaneLoad implements AutoCloseable {
 
     /** Sends the mix at its planned times until the condition holds, and waits for all answers and events. */
     ControlPlaneTimes runUntil(BooleanSupplier end) throws InterruptedException {
-        times = new ControlPlaneTimes();
+        return runUntil(end, new ControlPlaneTimes());
+    }
+
+    /** As {@link #runUntil(BooleanSupplier)}, recorded in the given object. */
+    ControlPlaneTimes runUntil(BooleanSupplier end, ControlPlaneTimes into) throws InterruptedException {
+        times = into;
         double perSecond = FULL_RATE * options.load;
         long startNanos = System.nanoTime();
         RunProgress progress = RunProgress.start(startNanos, sent);

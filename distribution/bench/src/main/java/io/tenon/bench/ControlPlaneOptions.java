@@ -25,6 +25,13 @@ final class ControlPlaneOptions {
             description = "seconds between compactions; Kubernetes takes 300 (default: ${DEFAULT-VALUE})")
     int compactionSeconds;
 
+    @Option(names = "--no-tls", description = "run clients and peers without TLS. By default both have RSA certificates, as with kubeadm")
+    private boolean cleartext;
+
+    ClusterUnderTest.Security security() {
+        return cleartext ? ClusterUnderTest.Security.CLEARTEXT : ClusterUnderTest.Security.TLS;
+    }
+
     void validate() {
         if (pods < 1 || nodes < 1 || compactionSeconds < 1 || !(load > 0)) {
             throw new IllegalArgumentException("--pods, --nodes, --load and --compact-every must be positive");

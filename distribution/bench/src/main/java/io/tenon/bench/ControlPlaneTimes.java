@@ -3,8 +3,10 @@ package io.tenon.bench;
 import io.grpc.Status;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
@@ -16,6 +18,11 @@ final class ControlPlaneTimes {
 
     private final Map<Kind, Histogram> latencies = new EnumMap<>(Kind.class);
     private final Map<String, Long> failures = new ConcurrentHashMap<>();
+    private final List<Window> windows = new CopyOnWriteArrayList<>();
+
+    /** The requests that were planned in {@code [fromNanos, toNanos)}. */
+    private record Window(long fromNanos, long toNanos, ControlPlaneTimes times) {
+    }
 
     enum Kind {
         NODE_LEASE("node lease"), POD("pod update"), GET("get"), EVENT("event"), WATCH("watch delay");
@@ -43,6 +50,18 @@ final class ControlPlaneTimes {
         if (!status.isOk()) {
             fail(kind.title + ": " + status.getCode() + ": " + status.getDescription());
         }
+        for (Window window : windows) {
+            if (plannedNanos - window.fromNanos >= 0 && plannedNanos - window.toNanos < 0) {
+                window.times.record(kind, status, plannedNanos);
+            }
+        }
+    }
+
+    /** Also records the requests that are planned in {@code [fromNanos, toNanos)} in the returned object, however late they end. */
+    ControlPlaneTimes window(long fromNanos, long toNanos) {
+        Window window = new Window(fromNanos, toNanos, new ControlPlaneTimes());
+        windows.add(window);
+        return window.times;
     }
 
     void fail(String reason) {

@@ -73,6 +73,9 @@ final class LoadOptions {
     @Option(names = "--json", description = "one JSON object at the end instead of text")
     boolean json;
 
+    /** True if each connection knows all endpoints, and uses the connected ones in turn. Otherwise it has one of them. */
+    boolean balanced;
+
     /** @param words as on the command line; the others have their defaults */
     static LoadOptions of(List<String> endpoints, String... words) {
         LoadOptions options = CommandLine.populateCommand(new LoadOptions(), words);

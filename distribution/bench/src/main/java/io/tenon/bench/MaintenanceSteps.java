@@ -6,7 +6,6 @@ import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.stub.ClientCalls;
 import io.tenon.servers.ChildProcess;
 import io.tenon.servers.FileTree;
-import io.tenon.servers.OperatorShell;
 import io.tenon.servers.RawMethods;
 import java.nio.file.Files;
 import java.util.Iterator;
@@ -63,7 +62,7 @@ final class MaintenanceSteps {
     }
 
     void swapTo(String engine) throws Exception {
-        Process shell = ChildProcess.builder(OperatorShell.command(member.data(), "-c", "storage swap " + engine + " --wait --rate " + SWAP_MIB_PER_SECOND))
+        Process shell = ChildProcess.builder(ShellProgram.command(member.data(), "-c", "storage swap " + engine + " --wait --rate " + SWAP_MIB_PER_SECOND))
                 .redirectErrorStream(true).start();
         String lastLine = shell.inputReader().lines().reduce("", (_, next) -> next);
         if (shell.waitFor() != 0) {

@@ -39,20 +39,26 @@ final class MemberUnderTest extends ServerProcess {
     private final Path data;
     private final Optional<Tls> tls;
 
-    /** Files in PEM that its clients and the member need for TLS. */
+    /** Files in PEM that the member, its peers and its clients need for TLS. */
     record Tls(Path authority, Path certificate, Path key) {
 
         /** For a server that shows its metrics without TLS, as with kubeadm. */
         private List<String> flags(ServerAddresses addresses, String metricsUrl) {
             String url = "https://" + addresses.endpoint();
             return List.of("--listen-metrics-urls", metricsUrl, "--listen-client-urls", url, "--advertise-client-urls", url, "--cert-file",
-                    certificate.toString(), "--key-file", key.toString(), "--client-cert-auth", "--trusted-ca-file", authority.toString());
+                    certificate.toString(), "--key-file", key.toString(), "--client-cert-auth", "--trusted-ca-file", authority.toString(),
+                    "--listen-peer-urls", peerUrl(addresses), "--initial-advertise-peer-urls", peerUrl(addresses), "--peer-cert-file", certificate.toString(),
+                    "--peer-key-file", key.toString(), "--peer-client-cert-auth", "--peer-trusted-ca-file", authority.toString());
+        }
+
+        private static String peerUrl(ServerAddresses addresses) {
+            return "https://" + addresses.host() + ":" + addresses.peerPort();
         }
     }
 
     /**
      * @param folder for the data and the log of all members
-     * @param tls    empty for clients without TLS
+     * @param tls    empty without TLS
      */
     MemberUnderTest(List<String> command, String name, Path folder, ServerAddresses addresses, Optional<Tls> tls) {
         String metrics = tls.isPresent() ? "http://127.0.0.1:" + FreePorts.next() : addresses.clientUrl();
@@ -67,7 +73,8 @@ final class MemberUnderTest extends ServerProcess {
         connection = new Connections(secured(LoadOptions.of(List.of(addresses.endpoint()))));
     }
 
-    private LoadOptions secured(LoadOptions options) {
+    /** Adds the certificates of this member's clients. */
+    LoadOptions secured(LoadOptions options) {
         options.authorities = tls.map(files -> files.authority.toFile());
         options.certificate = tls.map(files -> files.certificate.toFile());
         options.key = tls.map(files -> files.key.toFile());
@@ -104,6 +111,10 @@ final class MemberUnderTest extends ServerProcess {
 
     ServerAddresses addresses() {
         return addresses;
+    }
+
+    String peerUrl() {
+        return tls.isPresent() ? Tls.peerUrl(addresses) : addresses.peerUrl();
     }
 
     Connections connection() {

@@ -5,7 +5,6 @@ import com.google.protobuf.MessageLite;
 import io.grpc.MethodDescriptor.MethodType;
 import io.tenon.servers.Await;
 import io.tenon.servers.ChildProcess;
-import io.tenon.servers.OperatorShell;
 import io.tenon.servers.RawMethods;
 import io.tenon.wire.etcdserverpb.AuthEnableRequest;
 import io.tenon.wire.etcdserverpb.AuthRoleAddRequest;
@@ -165,7 +164,7 @@ final class NoisyCommand implements Callable<Integer> {
     private void measureTop() throws Exception {
         try (ClusterUnderTest cluster = new ClusterUnderTest(servers.getFirst(), members)) {
             CalledMembers called = prepare(cluster);
-            OperatorShell shell = new OperatorShell(called.heavy.data());
+            ShellProgram shell = new ShellProgram(called.heavy.data());
             System.out.println("| the other client | first row of `top` after, s |\n|---|---:|");
             for (Noise noise : loads.stream().filter(load -> load != Noise.NONE).toList()) {
                 measure(called, Noise.NONE, TOP_SPAN_SECONDS);

@@ -6,7 +6,6 @@ import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.Status;
 import io.tenon.servers.ChildProcess;
 import io.tenon.servers.FileTree;
-import io.tenon.servers.OperatorShell;
 import io.tenon.servers.ProcessUsage;
 import io.tenon.servers.RawMethods;
 import io.tenon.wire.etcdserverpb.CompactionRequest;
@@ -78,7 +77,7 @@ final class RecoveryCommand implements Callable<Integer> {
             cluster.awaitFirstAnswers();
             put(cluster, pods, BackupOptions.POD_BYTES, BackupOptions::key);
             long beginNanos = System.nanoTime();
-            run(OperatorShell.command(member.data(), "-c", "backup save"), Map.of());
+            run(ShellProgram.command(member.data(), "-c", "backup save"), Map.of());
             figures.put("saving the base, s", (System.nanoTime() - beginNanos) / 1e9);
             put(cluster, changes, changeBytes, number -> changeBytes == BackupOptions.POD_BYTES ? BackupOptions.key(number % pods)
                     : ByteString.copyFromUtf8("/registry/leases/kube-node-lease/node-" + number % 5_000));

@@ -23,13 +23,18 @@ import picocli.CommandLine.Option;
 
 /** {@code tenon-bench report}: runs the usual comparisons one after the other and writes their tables to one page. */
 @Command(name = "report", mixinStandardHelpOptions = true, sortOptions = false,
-        description = "Runs the usual comparisons of servers in turn, which takes half an hour with one round, and writes their tables, with machine and "
+        description = "Runs the usual comparisons of servers in turn, which takes 40 minutes with one round, and writes their tables, with machine and "
                 + "date, as one page in Markdown. Run nothing else on the machine meanwhile, and give this generator memory: TENON_BENCH_HEAP=4g.")
 final class ReportCommand implements Callable<Integer> {
     private static final List<Section> SECTIONS = List.of(
-            new Section("Three members: new, warm and restarted",
-                    "450 requests of a control plane each second. The work is that of all members.",
-                    "states --pods 3000 --nodes 1000 --load 0.3 --warmup-requests 60000 --rounds %1$d"),
+            new Section("A restart on a core of its own", "225 requests of a control plane each second, with TLS. CPU is that of the restarted member.",
+                    "restart --pods 1000 --nodes 500 --load 0.15 --compact-every 30 --windows 1 --warmup-requests 30000 --rounds %1$d"),
+            new Section("A restart on shared cores", "Three members of each server, and 450 requests of a control plane each second, with TLS.",
+                    "restart --shared-cores --parts all --seconds 60 --pods 3000 --nodes 1000 --load 0.3 --compact-every 30 --warmup-requests 20000 "
+                            + "--rounds %1$d"),
+            new Section("Three members: new and warm",
+                    "450 requests of a control plane each second, with TLS. The work is that of all members.",
+                    "states --states new,warm --pods 3000 --nodes 1000 --load 0.3 --warmup-requests 60000 --rounds %1$d"),
             new Section("Control plane, three members", "New clusters with 0.3 GB of pods and a fifth of the requests of 5,000 nodes. Lower is better.",
                     "control-plane --pods 30000 --load 0.2 --seconds 15 --compact-every 5 --rounds %1$d"),
             new Section("Clusters of three", "CPU is that of all three members, which share the machine with the load.",
@@ -43,7 +48,7 @@ final class ReportCommand implements Callable<Integer> {
                     "rolling --procedure update --leader --warmup 30 --rounds %1$d"),
             new Section("Failover", "From SIGKILL of the leader to the next acknowledged write.", "failover --kills %2$d"),
             new Section("Starts", "From the start of the processes of a new cluster until every member has answered a linearizable read.",
-                    "start --rounds %1$d"),
+                    "start --tls --rounds %1$d"),
             new Section("Memory and restart", "A million keys are put, listed with one request, and the server is started again.", "footprint"));
     /** These run only if {@code --only} has a part of their title. */
     private static final List<Section> DETAILED_SECTIONS = List.of(
@@ -64,12 +69,17 @@ final class ReportCommand implements Callable<Integer> {
                     "ordinary --windows 30,30,180,30 --restarts 3 --rounds %1$d"),
             new Section("Idle, and TLS", "One member. The loads have 64 clients.", "costs"),
             new Section("Updates of bundles", "One member under 200 puts a second.", "updates"));
-    /** These take up to half an hour for each round and server, and much disk space. Each runs only if {@code --only} has its whole title. */
+    /**
+     * These need a special command of the server, or up to half an hour for each round and much disk space. Each runs only if {@code --only} has its whole
+     * title.
+     */
     private static final List<Section> LARGE_SECTIONS = List.of(
             new Section("Control plane, 10 GB", "The same load on ten times as many pods.",
                     "control-plane --members 1 --pods 1000000 --load 0.5 --seconds 30 --compact-every 10 --rounds %1$d"),
             new Section("Control plane, 10 GB in 2 GiB", "All requests of 5,000 nodes. The command of the server sets a memory limit of 2 GiB.",
                     "control-plane --members 1 --pods 1000000 --seconds 50 --compact-every 20 --rounds %1$d"),
+            new Section("A warm member with TENON_TUNING=small", "The command of the server sets `TENON_TUNING=small`. The member has a core of its own, and TLS.",
+                    "restart --parts warm --pods 1000 --nodes 500 --load 0.15 --compact-every 30 --warmup-requests 5000 --rounds %1$d"),
             new Section("Control plane, 30 GB", "The same load on three million pods, and the operations that read the whole store.",
                     "control-plane --members 1 --pods 3000000 --load 0.5 --seconds 30 --compact-every 10 --maintenance --rounds %1$d"));
     private static final String BY_ETCD = "By etcd's own benchmark";
@@ -85,7 +95,7 @@ final class ReportCommand implements Callable<Integer> {
     private int rounds;
 
     @Option(names = "--only", defaultValue = "", description = "measure only the sections whose title contains this text, and keep the page's others. "
-            + "The sections 'Control plane, 10 GB', 'Control plane, 10 GB in 2 GiB' and 'Control plane, 30 GB' are measured only if they are named here")
+            + "The sections with 10 GB, 30 GB and TENON_TUNING are measured only if their whole title is given here")
     private String only;
 
     @Option(names = "--kube-apiserver", paramLabel = "PROGRAM", description = "adds a section with this kube-apiserver as the client")

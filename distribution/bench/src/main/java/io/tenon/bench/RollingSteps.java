@@ -4,7 +4,6 @@ import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.MethodDescriptor;
 import io.tenon.servers.Await;
 import io.tenon.servers.ChildProcess;
-import io.tenon.servers.OperatorShell;
 import io.tenon.servers.RawMethods;
 import io.tenon.wire.etcdserverpb.MoveLeaderRequest;
 import java.io.IOException;
@@ -82,7 +81,7 @@ final class RollingSteps implements AutoCloseable {
         for (MemberUnderTest member : cluster.members()) {
             if (!shells.containsKey(member)) {
                 Await.until("the shell of " + member.name(), () -> Files.exists(member.data().resolve("member/tenon/shell/socket")));
-                shells.put(member, ChildProcess.builder(OperatorShell.command(member.data())).redirectErrorStream(true).start());
+                shells.put(member, ChildProcess.builder(ShellProgram.command(member.data())).redirectErrorStream(true).start());
                 send(member, "status --json");
                 String answer = readAnswer(member);
                 if (!answer.startsWith("{")) {

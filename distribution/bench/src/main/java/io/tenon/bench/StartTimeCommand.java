@@ -23,6 +23,9 @@ final class StartTimeCommand implements Callable<Integer> {
     @Option(names = "--rounds", defaultValue = "7", description = "starts of each (default: ${DEFAULT-VALUE})")
     private int rounds;
 
+    @Option(names = "--tls", description = "give clients and peers RSA certificates, as kubeadm does")
+    private boolean tls;
+
     private record Row(String server, int members) {
     }
 
@@ -55,8 +58,8 @@ final class StartTimeCommand implements Callable<Integer> {
         return 0;
     }
 
-    private static Start measure(String text, int size) throws Exception {
-        try (ClusterUnderTest cluster = new ClusterUnderTest(text, size)) {
+    private Start measure(String text, int size) throws Exception {
+        try (ClusterUnderTest cluster = new ClusterUnderTest(text, size, tls ? ClusterUnderTest.Security.TLS : ClusterUnderTest.Security.CLEARTEXT)) {
             long from = System.nanoTime();
             cluster.launch();
             cluster.awaitFirstAnswers();

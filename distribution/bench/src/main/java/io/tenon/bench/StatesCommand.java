@@ -143,7 +143,7 @@ final class StatesCommand implements Callable<Integer> {
         private ControlPlaneLoad load;
 
         LoadedCluster(String server, int members) throws IOException {
-            cluster = new ClusterUnderTest(server, members);
+            cluster = new ClusterUnderTest(server, members, options.security());
             load = new ControlPlaneLoad(options, cluster.access());
         }
 

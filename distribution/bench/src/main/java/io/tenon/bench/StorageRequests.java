@@ -40,9 +40,10 @@ final class StorageRequests {
         return RangeRequest.newBuilder().setKey(from).setRangeEnd(endOf(prefix)).setLimit(PAGE_KEYS).setRevision(revision).build().toByteArray();
     }
 
-    static byte[] watch(String prefix) {
+    /** @param startRevision 0 for the changes from now on */
+    static byte[] watch(String prefix, long startRevision) {
         return WatchRequest.newBuilder().setCreateRequest(WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8(prefix)).setRangeEnd(endOf(prefix))
-                .setPrevKv(true).setProgressNotify(true)).build().toByteArray();
+                .setStartRevision(startRevision).setPrevKv(true).setProgressNotify(true)).build().toByteArray();
     }
 
     /** The transaction by which API servers agree which of them compacts. */

@@ -1,6 +1,5 @@
 package io.tenon.bench;
 
-import io.tenon.servers.OperatorShell;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -38,7 +37,7 @@ final class UpdatesCommand implements Callable<Integer> {
             cluster.launch();
             cluster.awaitFirstAnswers();
             MemberUnderTest member = cluster.members().getFirst();
-            OperatorShell shell = new OperatorShell(member.data());
+            ShellProgram shell = new ShellProgram(member.data());
             member.load("put --clients 16 --rate 200 --seconds 1 --warmup " + warmupSeconds).measure();
             System.out.println("| bundle | updates | longest answer ms, median | longest of all | failed |\n|---|---:|---:|---:|---:|");
             for (String bundle : bundles) {
