@@ -15,6 +15,7 @@
   <description>The server image: target/tenon, and the same as an archive. Tests that need a whole server run here.</description>
 
   <properties>
+    <archive.phase>package</archive.phase>
     <!-- There is no jar. -->
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -32,6 +33,8 @@
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-raft</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-raft-prevote</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-raft-checkquorum</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.tenon</groupId><artifactId>tenon-raft-priority</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.tenon</groupId><artifactId>tenon-warm-up</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-transport-local</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-transport-http</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-discovery</artifactId><version>${project.version}</version></dependency>
@@ -186,6 +189,29 @@
               <outputDirectory>${project.build.directory}/native</outputDirectory>
             </configuration>
           </execution>
+          <execution>
+            <!-- These are in no bundle, because they are never loaded from a jar. -->
+            <id>native-crypto</id>
+            <phase>prepare-package</phase>
+            <goals><goal>unpack</goal></goals>
+            <configuration>
+              <includes>**/*.so</includes>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>software.amazon.cryptools</groupId><artifactId>AmazonCorrettoCryptoProvider</artifactId><version>${accp.version}</version>
+                  <classifier>linux-x86_64</classifier>
+                  <outputDirectory>${project.build.directory}/native/crypto/amd64</outputDirectory>
+                  <fileMappers><fileMapper implementation="org.codehaus.plexus.components.io.filemappers.FlattenFileMapper"/></fileMappers>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>software.amazon.cryptools</groupId><artifactId>AmazonCorrettoCryptoProvider</artifactId><version>${accp.version}</version>
+                  <classifier>linux-aarch_64</classifier>
+                  <outputDirectory>${project.build.directory}/native/crypto/aarch64</outputDirectory>
+                  <fileMappers><fileMapper implementation="org.codehaus.plexus.components.io.filemappers.FlattenFileMapper"/></fileMappers>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>
@@ -203,7 +229,7 @@
           </execution>
           <execution>
             <id>archive</id>
-            <phase>package</phase>
+            <phase>${archive.phase}</phase>
             <goals><goal>single</goal></goals>
             <configuration>
               <finalName>tenon-${project.version}</finalName>
@@ -228,7 +254,7 @@
             <goals><goal>exec</goal></goals>
             <configuration>
               <executable>${project.build.directory}/tenon/bin/tenon</executable>
-              <arguments><argument>prepare</argument></arguments>
+              <arguments><argument>prepare</argument><argument>--if-needed</argument></arguments>
               <!-- It says why it could not, and tests only take longer. -->
               <successCodes><successCode>0</successCode><successCode>1</successCode></successCodes>
             </configuration>

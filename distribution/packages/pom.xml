@@ -15,9 +15,8 @@
   <description>The archive with its own runtime (-Druntime), the container image (-Dcontainer) and the Debian package (-Ddeb), and their tests.</description>
 
   <properties>
-    <!-- Without a profile that asks for a package, the archive and the Debian package are built for their tests; that of the container image builds it. -->
-    <runtime.phase>pre-integration-test</runtime.phase>
-    <deb.phase>pre-integration-test</deb.phase>
+    <runtime.phase>none</runtime.phase>
+    <deb.phase>none</deb.phase>
     <container.phase>none</container.phase>
     <licenses.phase>none</licenses.phase>
     <!-- "train", "short", "none", or the cache of an earlier build: see archive/build. -->
@@ -27,6 +26,8 @@
     <deb.architecture>amd64</deb.architecture>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <!-- Half of the time a test waits for a container or a node. -->
+    <test.forks>2</test.forks>
   </properties>
 
   <!-- All that is not for tests becomes the list of components. Libraries that are packed into a bundle are no dependencies of the image, so they are named
@@ -42,6 +43,7 @@
     <dependency><groupId>at.favre.lib</groupId><artifactId>bcrypt</artifactId></dependency>
     <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></dependency>
     <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId></dependency>
+    <dependency><groupId>software.amazon.cryptools</groupId><artifactId>AmazonCorrettoCryptoProvider</artifactId><classifier>linux-x86_64</classifier></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>sts</artifactId></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>url-connection-client</artifactId></dependency>
@@ -119,7 +121,6 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <forkCount>${test.forks}</forkCount>
           <systemPropertyVariables>
             <tenon.repository>${settings.localRepository}</tenon.repository>
             <tenon.time>${project.build.outputTimestamp}</tenon.time>
@@ -261,11 +262,19 @@
         <deb.architecture>arm64</deb.architecture>
       </properties>
     </profile>
+    <!-- With these two, the archive and the Debian package are built for their tests; that of the container image builds it. -->
     <profile>
-      <id>quick</id>
+      <id>system</id>
       <properties>
-        <runtime.phase>none</runtime.phase>
-        <deb.phase>none</deb.phase>
+        <runtime.phase>pre-integration-test</runtime.phase>
+        <deb.phase>pre-integration-test</deb.phase>
+      </properties>
+    </profile>
+    <profile>
+      <id>long</id>
+      <properties>
+        <runtime.phase>pre-integration-test</runtime.phase>
+        <deb.phase>pre-integration-test</deb.phase>
       </properties>
     </profile>
     <profile>

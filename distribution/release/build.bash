@@ -5,7 +5,7 @@ sources=$work/sources
 built=$work/artifacts
 
 # The modules whose artifacts other projects use, with their dependencies and their parents.
-MAVEN_MODULES=(.:tenon kernel:tenon-kernel kernel/wire:tenon-wire kernel/api:tenon-api kernel/testkit:tenon-testkit distribution/servers:tenon-servers
+MAVEN_MODULES=(.:tenon kernel:tenon-kernel kernel/wire:tenon-wire kernel/api:tenon-api kernel/testkit:tenon-testkit kernel/servers:tenon-servers
     distribution/embedded/api:tenon-embedded distribution/embedded/runtime:tenon-embedded-runtime)
 
 # A clone has neither uncommitted changes nor files of earlier builds. Sets commit, commit_seconds and version. $1: the tag

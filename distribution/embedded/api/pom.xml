@@ -112,6 +112,11 @@
             <goals><goal>cmp</goal></goals>
             <configuration><oldVersion><file><path>${project.basedir}/src/released/tenon-embedded-f4b029e7.jar</path></file></oldVersion></configuration>
           </execution>
+          <execution>
+            <id>public types of 6d02ea62 only grow, see CONTRIBUTING.md</id>
+            <goals><goal>cmp</goal></goals>
+            <configuration><oldVersion><file><path>${project.basedir}/src/released/tenon-embedded-6d02ea62.jar</path></file></oldVersion></configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>

@@ -7,7 +7,7 @@ replicaCount: 3
 members: 0
 # Whether pods whose volumes are all empty found a new cluster. After the installation, false turns such a loss into an outage.
 foundCluster: true
-# The version of etcd that the members behave as: "3.5", "3.6" or "3.7".
+# The version of etcd that the members behave as: "3.5", "3.6", "3.7" or "3.8". Tenon follows a development version of 3.8.
 etcdVersion: "3.6"
 
 # A parent chart shares these with its subcharts.

@@ -35,7 +35,13 @@
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
-    <!-- LZ4's library has one name on all processors, so each has a folder. -->
+    <!-- The libraries of AWS-LC and of LZ4 have one name on all processors, so each processor has a folder. -->
+    <fileSet>
+      <directory>target/native/crypto</directory>
+      <outputDirectory>lib/native</outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
     <fileSet>
       <directory>target/native/net/jpountz/util/linux</directory>
       <outputDirectory>lib/native</outputDirectory>

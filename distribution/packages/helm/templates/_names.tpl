@@ -49,7 +49,7 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- end -}}
 
 {{- define "tenon.image" -}}
-{{- $tags := dict "3.5" "v3.5.33-nonroot" "3.6" "v3.6.14-nonroot" "3.7" "v3.7.1-nonroot" -}}
+{{- $tags := dict "3.5" "v3.5.33-nonroot" "3.6" "v3.6.14-nonroot" "3.7" "v3.7.1-nonroot" "3.8" "v3.8.0-alpha.0-nonroot" -}}
 {{- $repository := .Values.image.repository -}}
 {{- with (.Values.global).imageRegistry -}}
 {{- /* The first part of a repository is a registry if it has a dot or a port, or is localhost. */ -}}

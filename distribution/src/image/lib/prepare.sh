@@ -8,9 +8,14 @@ PREPARE_NAME=tenon-prepare-
 PREPARE_SHORT_RUN=-XX:TieredStopAtLevel=1
 PREPARE_SERVES='ready to serve client requests'
 
-# $1: which member, $2: port. Addresses of the loopback network that nobody else uses. With TLS, as most clusters have it.
+# $1: which member. Addresses of the loopback network that nobody else uses.
+prepare_address() {
+    echo "127.$(($$ % 250 + 1)).$(($$ / 250 % 250 + 1)).$1"
+}
+
+# $1: which member, $2: port. With TLS, as most clusters have it.
 prepare_url() {
-    echo "https://127.$(($$ % 250 + 1)).$(($$ / 250 % 250 + 1)).$1:$2"
+    echo "https://$(prepare_address "$1"):$2"
 }
 
 # $1: which member. Probes and Prometheus ask there without TLS, as with kubeadm.
@@ -29,7 +34,8 @@ prepare_member() {
     "$self" --data-dir "$1/$2" --name "$PREPARE_NAME$2" --listen-client-urls "$client" --advertise-client-urls "$client" --listen-peer-urls "$peer" \
         --initial-advertise-peer-urls "$peer" --initial-cluster-state "$3" \
         --initial-cluster "${PREPARE_NAME}1=$(prepare_url 1 2380),${PREPARE_NAME}2=$(prepare_url 2 2380),${PREPARE_NAME}3=$(prepare_url 3 2380)" \
-        --listen-metrics-urls "$(prepare_metrics_url "$2")" --auto-tls --peer-auto-tls $short_log >"$1/$2.log" 2>&1 &
+        --listen-metrics-urls "$(prepare_metrics_url "$2")" --auto-tls --peer-cert-file "$1/member.pem" --peer-key-file "$1/member-key.pem" \
+        --peer-trusted-ca-file "$1/ca.pem" --peer-client-cert-auth $short_log >"$1/$2.log" 2>&1 &
     members="$members $!"
     member=$!
 }
@@ -82,6 +88,22 @@ prepare_train() {
         >"$scratch/load.log" 2>&1 || prepare_fail "the training has failed" "$scratch/load.log"
 }
 
+# With --full: waits until a member has compiled all that the load has queued, which is when it uses under a fifth of a core. The cache has a record only of
+# methods that were compiled. $1: the process
+prepare_await_compilers() {
+    [ -n "$full" ] && [ -r "/proc/$1/stat" ] || return 0
+    echo "tenon: waiting for the compilers" >&2
+    ticks=0
+    waited=0
+    while [ "$waited" -lt "$PREPARE_SECONDS" ]; do
+        before=$ticks
+        ticks=$(sed 's/.*) //' "/proc/$1/stat" | { read -r _ _ _ _ _ _ _ _ _ _ _ user system _ && echo $((user + system)); })
+        [ $((${ticks:-0} - before)) -ge 20 ] || return 0
+        sleep 1
+        waited=$((waited + 1))
+    done
+}
+
 # $1: what happened, $2: file that tells more
 prepare_fail() {
     echo "tenon: $1; it said:" >&2
@@ -90,14 +112,29 @@ prepare_fail() {
     exit 1
 }
 
+# $1: a cache. In this mode a JVM that cannot use the cache ends with 1, before the node refuses the flag with 2.
+prepare_is_usable() {
+    [ -s "$1" ] || return 1
+    TENON_JAVA_OPTS="$TENON_JAVA_OPTS -XX:AOTMode=on" "$self" --no-such-flag >/dev/null 2>&1
+    [ $? -eq 2 ]
+}
+
 # $1: the file to make, then the arguments of the command
 prepare() {
     case $#,$2 in
         1,) full= ;;
         2,--full) full=yes ;;
+        2,--if-needed)
+            full=
+            if prepare_is_usable "$1"; then
+                echo "tenon: starts already use $1"
+                exit 0
+            fi
+            ;;
         *)
-            echo "usage: tenon prepare [--full]"
+            echo "usage: tenon prepare [--full | --if-needed]"
             echo "Makes later starts faster, and takes half a minute. --full takes some minutes, and also makes the first minutes after a start faster."
+            echo "--if-needed does nothing if an earlier run has prepared the same jars for the same Java."
             case $2 in
                 --help | -h) exit 0 ;;
                 *) exit 2 ;;
@@ -119,10 +156,11 @@ prepare() {
     trap 'exit 1' HUP INT TERM
 
     # The other members and the load end before the optimizing compiler pays. Only the member that is recorded needs it, for its profiles.
-    # In the full training all need it: without it, the JVM encrypts slowly.
-    [ -z "$full" ] || PREPARE_SHORT_RUN=
     options=$TENON_JAVA_OPTS
     export TENON_JAVA_OPTS="$options $PREPARE_SHORT_RUN" TENON_BENCH_OPTS="$PREPARE_SHORT_RUN"
+    # Peers have certificates like kubeadm's, and clients get a self-signed one, so that the cache has the classes for both.
+    "$home/bin/tenon-bench" certificates "$work" 127.0.0.1 "$(prepare_address 1)" "$(prepare_address 2)" "$(prepare_address 3)" >"$work/load.log" 2>&1 ||
+        prepare_fail "no certificates can be made" "$work/load.log"
     prepare_member "$work" 1 new
     first=$member
     prepare_member "$work" 2 new
@@ -139,6 +177,7 @@ prepare() {
     prepare_await "$work" 3 "$third" "$PREPARE_SERVES"
     prepare_load "$work" 3 txn-mixed 256
     prepare_train "$work" follower 3 3 1
+    prepare_await_compilers "$third"
     # A leader that ends hands over, but on a busy machine that may time out. So the last member also gets a longer log than the first one, and only it
     # can win an election between the two.
     kill "$first"
@@ -154,6 +193,7 @@ prepare() {
     # Large values are compressed.
     prepare_load "$work" 3 put 4096
     prepare_train "$work" leader 3 3 1
+    prepare_await_compilers "$third"
     pages=$(prepare_metrics_url 3)
     prepare_bench "$work" "the cluster that was to be learned from shows no metrics" scrape "$pages/readyz" "$pages/health" "$pages/metrics"
     for other in "$third" "$member"; do

@@ -26,7 +26,7 @@ class PrepareIT {
     @TempDir
     private Path folder;
 
-    /** Each build runs the command twice, for the image and for the packages; this adds a folder that is named. */
+    /** Each build runs the command for the image; this adds a folder that is named. */
     @ParameterizedTest
     @ValueSource(strings = {"prepare", "prepare --full"})
     @Tag("long")
@@ -39,6 +39,20 @@ class PrepareIT {
             assertEquals(1, files.count(), "only the result is left");
         }
         assertTakesClasses(ServerKind.image(), Map.of("TENON_AOT", learned.toString()));
+    }
+
+    @Test
+    void usableCacheIsNotTrainedAgain() {
+        String printed = CommandResult.of(ServerKind.image().resolve("bin/tenon").toString(), "prepare", "--if-needed").ok();
+        assertTrue(printed.startsWith("tenon: starts already use " + ServerKind.image().resolve("aot")), printed);
+    }
+
+    /** The option that no JVM has ends the training at its first member, and must not count as a sign of a usable cache. */
+    @Test
+    void unusableCacheIsTrainedAgain() {
+        CommandResult result = CommandResult.of(List.of(ServerKind.image().resolve("bin/tenon").toString(), "prepare", "--if-needed"),
+                Map.of("TENON_JAVA_OPTS", "-XX:NoSuchOption"), "");
+        assertTrue(result.exitCode() == 1 && result.err().contains("does not serve"), result.output());
     }
 
     @Test

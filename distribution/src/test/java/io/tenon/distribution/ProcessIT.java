@@ -32,43 +32,53 @@ class ProcessIT {
     private final ServerAddresses addresses = ServerAddresses.loopback();
 
     /** Starts nothing yet. The data directory is the default one, in the working directory. */
-    private ServerProcess node(String name, Map<String, String> environment) throws IOException {
+    private ServerProcess node(String name) throws IOException {
         List<String> command = List.of("env", "--chdir", Files.createDirectories(folder.resolve(name)).toString(),
                 ServerKind.image().resolve("bin/tenon").toString());
-        return new ServerProcess(Stream.concat(command.stream(), addresses.flags().stream()).toList(), environment, folder.resolve(name + ".log"));
+        return new ServerProcess(Stream.concat(command.stream(), addresses.flags().stream()).toList(), Map.of(), folder.resolve(name + ".log"));
     }
 
     @Test
-    void signalStopsNode() throws IOException {
-        try (var node = node("first", Map.of())) {
+    void nodeNamesItsBuildKeepsItsPortsAndStopsAtSignal() throws IOException {
+        try (var node = node("first")) {
             node.start();
-            assertEquals(SIGTERM_CODE, node.stop(), node.log());
-            assertTrue(node.log().lines().allMatch(line -> line.startsWith("{\"level\":\"") && line.endsWith("}")), node.log());
-            Path data = folder.resolve("first/default.etcd");
-            assertEquals("rwx------", PosixFilePermissions.toString(Files.getPosixFilePermissions(data)));
-            assertFalse(Files.exists(data.resolve("member/tenon/felix-0")), "bundle cache left behind");
+            logAndMetricNameTheBuildThatTheCommandPrints(node);
+            portInUseGivesExitCodeOne();
+            signalStopsNode(node);
         }
     }
 
-    @Test
-    void logAndMetricNameTheBuildThatTheCommandPrints() throws IOException {
+    private void logAndMetricNameTheBuildThatTheCommandPrints(ServerProcess node) {
         List<String> lines = CommandResult.of(ServerKind.image().resolve("bin/tenon").toString(), "--version").ok().lines().toList();
         assertEquals("Tenon Version: " + VERSION, lines.get(1));
         String commit = lines.get(2).replace("Git SHA: ", "");
-        try (var node = node("first", Map.of())) {
-            node.start();
-            assertTrue(node.log().contains("\"tenon-version\":\"%s\",\"git-sha\":\"%s\"".formatted(VERSION, commit)), node.log());
-            Await.value("the metric of the build", () -> {
-                try (InputStream page = URI.create(addresses.clientUrl() + "/metrics").toURL().openStream()) {
-                    return new String(page.readAllBytes(), StandardCharsets.UTF_8);
-                }
-            }, page -> page.contains("tenon_build_info{commit=\"%s\",version=\"%s\"} 1".formatted(commit, VERSION)));
+        assertTrue(node.log().contains("\"tenon-version\":\"%s\",\"git-sha\":\"%s\"".formatted(VERSION, commit)), node.log());
+        Await.value("the metric of the build", () -> {
+            try (InputStream page = URI.create(addresses.clientUrl() + "/metrics").toURL().openStream()) {
+                return new String(page.readAllBytes(), StandardCharsets.UTF_8);
+            }
+        }, page -> page.contains("tenon_build_info{commit=\"%s\",version=\"%s\"} 1".formatted(commit, VERSION)));
+    }
+
+    private void portInUseGivesExitCodeOne() throws IOException {
+        try (var second = node("second")) {
+            second.launch();
+            assertEquals(1, second.awaitExit(), second.log());
+            assertTrue(second.log().contains("bind: address already in use"), second.log());
         }
+    }
+
+    private void signalStopsNode(ServerProcess node) throws IOException {
+        assertEquals(SIGTERM_CODE, node.stop(), node.log());
+        assertTrue(node.log().lines().allMatch(line -> line.startsWith("{\"level\":\"") && line.endsWith("}")), node.log());
+        Path data = folder.resolve("first/default.etcd");
+        assertEquals("rwx------", PosixFilePermissions.toString(Files.getPosixFilePermissions(data)));
+        assertFalse(Files.exists(data.resolve("member/tenon/felix-0")), "bundle cache left behind");
     }
 
     /** pgrep and {@code ps -C} compare the file comm. kube-bench then checks the first word of the command line, and reads the flags from it. */
     @Test
-    void nodeStartedAsEtcdHasThatName() throws IOException {
+    void nodeNamedEtcdRestartsWithoutBootstrapFlags() throws IOException {
         String link = Files.createSymbolicLink(folder.resolve("etcd"), ServerKind.image().resolve("bin/tenon")).toString();
         String data = "--data-dir=" + folder.resolve("with a space");
         try (var node = new ServerProcess(List.of(link, data), Map.of(), folder.resolve("etcd.log"))) {
@@ -78,28 +88,12 @@ class ProcessIT {
             List<String> words = List.of(Files.readString(Path.of("/proc/" + node.pid() + "/cmdline")).split("\0"));
             assertEquals(link, words.getFirst());
             assertTrue(words.contains(data), words.toString());
-            assertEquals(SIGTERM_CODE, node.stop(), node.log());
-        }
-    }
-
-    @Test
-    void restartNeedsNoBootstrapFlags() throws IOException {
-        try (var first = node("first", Map.of())) {
-            first.start();
         }
         // The URLs of peers that no longer fit would be refused if they were still looked at.
-        try (var again = node("first", Map.of("ETCD_INITIAL_CLUSTER", "other=http://127.0.0.1:1"))) {
-            again.start();
-        }
-    }
-
-    @Test
-    void portInUseGivesExitCodeOne() throws IOException {
-        try (var first = node("first", Map.of()); var second = node("second", Map.of())) {
-            first.start();
-            second.launch();
-            assertEquals(1, second.awaitExit(), second.log());
-            assertTrue(second.log().contains("bind: address already in use"), second.log());
+        try (var again = new ServerProcess(List.of(link, data), Map.of("ETCD_INITIAL_CLUSTER", "other=http://127.0.0.1:1"), folder.resolve("etcd.log"))) {
+            again.launch(addresses.flags());
+            again.awaitReady();
+            assertEquals(SIGTERM_CODE, again.stop(), again.log());
         }
     }
 }

@@ -19,14 +19,18 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The unit file of the image, started and stopped as systemd does it. */
+@Tag("system")
 class ServiceIT {
     private static final Duration PATIENCE = Duration.ofSeconds(120);
     private static final Duration LONGEST_START = Duration.ofMillis(1_500);
     private static final int SIGTERM = 15;
+    /** The options that the build gives all servers. The test of the unit file runs without them. */
+    private static final Map<String, String> JAVA_OPTIONS = Map.of("TENON_JAVA_OPTS", System.getenv().getOrDefault("TENON_JAVA_OPTS", ""));
 
     @TempDir
     Path folder;
@@ -57,6 +61,7 @@ class ServiceIT {
         var environment = new HashMap<>(Map.of("LC_ALL", "C", "PATH", System.getenv("PATH"), "ETCD_NAME", "zürich", "ETCD_DATA_DIR", folder + "/dätä",
                 "ETCD_LOG_OUTPUTS", "stderr," + folder + "/lög"));
         environment.putAll(variables(addresses));
+        environment.putAll(JAVA_OPTIONS);
         try (var manager = new NotifySocket("@tenon-locale-" + addresses.clientPort())) {
             environment.put("NOTIFY_SOCKET", manager.name());
             try (var supervisedProcess = new SupervisedProcess(List.of(ServerKind.image().resolve("bin/tenon").toString()), environment, output)) {
@@ -79,11 +84,15 @@ class ServiceIT {
     void signalDuringStartStopsCleanly() throws IOException {
         var environment = new HashMap<>(Map.of("PATH", System.getenv("PATH"), "ETCD_DATA_DIR", folder + "/data"));
         environment.putAll(variables(ServerAddresses.loopback()));
-        for (int millis = 0; millis <= LONGEST_START.toMillis(); millis += 150) {
+        environment.putAll(JAVA_OPTIONS);
+        boolean wasReady = false;
+        for (int millis = 0; millis <= LONGEST_START.toMillis() && !wasReady; millis += 150) {
             Path output = folder.resolve("output-" + millis);
             try (var supervisedProcess = new SupervisedProcess(List.of(ServerKind.image().resolve("bin/tenon").toString()), environment, output)) {
                 Await.until("the first line of the log", () -> Files.exists(output) && read(output).contains("\"msg\":\"starting\""));
                 LockSupport.parkNanos(Duration.ofMillis(millis).toNanos());
+                // Longer delays would only repeat the stop of a node that serves.
+                wasReady = read(output).contains("ready to serve client requests");
                 supervisedProcess.signal(SIGTERM);
                 assertEquals(new SupervisedProcess.End(0, SIGTERM), supervisedProcess.awaitEnd(PATIENCE), () -> read(output));
                 assertTrue(read(output).lines().noneMatch(line -> line.contains("\"logger\":\"stderr\"") || line.contains("\"level\":\"error\"")

@@ -3,9 +3,9 @@ package io.tenon.distribution;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.tenon.harness.OperatorShell;
 import io.tenon.harness.ServerKind;
 import io.tenon.servers.CommandResult;
-import io.tenon.servers.OperatorShell;
 import io.tenon.servers.ServerAddresses;
 import io.tenon.servers.ServerProcess;
 import java.nio.file.Path;
@@ -33,7 +33,7 @@ class SmokeIT {
             String load = CommandResult.of(List.of(programs.resolve("tenon-bench").toString(), "txn-mixed", "--endpoints", addresses.endpoint(),
                     "--total", "100", "--key-space", "50", "--warmup", "0")).ok();
             assertTrue(load.contains("txn-mixed"), load);
-            String status = new OperatorShell(data).run("status").ok();
+            String status = new OperatorShell(data).runProgram("status").ok();
             assertTrue(status.contains("leader"), status);
             assertEquals(143, node.stop(), node.log());
         }

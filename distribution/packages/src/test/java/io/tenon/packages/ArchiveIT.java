@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The archive with its own runtime, unpacked in another place than it was built in. */
+@Tag("system")
 class ArchiveIT {
     @TempDir
     private static Path folder;
@@ -125,6 +126,7 @@ class ArchiveIT {
             listed.add(component.get("name").getAsString() + "/" + component.get("version").getAsString());
         }
         assertTrue(listed.contains("openjdk/" + System.getProperty("java.version")), listed.toString());
+        assertTrue(listed.stream().anyMatch(component -> component.matches("aws-lc/[0-9]+(\\.[0-9]+){2}")), listed.toString());
         Set<String> unlisted = new TreeSet<>();
         for (Path jar : jars()) {
             unlisted.addAll(packagesOfOthers(jar));

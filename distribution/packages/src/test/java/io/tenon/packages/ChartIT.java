@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.api.config.Flags;
+import io.tenon.harness.ServerKind;
 import io.tenon.servers.CommandResult;
-import io.tenon.servers.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the chart renders, and which values it refuses. */
+@Tag("system")
 class ChartIT {
     private static final List<String> ALL_OPTIONS = List.of("console.enabled=true", "monitoring.podMonitor=true", "monitoring.alertRules=true",
             "extraBundles.volume.configMap.name=jars", "extraBundles.names={shell}", "backup.url=s3://backups/prod", "backup.keySecret=key",
@@ -161,10 +163,10 @@ class ChartIT {
 
     /** The tag is that of the image for this version, and that version accepts all flags. */
     @ParameterizedTest
-    @ValueSource(strings = {"3.5", "3.6", "3.7"})
+    @ValueSource(strings = {"3.5", "3.6", "3.7", "3.8"})
     void eachVersionHasItsTagAndItsFlags(String version) {
         Manifests chart = Manifests.render(Stream.concat(ALL_OPTIONS.stream(), Stream.of("etcdVersion=" + version)).toList());
-        String tenon = ServerProcess.tenonHome().resolve("bin/tenon").toString();
+        String tenon = ServerKind.image().resolve("bin/tenon").toString();
         String printed = CommandResult.of(Stream.of(Stream.of(tenon), chart.arguments().stream(), Stream.of("--version")).flatMap(words -> words).toList())
                 .ok();
         String tag = "v" + printed.lines().findFirst().orElseThrow().replace("etcd Version: ", "") + "-nonroot";

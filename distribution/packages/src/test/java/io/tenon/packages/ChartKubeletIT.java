@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.tenon.harness.ServerKind;
 import io.tenon.servers.Await;
 import io.tenon.servers.CommandResult;
 import io.tenon.servers.ServerProcess;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The chart under Helm, a real control plane, containerd, and a kubelet with its default timing. */
 @Tag("long")
+@Tag("system")
 class ChartKubeletIT extends ChartStory {
     private static final String JARS = "jars";
     private static final String MEMBERS = "--selector=app.kubernetes.io/name=tenon";
@@ -344,7 +346,7 @@ class ChartKubeletIT extends ChartStory {
 
     @Test
     void optionsWorkAndSnapshotIsRestored() throws IOException {
-        try (Stream<Path> bundles = Files.walk(ServerProcess.tenonHome().resolve("bundles"))) {
+        try (Stream<Path> bundles = Files.walk(ServerKind.image().resolve("bundles"))) {
             Path jar = bundles.filter(file -> file.getFileName().toString().contains("delete-limit")).findFirst().orElseThrow();
             node.kubectl("create", "configmap", JARS, "--from-file=" + jar).ok();
         }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.Gson;
+import io.tenon.harness.ServerKind;
 import io.tenon.servers.Await;
 import io.tenon.servers.CommandResult;
 import io.tenon.servers.FreePorts;
@@ -37,10 +38,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The chart's Job with its own Role, against kube-apiserver. This class plays the controllers and the kubelets. Each test has a namespace. */
+@Tag("system")
 class ChartSetupIT {
     private static final Gson JSON = new Gson();
     private static final AtomicInteger NAMESPACES = new AtomicInteger();
-    private static final String TENON = ServerProcess.tenonHome().resolve("bin/tenon").toString();
+    private static final String TENON = ServerKind.image().resolve("bin/tenon").toString();
     private static final String PEER = "tenon-peer-tls";
     private static final String CLIENT = "tenon-client-tls";
     private static final String ROOT = "tenon-root";

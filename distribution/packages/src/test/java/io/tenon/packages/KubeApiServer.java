@@ -1,5 +1,6 @@
 package io.tenon.packages;
 
+import io.tenon.harness.ServerKind;
 import io.tenon.servers.Await;
 import io.tenon.servers.CommandResult;
 import io.tenon.servers.FreePorts;
@@ -37,7 +38,7 @@ final class KubeApiServer implements AutoCloseable {
                 current-context: c
                 """.formatted(port, folder.resolve("apiserver.crt"), token));
         String endpoint = "http://127.0.0.1:" + FreePorts.next();
-        store = new ServerProcess(List.of(ServerProcess.tenonHome().resolve("bin/tenon").toString(), "--data-dir=" + folder.resolve("store"),
+        store = new ServerProcess(List.of(ServerKind.image().resolve("bin/tenon").toString(), "--data-dir=" + folder.resolve("store"),
                 "--listen-client-urls=" + endpoint, "--advertise-client-urls=" + endpoint, "--listen-peer-urls=http://127.0.0.1:" + FreePorts.next()),
                 Map.of(), folder.resolve("store.log"));
         server = new ServerProcess(List.of(program("kube-apiserver"), "--etcd-servers=" + endpoint, "--bind-address=127.0.0.1", "--secure-port=" + port,

@@ -1,7 +1,7 @@
 package io.tenon.packages;
 
+import io.tenon.harness.ServerKind;
 import io.tenon.servers.CommandResult;
-import io.tenon.servers.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -67,7 +67,7 @@ final class KubernetesNode implements AutoCloseable {
     }
 
     private static Path tenon() {
-        return ServerProcess.tenonHome().resolve("bin/tenon");
+        return ServerKind.image().resolve("bin/tenon");
     }
 
     private void startStore(Path server) {

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * names the folder of a release to test instead.
  */
 @Tag("long")
+@Tag("system")
 class ReleaseIT {
     private static final String PASSWORD = "pass \"word\\:$1";
     private static final String LOGIN = "owner:" + PASSWORD;

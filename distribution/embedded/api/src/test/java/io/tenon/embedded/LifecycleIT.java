@@ -16,10 +16,12 @@ import io.tenon.servers.FreePorts;
 import io.tenon.servers.LocalAuthority;
 import io.tenon.servers.ServerProcess;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
+import java.net.URLConnection;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,6 +35,7 @@ import java.util.jar.JarFile;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,6 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /** Starts and ends of clusters, in a process and in this JVM, and what they leave behind. */
+@Tag("system")
 class LifecycleIT {
     @TempDir
     private Path folder;
@@ -58,13 +62,22 @@ class LifecycleIT {
                 .filter(name -> !name.matches("process reaper.*|ForkJoinPool.commonPool.*")).toList();
     }
 
+    /** A connection that is kept alive would leave a thread of the JDK for many seconds. */
+    private static String health(Tenon etcd) throws IOException {
+        URLConnection connection = URI.create(etcd.endpoint() + "/health").toURL().openConnection();
+        connection.setRequestProperty("Connection", "close");
+        try (InputStream answer = connection.getInputStream()) {
+            return new String(answer.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"process", "this JVM"})
     void closeLeavesNoThreadProcessPortOrFile(String where) throws IOException {
         Set<Thread> before = Thread.getAllStackTraces().keySet();
         Tenon etcd = builder(where).members(3).start();
         int port = URI.create(etcd.endpoint()).getPort();
-        assertTrue(new String(URI.create(etcd.endpoint() + "/health").toURL().openStream().readAllBytes(), StandardCharsets.UTF_8).contains("true"));
+        assertTrue(health(etcd).contains("true"));
         etcd.member(2).restart();
         etcd.close();
         etcd.close();
@@ -162,18 +175,6 @@ class LifecycleIT {
         assertFalse(Files.exists(etcd.member(1).dataDirectory()));
     }
 
-    /** Ctrl-C sends a signal to both processes. */
-    @Test
-    void serverOutlastsASignalUntilTheApplicationEnds() throws Exception {
-        try (Tenon etcd = Tenon.start(); var client = new TextClient(etcd.endpoint())) {
-            ProcessHandle host = hosts(ProcessHandle.current()).getFirst();
-            host.destroy();
-            assertThrows(TimeoutException.class, () -> host.onExit().get(1, TimeUnit.SECONDS));
-            client.put("a");
-        }
-        assertEquals(List.of(), hosts(ProcessHandle.current()));
-    }
-
     @Test
     void onlyWarningsReachTheLogOfTheApplication() throws IOException {
         var lines = new ListAppender<ILoggingEvent>();
@@ -245,9 +246,10 @@ class LifecycleIT {
     }
 
     @Test
-    void hundredsOfResetsAndClientsLeakNothing() throws IOException {
+    void serverLeaksNothingInResetsAndOutlastsASignal() throws IOException {
         try (Tenon etcd = Tenon.builder().pausedClock().start(); var steady = new TextClient(etcd.endpoint())) {
-            Path process = Path.of("/proc/" + hosts(ProcessHandle.current()).getFirst().pid());
+            ProcessHandle host = hosts(ProcessHandle.current()).getFirst();
+            Path process = Path.of("/proc/" + host.pid());
             Runnable test = () -> {
                 try (var client = new TextClient(etcd.endpoint())) {
                     client.watchAfter(client.put("a"));
@@ -261,7 +263,16 @@ class LifecycleIT {
             IntStream.range(0, 100).forEach(_ -> test.run());
             Await.value("as few threads and files as before", () -> count(process), now -> now <= before + 5);
             assertEquals(List.of(), steady.keys());
+            serverOutlastsASignal(host, steady);
         }
+        assertEquals(List.of(), hosts(ProcessHandle.current()));
+    }
+
+    /** Ctrl-C sends a signal to both processes. */
+    private static void serverOutlastsASignal(ProcessHandle host, TextClient client) {
+        host.destroy();
+        assertThrows(TimeoutException.class, () -> host.onExit().get(1, TimeUnit.SECONDS));
+        client.put("a");
     }
 
     private static long count(Path process) throws IOException {

@@ -9,9 +9,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.tenon.servers.Await;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -23,6 +25,7 @@ import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
 /** {@link TenonExtension} in static fields and in fields of instances, beside {@link TenonTest}, and with parallel execution. */
+@Tag("system")
 class RegisteredExtensionIT {
     private static final String NAME = "of-" + ProcessHandle.current().pid();
     private static final TenonBuilder BUILDER = Tenon.builder().members(NAME);
@@ -33,6 +36,9 @@ class RegisteredExtensionIT {
     static {
         BUILDER.members("changed-later");
     }
+
+    /** Without it, the replacement of each closed cluster would start a new process. */
+    private static Tenon.KeptProcess process;
 
     private final Tenon ofConstructor;
 
@@ -49,7 +55,13 @@ class RegisteredExtensionIT {
 
     @BeforeAll
     static void requireCluster(Tenon etcd) {
+        process = Tenon.keepProcess();
         assertEquals(etcd, ETCD.cluster());
+    }
+
+    @AfterAll
+    static void endProcess() {
+        process.close();
     }
 
     @RepeatedTest(2)
