@@ -16,8 +16,6 @@
 
   <properties>
     <bundle.name>io.tenon.lib.bolt</bundle.name>
-    <!-- These tests compute for long enough that the optimizing compiler pays. -->
-    <test.compiler/>
     <!-- A second JVM would compile the same code again. -->
     <test.forks>1</test.forks>
   </properties>

@@ -16,8 +16,8 @@
 
   <properties>
     <bundle.name>io.tenon.storage.rocksdb</bundle.name>
-    <!-- These tests compute for long enough that the optimizing compiler pays. -->
-    <test.compiler/>
+    <!-- The tests wait for the disk most of the time. -->
+    <test.forks>2</test.forks>
   </properties>
 
   <dependencies>

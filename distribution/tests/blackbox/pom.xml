@@ -14,6 +14,11 @@
   <name>Tenon distribution: black box</name>
   <description>Tests against a started server, with real clients over loopback.</description>
 
+  <properties>
+    <!-- Nodes have ports and folders of their own, and half of the time a test waits for one. -->
+    <test.forks>3</test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <!-- The image under test; only its place in the build order is used. -->
@@ -76,6 +81,11 @@
       </exclusions>
     </dependency>
     <dependency>
+      <!-- For the harness, which calls the shell's socket. -->
+      <groupId>io.tenon</groupId><artifactId>tenon-shell</artifactId><version>${project.version}</version><scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
       <groupId>io.etcd</groupId>
       <artifactId>jetcd-core</artifactId>
       <scope>test</scope>
@@ -126,8 +136,6 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <!-- Nodes have ports and folders of their own, and half of the time a test waits for one. -->
-          <forkCount>${test.forks}</forkCount>
           <!-- By chance of their names, long classes begin first then. In the order of the file system, one of them may run alone at the end. -->
           <runOrder>reversealphabetical</runOrder>
           <environmentVariables>

@@ -25,5 +25,12 @@
       <artifactId>tenon-testkit</artifactId>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
+    <dependency>
+      <!-- For NodeConnection, which needs nothing else. -->
+      <groupId>io.tenon</groupId>
+      <artifactId>tenon-shell</artifactId>
+      <version>${project.version}</version>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
   </dependencies>
 </project>

@@ -20,10 +20,12 @@
   </properties>
 
   <dependencies>
+    <dependency><groupId>io.tenon</groupId><artifactId>tenon-member</artifactId></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-runtime</artifactId></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-api</artifactId></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-wire</artifactId></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-raft</artifactId></dependency>
+    <dependency><groupId>io.tenon</groupId><artifactId>tenon-raft-priority</artifactId></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-wal</artifactId></dependency>
     <dependency>
       <!-- The disk that forgets. -->
@@ -84,6 +86,16 @@
             </configuration>
           </execution>
         </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <systemPropertyVariables>
+            <!-- One simulation runs at a time. An idle carrier would be woken at each change between its virtual threads. -->
+            <jdk.virtualThreadScheduler.parallelism>1</jdk.virtualThreadScheduler.parallelism>
+          </systemPropertyVariables>
+        </configuration>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -115,8 +115,7 @@ class TreeEditTest {
         private void apply(TreeMap<byte[], Optional<byte[]>> changes) throws IOException {
             List<Change> list = new ArrayList<>();
             changes.forEach((key, value) -> list.add(value.map(to -> Change.put(key, to)).orElseGet(() -> Change.remove(key))));
-            TreeMap<byte[], byte[]> observed = new TreeMap<>(Arrays::compareUnsigned);
-            observed.putAll(model);
+            TreeMap<byte[], byte[]> observed = new TreeMap<>(model);
             TreeEdit edit = new TreeEdit(memory, memory);
             bucket = edit.bucket(bucket, list, new TreeEdit.Observer() {
                 @Override
@@ -134,7 +133,7 @@ class TreeEditTest {
             root = Optional.of(root.isPresent() ? edit.root(root.get(), named) : edit.newRoot(named));
             memory.commit();
             changes.forEach((key, value) -> value.ifPresentOrElse(to -> model.put(key, to), () -> model.remove(key)));
-            assertEquals(model.keySet().stream().map(Arrays::toString).toList(), observed.keySet().stream().map(Arrays::toString).toList());
+            assertArrayEquals(model.keySet().toArray(), observed.keySet().toArray());
         }
 
         private void check(Path file) throws IOException {

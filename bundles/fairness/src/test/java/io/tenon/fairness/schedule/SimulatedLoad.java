@@ -9,7 +9,6 @@ import io.tenon.api.call.KeyAccess;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.PriorityQueue;
@@ -33,7 +32,7 @@ final class SimulatedLoad {
     private static final long ORIGIN_NANOS = Long.MAX_VALUE - 1_000_000_000;
 
     private final Random random = new Random(1);
-    private final Queue<Event> events = new PriorityQueue<>(Comparator.comparingLong(Event::atNanos).thenComparingLong(Event::order));
+    private final Queue<Event> events = new PriorityQueue<>();
     private final Queue<Runnable> decisions = new ArrayDeque<>();
     private final FairScheduler scheduler = new FairScheduler(64 << 20, decisions::add, _ -> { }, ORIGIN_NANOS);
     private final long[] processorFreeNanos = new long[2];
@@ -48,7 +47,12 @@ final class SimulatedLoad {
 
     enum Queues { FAIR, FIRST_COME }
 
-    private record Event(long atNanos, long order, Runnable action) {
+    private record Event(long atNanos, long order, Runnable action) implements Comparable<Event> {
+
+        @Override
+        public int compareTo(Event other) {
+            return atNanos != other.atNanos ? Long.compare(atNanos, other.atNanos) : Long.compare(order, other.order);
+        }
     }
 
     /** @param sizeBytes of the value that is written or read, or of the whole list */

@@ -137,6 +137,11 @@ final class RocksSession implements EngineSession {
         return lastSize;
     }
 
+    /** Whether {@link #size} may still change without a commit. */
+    boolean hasBackgroundWork() {
+        return calls.read(store::hasBackgroundWork);
+    }
+
     /** Nothing to do: RocksDB compacts on its own threads, and gives files with many removals priority. */
     @Override
     public boolean reclaim(long budgetNanos) {

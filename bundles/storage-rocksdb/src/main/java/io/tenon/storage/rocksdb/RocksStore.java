@@ -151,6 +151,17 @@ final class RocksStore implements AutoCloseable {
         return db.getLongProperty("rocksdb.total-sst-files-size") + waiting + logBytes;
     }
 
+    /** Whether RocksDB's own threads have work. At the end of a compaction, {@link #allocatedBytes} counts both its input and its output. */
+    boolean hasBackgroundWork() throws RocksDBException {
+        // Work moves from each stage to the next, so this order misses none.
+        for (String stage : List.of("num-immutable-mem-table", "num-running-flushes", "compaction-pending", "num-running-compactions")) {
+            if (db.getLongProperty("rocksdb." + stage) > 0) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Rewrites all files without removed and replaced rows, and waits for the end. */
     void rewrite() throws RocksDBException {
         try (ColumnFamilyHandle rows = db.getDefaultColumnFamily(); CompactRangeOptions options = new CompactRangeOptions()) {

@@ -3,6 +3,7 @@ package io.tenon.storage.rocksdb;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.tenon.servers.Await;
 import io.tenon.spi.storage.EngineSession;
 import io.tenon.spi.storage.StorageEngine;
 import io.tenon.testkit.storage.StorageSpaceContract;
@@ -34,6 +35,11 @@ class SpaceTest extends StorageSpaceContract {
             }
         }
         return bytes;
+    }
+
+    @Override
+    protected void awaitBackgroundWork(EngineSession session) {
+        Await.until("RocksDB has finished its compactions", () -> !((RocksSession) session).hasBackgroundWork());
     }
 
     @Override

@@ -14,9 +14,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class CompatibilityPageIT {
     private static final Path PAGE = Path.of("../../../docs/compatibility.md");
-    private static final long PATIENCE_MILLIS = 2000;
+    private static final long TIMEOUT_MILLIS = 4000;
     private static final String SERVED = "served";
     /** Paths and notes about them; the port for metrics serves those whose note says so. */
     private static final Map<String, String> PATHS = new LinkedHashMap<>();
@@ -76,8 +75,10 @@ class CompatibilityPageIT {
                 "[flags.md](flags.md). [Differences from etcd](differences.md) lists where answers differ.", "", "## gRPC and the JSON gateway", "",
                 "| method | gateway | since | |", "|---|---|---|---|"));
         try (RawCalls calls = new RawCalls(server.endpoint()); GatewayClient gateway = new GatewayClient(server)) {
+            Map<String, CompletableFuture<String>> states = new LinkedHashMap<>();
+            methods().forEach(method -> states.put(method[0], call(calls, method[0])));
             for (String[] method : methods()) {
-                String state = call(calls, method[0]) + gateway(gateway, method[1]);
+                String state = states.get(method[0]).join() + gateway(gateway, method[1]);
                 page.add("| `" + method[0] + "` | " + (method[1].equals("-") ? "" : "`" + method[1].replace(";", "`, `") + "`") + " | " + method[2] + " | "
                         + state + " |");
             }
@@ -97,13 +98,9 @@ class CompatibilityPageIT {
     }
 
     /** A method that does not answer for a while exists, and waits for something. */
-    private static String call(RawCalls calls, String method) throws InterruptedException, ExecutionException {
-        try {
-            Status status = calls.begin(method, new byte[0]).status().get(PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
-            return status.getCode() == Status.Code.UNIMPLEMENTED ? "not served" : SERVED;
-        } catch (TimeoutException waits) {
-            return SERVED;
-        }
+    private static CompletableFuture<String> call(RawCalls calls, String method) {
+        return calls.begin(method, new byte[0]).status().thenApply(status -> status.getCode() == Status.Code.UNIMPLEMENTED ? "not served" : SERVED)
+                .completeOnTimeout(SERVED, TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** The path of a method can be checked without calling it: only POST makes a call. */

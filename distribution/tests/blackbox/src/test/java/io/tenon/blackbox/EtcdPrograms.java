@@ -1,12 +1,13 @@
 package io.tenon.blackbox;
 
+import io.tenon.harness.EtcdVersion;
 import io.tenon.servers.CommandResult;
 import io.tenon.testkit.process.TestPrograms;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 
-/** Stock etcd 3.5 with its tools, which the build has fetched. Where they are missing, tests are skipped. */
+/** Stock etcd of the {@linkplain EtcdVersion#tested() tested version}, with its tools. Where they are missing, tests are skipped. */
 public final class EtcdPrograms {
 
     private EtcdPrograms() {
@@ -14,7 +15,8 @@ public final class EtcdPrograms {
 
     /** @param name such as {@code etcdctl} */
     public static Path program(String name) {
-        return TestPrograms.find(name).orElseGet(() -> Assumptions.abort(TestPrograms.missing()));
+        return (name.startsWith("etcd") ? EtcdVersion.tested().find(name) : TestPrograms.find(name))
+                .orElseGet(() -> Assumptions.abort(EtcdVersion.tested().remedy()));
     }
 
     /** The output of a command of etcdutl, which must succeed. */

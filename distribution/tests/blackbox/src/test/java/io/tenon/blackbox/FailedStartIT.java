@@ -36,11 +36,12 @@ class FailedStartIT {
 
     @BeforeAll
     static void writeKeys() throws Exception {
-        try (TenonServer server = TenonServer.start(shared.resolve("node.etcd")); EtcdClient client = new EtcdClient(server)) {
+        try (TenonServer server = TenonServer.start(shared.resolve("node.etcd"), "--initial-cluster", "default=http://localhost:2380");
+                EtcdClient client = new EtcdClient(server)) {
             for (int number = 0; number < 10; number++) {
                 client.putOk("key/" + number, bytes("value".repeat(200)));
             }
-            server.stop();
+            assertNotEquals(0, server.stop());
         }
     }
 
@@ -145,21 +146,30 @@ class FailedStartIT {
         assertTrue(line.contains("log ends at") || line.contains("offset"), line);
     }
 
+    /** Neither the flags of another cluster, nor a second server on the directory, nor a torn tail of the log keeps a node from serving its data. */
     @Test
-    void tornLogTailIsRepaired() throws Exception {
-        try (TenonServer server = TenonServer.start(data()); EtcdClient client = new EtcdClient(server)) {
+    void dataOutlastsOtherFlagsSecondServerAndTornTail() throws Exception {
+        makeNode();
+        try (TenonServer server = TenonServer.start(data(), "--initial-cluster", "two=http://localhost:1234", "--initial-cluster-token", "other",
+                "--initial-cluster-state", "existing"); EtcdClient client = new EtcdClient(server)) {
+            assertEquals(bytes("value".repeat(200)), client.get("key/0").getKvs(0).getValue(), "bootstrap flags are ignored");
+            System.err.println("second server: " + TenonServer.logOfFailedStart(data()));
+            client.assertServed();
             client.putOk("key", bytes("1"));
             server.kill();
         }
-        try (RandomAccessFile file = new RandomAccessFile(segment().toFile(), "rw")) {
-            long end = endOfRecords(file);
-            file.seek(end);
-            // A record with a length of 200 bytes, of which only the first few were written.
-            file.write(new byte[] {(byte) 200, 0, 0, 0, 0, 0, 0, 0, 8, 2, 16});
-        }
+        tearLogTail();
         try (TenonServer server = TenonServer.start(data()); EtcdClient client = new EtcdClient(server)) {
             assertEquals(bytes("1"), client.get("key").getKvs(0).getValue());
             client.assertServed();
+        }
+    }
+
+    private void tearLogTail() throws IOException {
+        try (RandomAccessFile file = new RandomAccessFile(segment().toFile(), "rw")) {
+            file.seek(endOfRecords(file));
+            // A record with a length of 200 bytes, of which only the first few were written.
+            file.write(new byte[] {(byte) 200, 0, 0, 0, 0, 0, 0, 0, 8, 2, 16});
         }
     }
 
@@ -175,14 +185,6 @@ class FailedStartIT {
             long length = field & 0x00ff_ffff_ffff_ffffL;
             long padding = field < 0 ? field >> 56 & 7 : 0;
             at += Long.BYTES + length + padding;
-        }
-    }
-
-    @Test
-    void secondServerOnSameDirectory() throws Exception {
-        try (TenonServer server = TenonServer.start(data()); EtcdClient client = new EtcdClient(server)) {
-            System.err.println("second server: " + TenonServer.logOfFailedStart(data()));
-            client.assertServed();
         }
     }
 
@@ -212,20 +214,5 @@ class FailedStartIT {
         assertSays(refused("--name", "a", "--initial-cluster", "b=http://localhost:2380", "--initial-advertise-peer-urls",
                 "http://localhost:2380"), "couldn't find local name", "a");
         assertTrue(Files.notExists(data().resolve("member/wal")));
-    }
-
-    @Test
-    void bootstrapFlagsAreIgnoredWithExistingData() throws Exception {
-        TenonServer first = TenonServer.start(data(), "--name", "one", "--initial-cluster", "one=http://localhost:2380");
-        try (first; EtcdClient client = new EtcdClient(first)) {
-            client.putOk("key", bytes("1"));
-            assertNotEquals(0, first.stop());
-            TenonServer again = first.withFlags("--name", "one", "--initial-cluster", "two=http://localhost:1234",
-                    "--initial-cluster-token", "other", "--initial-cluster-state", "existing");
-            try (again) {
-                again.start();
-                assertEquals(bytes("1"), client.get("key").getKvs(0).getValue());
-            }
-        }
     }
 }

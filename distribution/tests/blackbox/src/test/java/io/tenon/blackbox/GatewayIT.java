@@ -34,6 +34,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -41,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The JSON gateway as used by scripts and browsers. */
 @Timeout(180)
+@Tag("system")
 class GatewayIT {
     private static final String EVERYTHING = "\"key\":\"AA==\",\"range_end\":\"AA==\"";
     private static final int CHANGES = 2000;
@@ -50,7 +52,7 @@ class GatewayIT {
     private static final int DEAF = TestEffort.of(3, 10);
 
     @RegisterExtension
-    private static final SharedServer SHARED = new SharedServer();
+    private static final SharedServer SHARED = new SharedServer("--bcrypt-cost", "4");
     private static final TenonServer SERVER = SHARED.server();
 
     @TempDir
@@ -177,27 +179,35 @@ class GatewayIT {
 
     @Test
     void tokenIsAcceptedInBothHeaders() throws Exception {
-        try (TenonServer server = start("--bcrypt-cost", "4")) {
-            String token = login(server);
-            for (List<String> header
-                    : List.of(List.of("Authorization", token), List.of("Authorization", "Bearer " + token), List.of("Grpc-Metadata-Token", token))) {
-                try (GatewayClient root = new GatewayClient(server, header.toArray(String[]::new))) {
-                    assertTrue(root.put("key", "value") > 0);
-                }
+        String token = login(SERVER);
+        try (GatewayClient root = new GatewayClient(SERVER, "Authorization", token)) {
+            try {
+                assertTokenIsRequiredAndAccepted(token);
+            } finally {
+                root.ok("/v3/auth/disable", "{}");
             }
-            try (GatewayClient nobody = new GatewayClient(server)) {
-                assertEquals("400 {\"error\":\"etcdserver: user name is empty\",\"code\":3,\"message\":\"etcdserver: user name is empty\"}",
-                        nobody.outcome("/v3/kv/range", "{\"key\":\"AA==\"}"));
-                assertTrue(nobody.outcome("/v3/maintenance/snapshot", "{}").startsWith("500 {\"error\":{\"grpc_code\":2,"));
+        }
+    }
+
+    private static void assertTokenIsRequiredAndAccepted(String token) throws Exception {
+        for (List<String> header
+                : List.of(List.of("Authorization", token), List.of("Authorization", "Bearer " + token), List.of("Grpc-Metadata-Token", token))) {
+            try (GatewayClient root = new GatewayClient(SERVER, header.toArray(String[]::new))) {
+                assertTrue(root.put("key", "value") > 0);
             }
-            var messages = new Messages();
-            try (GatewayClient browser = new GatewayClient(server)) {
-                WebSocket socket = browser.http().newWebSocketBuilder().subprotocols("Bearer", token).buildAsync(browser.uri("ws", "/v3/watch"), messages)
-                        .get(10, TimeUnit.SECONDS);
-                assertEquals("Bearer", socket.getSubprotocol());
-                socket.sendText("{\"create_request\":{" + EVERYTHING + "}}", true).get(10, TimeUnit.SECONDS);
-                assertTrue(messages.next().get("created").getAsBoolean());
-            }
+        }
+        try (GatewayClient nobody = new GatewayClient(SERVER)) {
+            assertEquals("400 {\"error\":\"etcdserver: user name is empty\",\"code\":3,\"message\":\"etcdserver: user name is empty\"}",
+                    nobody.outcome("/v3/kv/range", "{\"key\":\"AA==\"}"));
+            assertTrue(nobody.outcome("/v3/maintenance/snapshot", "{}").startsWith("500 {\"error\":{\"grpc_code\":2,"));
+        }
+        var messages = new Messages();
+        try (GatewayClient browser = new GatewayClient(SERVER)) {
+            WebSocket socket = browser.http().newWebSocketBuilder().subprotocols("Bearer", token).buildAsync(browser.uri("ws", "/v3/watch"), messages)
+                    .get(10, TimeUnit.SECONDS);
+            assertEquals("Bearer", socket.getSubprotocol());
+            socket.sendText("{\"create_request\":{" + EVERYTHING + "}}", true).get(10, TimeUnit.SECONDS);
+            assertTrue(messages.next().get("created").getAsBoolean());
         }
     }
 

@@ -20,6 +20,7 @@ import io.tenon.wire.etcdserverpb.LeaseLeasesRequest;
 import io.tenon.wire.etcdserverpb.LeaseLeasesResponse;
 import io.tenon.wire.etcdserverpb.LeaseRevokeRequest;
 import io.tenon.wire.etcdserverpb.MemberAddRequest;
+import io.tenon.wire.etcdserverpb.MoveLeaderRequest;
 import io.tenon.wire.etcdserverpb.RequestOp;
 import io.tenon.wire.etcdserverpb.StatusRequest;
 import io.tenon.wire.etcdserverpb.StatusResponse;
@@ -31,7 +32,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +39,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
@@ -47,7 +46,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Members whose disk hangs, with all loops that need it on one thread: the default on machines with few cores. */
 class HangingDiskIT {
-    private static final Map<String, String> ONE_THREAD = Map.of("TENON_JAVA_OPTS", "-XX:TieredStopAtLevel=1 -Dtenon.threads=shared");
+    private static final Map<String, String> ONE_THREAD = Map.of("TENON_JAVA_OPTS",
+            System.getenv().getOrDefault("TENON_JAVA_OPTS", "") + " -XX:TieredStopAtLevel=1 -Dtenon.threads=shared");
     /** An eighth of the heap may wait for the storage engine. */
     private static final Map<String, String> SMALL_HEAP = Map.of("TENON_JAVA_OPTS", ONE_THREAD.get("TENON_JAVA_OPTS"), "TENON_HEAP", "128m");
     private static final int MEGABYTES_THAT_BLOCK = 20;
@@ -59,16 +59,10 @@ class HangingDiskIT {
     private final Map<String, HangingDisk> disks = new TreeMap<>();
     private final Map<String, TenonServer> servers = new TreeMap<>();
 
-    private void start(String name, String... flags) {
+    private void start(String name, Map<String, String> environment, String... flags) {
         HangingDisk disk = HangingDisk.at(directory.resolve(name));
         disks.put(name, disk);
-        servers.put(name, TenonServer.launchWith(ONE_THREAD, disk.place(), flags));
-    }
-
-    private void startThree() {
-        InitialCluster cluster = InitialCluster.of("a", "b", "c");
-        cluster.urls().keySet().forEach(name -> start(name, cluster.flags(name)));
-        servers.values().forEach(TenonServer::awaitReady);
+        servers.put(name, TenonServer.launchWith(environment, disk.place(), flags));
     }
 
     @AfterEach
@@ -94,7 +88,7 @@ class HangingDiskIT {
 
     @Test
     void requestsTimeOutWhileDiskHangs() throws Exception {
-        start("a");
+        start("a", ONE_THREAD);
         TenonServer server = servers.get("a");
         server.awaitReady();
         try (EtcdClient client = new EtcdClient(server); GatewayClient http = new GatewayClient(server)) {
@@ -115,29 +109,44 @@ class HangingDiskIT {
         }
     }
 
+    /** Member a has its log on another disk, which never hangs. The others have their log beside their store. */
     @Test
     void clusterServesWhileDiskOfOneMemberHangs() throws Exception {
-        startThree();
-        List<String> followers = allBut(nameOf(awaitLeader("a", id -> id != 0)));
-        hang(followers.getFirst(), followers.getLast(), id -> id != 0);
-        long leader = awaitLeader("a", id -> id != 0);
-        String leading = nameOf(leader);
-        hang(leading, allBut(leading).getFirst(), id -> id != 0 && id != leader);
+        InitialCluster cluster = InitialCluster.of("a", "b", "c");
+        start("a", SMALL_HEAP, cluster.flags("a", "--wal-dir=" + directory.resolve("a-wal")));
+        start("b", ONE_THREAD, cluster.flags("b"));
+        start("c", ONE_THREAD, cluster.flags("c"));
+        servers.values().forEach(TenonServer::awaitReady);
+
+        leasesExpireWhileStoreOfLeaderHangs("a", "b");
+        long leader = makeLeader("b");
+        hang("c", "a", id -> id != 0);
+        makeLeader("b");
+        hang("b", "c", id -> id != 0 && id != leader);
+    }
+
+    /** Returns the ID of the member. */
+    private long makeLeader(String name) throws Exception {
+        long wanted = status(servers.get(name)).getHeader().getMemberId();
+        Await.until(name + " leads", () -> {
+            long leader = awaitLeader(name, id -> id != 0);
+            if (leader != wanted) {
+                try (EtcdClient client = new EtcdClient(servers.get(nameOf(leader)))) {
+                    // An election may interfere; the next attempt then asks the new leader.
+                    client.call("Maintenance/MoveLeader", MoveLeaderRequest.newBuilder().setTargetID(wanted).build());
+                }
+            }
+            return leader == wanted;
+        });
+        for (String member : servers.keySet()) {
+            awaitLeader(member, id -> id != 0);
+        }
+        return wanted;
     }
 
     /** The leader's log is on another disk and works, so the leader goes on committing entries that it cannot apply. */
-    @Test
-    void leasesExpireWhileStoreOfLeaderHangs() throws Exception {
-        InitialCluster cluster = InitialCluster.of("a", "b", "c");
-        for (String name : cluster.urls().keySet()) {
-            disks.put(name, HangingDisk.at(directory.resolve(name)));
-            String[] flags = Stream.concat(Stream.of(cluster.flags(name)), Stream.of("--wal-dir=" + directory.resolve(name + "-wal"))).toArray(String[]::new);
-            servers.put(name, TenonServer.launchWith(SMALL_HEAP, disks.get(name).place(), flags));
-        }
-        servers.values().forEach(TenonServer::awaitReady);
-        long leader = awaitLeader("a", id -> id != 0);
-        String hung = nameOf(leader);
-        String healthy = allBut(hung).getFirst();
+    private void leasesExpireWhileStoreOfLeaderHangs(String hung, String healthy) throws Exception {
+        long leader = makeLeader(hung);
         disks.get(hung).hang();
         try (EtcdClient client = new EtcdClient(servers.get(healthy)); GatewayClient http = new GatewayClient(servers.get(hung))) {
             for (int key = 0; key < MEGABYTES_THAT_BLOCK; key++) {
@@ -154,12 +163,6 @@ class HangingDiskIT {
             disks.get(hung).goOn();
             Await.until("the member is ready again", () -> http.http().send(ready, HttpResponse.BodyHandlers.ofString()).statusCode() == 200);
         }
-    }
-
-    private List<String> allBut(String name) {
-        List<String> others = new ArrayList<>(servers.keySet());
-        others.remove(name);
-        return others;
     }
 
     /** Clients of the member with this disk get errors. Those of the other one notice nothing, as soon as there is the expected leader. */

@@ -28,20 +28,28 @@ class PeerTlsIT {
 
     /** The members listen on every interface, so their certificates are for none of the names by which they call each other. */
     @Test
-    void membersFormClusterWithAutoTls() {
-        InitialCluster cluster = InitialCluster.of("m0", "m1", "m2");
+    void autoTlsServesMembersAndClients() {
+        InitialCluster cluster = InitialCluster.of("m0", "m1");
+        String secure = "https://127.0.0.1:" + FreePorts.next();
         List<TenonServer> members = new ArrayList<>();
         try {
-            cluster.urls().forEach((name, url) -> members.add(TenonServer.launch(folder.resolve(name + ".etcd"),
-                    Stream.of(cluster.flags(name, "--peer-auto-tls", "--listen-peer-urls=" + url.replace("127.0.0.1", "0.0.0.0")))
-                            .map(flag -> flag.replace("http:", "https:")).toArray(String[]::new))));
+            members.add(launchWithPeerAutoTls(cluster, "m0"));
+            members.add(launchWithPeerAutoTls(cluster, "m1", "--auto-tls", "--listen-client-urls=" + secure, "--advertise-client-urls=" + secure));
             members.forEach(TenonServer::awaitReady);
             assertEquals("OK", new Etcdctl(members.getFirst().endpoint()).run("put", "a", "1").ok());
-            assertEquals("a\n1", new Etcdctl(members.getLast().endpoint()).run("get", "a").ok());
+            var trusting = new Etcdctl(secure, "--cacert=" + members.getLast().dataDirectory().resolve("fixtures/client/cert.pem"));
+            assertEquals("a\n1", trusting.run("get", "a").ok());
+            assertEquals("OK", trusting.run("put", "b", "1").ok());
             assertFalse(members.getFirst().log().contains("cipher suite"), members.getFirst().log());
         } finally {
             members.forEach(TenonServer::close);
         }
+    }
+
+    private TenonServer launchWithPeerAutoTls(InitialCluster cluster, String name, String... more) {
+        String[] flags = cluster.flags(name, "--peer-auto-tls", "--listen-peer-urls=" + cluster.urls().get(name).replace("127.0.0.1", "0.0.0.0"));
+        return TenonServer.launch(folder.resolve(name + ".etcd"),
+                Stream.concat(Stream.of(flags).map(flag -> flag.replace("http:", "https:")), Stream.of(more)).toArray(String[]::new));
     }
 
     @Test

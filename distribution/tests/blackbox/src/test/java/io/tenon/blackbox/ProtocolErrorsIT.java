@@ -79,14 +79,16 @@ class ProtocolErrorsIT {
         }
     }
 
+    /** Connections with an incomplete preface wait for the same timeout, so they are checked meanwhile. */
     @Test
-    void idleConnectionsDoNotBlockOthers() throws Exception {
+    void idleAndIncompleteConnectionsAreClosed() throws Exception {
         List<Socket> silent = new ArrayList<>();
         try {
             for (int number = 0; number < 500; number++) {
                 silent.add(open());
             }
             CLIENT.assertServed();
+            incompleteHttp2PrefaceAndHeader();
             for (Socket socket : silent) {
                 assertEquals(-1, readOrReset(socket.getInputStream()), "a silent connection is closed by the server");
             }
@@ -95,8 +97,7 @@ class ProtocolErrorsIT {
         }
     }
 
-    @Test
-    void incompleteHttp2PrefaceAndHeader() throws Exception {
+    private static void incompleteHttp2PrefaceAndHeader() throws Exception {
         List<Socket> sockets = new ArrayList<>();
         try {
             for (int length = 1; length < PREFACE.length; length++) {

@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,19 +33,20 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 class ReleasedDirectoriesIT {
     /**
-     * Revision 73 of the backup only deletes, so etcdutl took the release's snapshot for one of revision 72. The snapshot now ends with an empty row of
-     * revision 73. This hash is the release's CRC, continued with the 17 bytes of that row's key.
+     * Revision 73 of the backup of f4b029e7 only deletes, so etcdutl took the release's snapshot for one of revision 72. The snapshot now ends with an empty
+     * row of revision 73. This hash is the release's CRC, continued with the 17 bytes of that row's key.
      */
-    private static final Map<Integer, String> CORRECTED_HASHES = Map.of(73, "af1f203c, 73, 73");
+    private static final Map<String, String> CORRECTED_HASHES = Map.of("f4b029e7 73", "af1f203c, 73, 73");
 
     @TempDir
     private Path folder;
 
-    /** The process that wrote the mvstore directory was killed. Each directory has 20 values of 9 KB, which mvstore holds as large rows. */
+    /** The processes that wrote the mvstore directories were killed. Each directory has 20 values of 9 KB, which mvstore holds as large rows. */
     @ParameterizedTest
-    @CsvSource({"mvstore, 4255313970", "rocksdb, 2478690787", "bolt, 136512693", "memory, 296999832"})
-    void directoryOfTheNewestReleaseIsServedAndUndeleted(String engine, long hash) throws Exception {
-        assertServedAndUndeleted(unpack("f4b029e7", engine), 75, hash, 30);
+    @CsvSource({"6d02ea62, mvstore, 63, 94989048", "6d02ea62, rocksdb, 63, 2799426579", "6d02ea62, bolt, 63, 1547525765", "6d02ea62, memory, 63, 2610263369",
+        "f4b029e7, mvstore, 75, 4255313970", "f4b029e7, rocksdb, 75, 2478690787", "f4b029e7, bolt, 75, 136512693", "f4b029e7, memory, 75, 296999832"})
+    void directoryOfARecentReleaseIsServedAndUndeleted(String release, String engine, long revision, long hash) throws Exception {
+        assertServedAndUndeleted(unpack(release, engine), revision, hash, 30);
     }
 
     @Tag("long")
@@ -60,6 +62,7 @@ class ReleasedDirectoriesIT {
                 EtcdClient client = new EtcdClient(server);
                 V2Client v2 = new V2Client(server.endpoint())) {
             assertState(client, revision, hash);
+            assertOtherEngineCausesNoWarning(server);
             assertEquals(1, AuthUserListResponse.parseFrom(client.ok("Auth/UserList", AuthUserListRequest.getDefaultInstance())).getUsersCount());
             assertEquals(1, LeaseLeasesResponse.parseFrom(client.ok("Lease/LeaseLeases", LeaseLeasesRequest.getDefaultInstance())).getLeasesCount());
             assertEquals(200, v2.send(V2Client.Call.get("/v2/keys/dir/k3")).status());
@@ -71,16 +74,25 @@ class ReleasedDirectoriesIT {
         }
     }
 
-    /** The continuous backup of the mvstore member. Each build recovers its base, a revision in the middle, one that only deletes, and the last one. */
-    @Test
-    void backupOfTheNewestReleaseGivesItsRevisions() throws IOException {
-        Path backup = unpack("f4b029e7", "backup");
-        List<String> hashes = Files.readAllLines(Path.of("src/test/resources/released/f4b029e7/backup-hashes.txt")).stream()
+    /** A directory may have another engine than a new one would get, as after a swap. */
+    private static void assertOtherEngineCausesNoWarning(TenonServer server) {
+        List<String> lines = server.log().lines().filter(line -> line.contains("of-new-directories")).toList();
+        assertEquals(server.dataDirectory().endsWith("mvstore") ? 0 : 1, lines.size(), server::log);
+        assertTrue(lines.stream().allMatch(line -> line.startsWith("{\"level\":\"info\"")), lines::toString);
+    }
+
+    /** The continuous backup of the mvstore member. Each build recovers its base, a revision in the middle, the corrected one, and the last one. */
+    @ParameterizedTest
+    @CsvSource({"6d02ea62, 1 32 63", "f4b029e7, 1 38 73 75"})
+    void backupOfARecentReleaseGivesItsRevisions(String release, String sample) throws IOException {
+        Path backup = unpack(release, "backup");
+        List<String> hashes = Files.readAllLines(Path.of("src/test/resources/released", release, "backup-hashes.txt")).stream()
                 .filter(line -> !line.startsWith("#")).toList();
-        for (int revision : TestEffort.LONG ? IntStream.rangeClosed(1, 75).toArray() : new int[] {1, 38, 73, 75}) {
+        IntStream revisions = TestEffort.LONG ? IntStream.rangeClosed(1, hashes.size()) : Stream.of(sample.split(" ")).mapToInt(Integer::parseInt);
+        for (int revision : revisions.toArray()) {
             Path snapshot = folder.resolve(revision + ".db");
             TenonUtil.ok("backup", "restore", backup, "--revision=" + revision, "--output", snapshot);
-            assertEquals(CORRECTED_HASHES.getOrDefault(revision, hashes.get(revision - 1)), TenonUtil.ok("hashkv", snapshot).strip());
+            assertEquals(CORRECTED_HASHES.getOrDefault(release + " " + revision, hashes.get(revision - 1)), TenonUtil.ok("hashkv", snapshot).strip());
         }
     }
 
@@ -107,7 +119,7 @@ class ReleasedDirectoriesIT {
             assertManifest(data, "engine=mvstore\nformat=1\n");
             assertFalse(server.shell().run("storage").ok().contains("compressed"));
 
-            server.shell().run("storage swap mvstore --wait").ok();
+            server.swapEngine("mvstore");
             assertManifest(data, "engine=mvstore\nformat=2\n");
             assertState(client, revision, hash);
             CommandResult again = server.shell().runAll(List.of("storage", "storage swap mvstore"));

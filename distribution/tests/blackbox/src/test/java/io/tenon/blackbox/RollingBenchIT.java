@@ -6,9 +6,11 @@ import io.tenon.harness.ServerKind;
 import io.tenon.servers.CommandResult;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code tenon-bench rolling}, with one round of each procedure on the leader. */
+@Tag("system")
 class RollingBenchIT {
 
     @Test

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -34,14 +36,23 @@ class RootPasswordIT {
     }
 
     @Test
-    void changedPasswordFileIsReported() throws Exception {
+    void openV2AndChangedPasswordFileAreReported() throws Exception {
         Path file = Files.writeString(folder.resolve("password"), "sesame\n");
-        try (TenonServer server = TenonServer.start(folder.resolve("node.etcd"), "--tenon-root-password-file=" + file)) {
+        try (TenonServer server = TenonServer.start(folder.resolve("node.etcd"), "--enable-v2", "--tenon-root-password-file=" + file)) {
             server.awaitPrinted("root has the password of --tenon-root-password-file");
+            passwordFileAloneLeavesV2OpenAndWarns(server);
             server.stop();
             Files.writeString(file, "changed\n");
             server.start();
             server.awaitPrinted("etcdctl user passwd root");
+        }
+    }
+
+    private static void passwordFileAloneLeavesV2OpenAndWarns(TenonServer server) throws Exception {
+        server.awaitPrinted("--tenon-root-password-file does not protect the v2 API");
+        try (GatewayClient stranger = new GatewayClient(server)) {
+            HttpRequest put = HttpRequest.newBuilder(stranger.uri("http", "/v2/keys/a?value=1")).PUT(HttpRequest.BodyPublishers.noBody()).build();
+            assertEquals(201, stranger.http().send(put, HttpResponse.BodyHandlers.discarding()).statusCode());
         }
     }
 }

@@ -8,9 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.tenon.harness.OperatorShell;
+import io.tenon.servers.Await;
 import io.tenon.servers.ChildProcess;
 import io.tenon.servers.CommandResult;
-import io.tenon.servers.OperatorShell;
 import io.tenon.wire.etcdserverpb.LeaseGrantRequest;
 import java.io.IOException;
 import java.io.InputStream;
@@ -20,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -29,7 +31,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code bin/tenon shell} beside a running server: commands given with {@code -c}, and those typed at a terminal. */
+/**
+ * {@code bin/tenon shell} beside a running server: commands given with {@code -c}, and those typed at a terminal. The server formats the output of a command,
+ * so tests of that output use its socket and do not start the program.
+ */
 class ShellIT {
     private static final List<String> COMMANDS = List.of("status", "members", "bundles", "storage", "raft", "leases", "watchers", "config", "log",
             "diag", "top", "slow", "allow", "limits", "compare", "deleted", "undelete", "undo", "help");
@@ -62,10 +67,29 @@ class ShellIT {
     }
 
     private static String refused(String command) {
-        CommandResult answer = SERVER.shell().run(command);
+        return refusal(SERVER.shell().run(command), command);
+    }
+
+    private static String refusal(CommandResult answer, String command) {
         assertEquals(1, answer.exitCode(), command + ": " + answer.output());
         assertEquals(1, answer.output().lines().count(), "one line: " + answer.output());
         return answer.output().strip();
+    }
+
+    /** The commands print text, JSON, an answer of Gogo, and a result after some work. */
+    @Test
+    void programPrintsOutputUnchanged() {
+        for (String command : List.of("help", "help --json", "lb")) {
+            assertEquals(new CommandResult(0, ok(command), ""), SERVER.shell().runProgram(command), command);
+        }
+        assertTrue(SERVER.shell().runProgram("storage verify").ok().contains("each has its row"));
+    }
+
+    @Test
+    void programReadsItsInputAndGoesOnAfterAFailure() {
+        CommandResult answer = CommandResult.of(OperatorShell.command(SERVER.dataDirectory()), Map.of(), "nonsense\nhelp\n");
+        assertEquals(1, answer.exitCode(), answer.output());
+        assertTrue(answer.out().startsWith("Command not found: nonsense") && answer.out().endsWith(ok("help")), answer.output());
     }
 
     @Test
@@ -144,15 +168,15 @@ class ShellIT {
         assertTrue(missing.contains("the lease service") && missing.lines().anyMatch(line -> line.matches("lease +- +the bundle is stopped")), missing);
         assertTrue(ok("diag --json").contains("{\"missing\":\"io.tenon.lease\",\"whoWaits\":null,\"reason\":\"the bundle is stopped\",\"name\":\"lease\"}"));
         ok("start lease");
-        assertEquals("nothing is missing\n", ok("diag"));
+        Await.value("the lease service", () -> ok("diag"), "nothing is missing\n"::equals);
     }
 
     @Test
     void errorsPrintOneLineAndSetExitCode() {
-        assertEquals("Command not found: nonsense", refused("nonsense"));
+        assertEquals("Command not found: nonsense", refusal(SERVER.shell().runProgram("nonsense"), "nonsense"));
         assertEquals("tenon:storage: does not know nonsense; help storage tells more", refused("storage nonsense"));
         assertEquals("tenon:leases: --limit takes a number, not many; help leases tells more", refused("leases --limit many"));
-        assertEquals("there is no lease 5", refused("leases 5"));
+        assertEquals("there is no lease 5", refusal(SERVER.shell().runProgram("leases 5"), "leases 5"));
         assertTrue(refused("storage swap nothing").contains("no engine nothing is deployed"));
         assertTrue(refused("stop io.tenon.no.such.bundle").contains("there is no bundle io.tenon.no.such.bundle"));
     }
@@ -221,7 +245,7 @@ class ShellIT {
             terminal.type("status\r");
             terminal.await("tenon shell: the node closed the connection");
             assertEquals(2, terminal.exitCode());
-            CommandResult unanswered = shell.run("status");
+            CommandResult unanswered = shell.runProgram("status");
             assertEquals(2, unanswered.exitCode());
             assertTrue(unanswered.output().contains("no node answers"), unanswered.output());
             assertEquals(1, unanswered.output().lines().count(), unanswered.output());

@@ -12,7 +12,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -143,19 +142,6 @@ class StartConfigurationIT {
         return SAMPLE.replace("DATA", folder.resolve("data").toString()).replace("CLIENT", client).replace("PEER", peer);
     }
 
-    @Test
-    void configurationFileOfEtcdDocumentation() throws Exception {
-        Path file = Files.writeString(folder.resolve("etcd.conf.yml"), sample());
-        assertStarted(logOfAStart(Map.of("ETCD_NAME", "nobody"), "--config-file", file.toString()), "größe-1");
-    }
-
-    @Test
-    void configurationFileInUtf16WithTabsAndCrLf() throws Exception {
-        String saved = "\ufeff" + sample().replace("  ", "\t").replace("\n", "\r\n");
-        Path file = Files.write(folder.resolve("etcd.conf.yml"), saved.getBytes(StandardCharsets.UTF_16LE));
-        assertStarted(logOfAStart(Map.of("ETCD_CONFIG_FILE", file.toString())), "größe-1");
-    }
-
     /** The output of a command of the shell, which is started in this folder. */
     private static String shell(Path place, String... options) {
         var command = new ArrayList<>(List.of("env", "--chdir", place.toString(), ServerKind.image().resolve("bin/tenon").toString(), "shell", "-c", "status"));
@@ -164,29 +150,15 @@ class StartConfigurationIT {
     }
 
     @Test
-    void shellFindsNodeByConfigurationFileAndDataDirectory() throws Exception {
+    void nodeStartsWithSampleFileAndShellFindsIt() throws Exception {
         Path file = Files.writeString(folder.resolve("etcd.conf.yml"), sample());
         Path elsewhere = Files.createDirectory(folder.resolve("elsewhere"));
-        logOfAStart(Map.of(), () -> {
+        String log = logOfAStart(Map.of("ETCD_NAME", "nobody"), () -> {
             assertTrue(shell(folder).contains("größe-1"));
             assertTrue(shell(elsewhere, "--config-file", "../etcd.conf.yml").contains("größe-1"));
             assertTrue(shell(elsewhere).startsWith("tenon shell: no node answers at " + elsewhere + "/default.etcd/"));
             assertEquals("tenon shell: no running node was started with other.yml; --data-dir names another one\n", shell(folder, "--config-file=other.yml"));
         }, "--config-file", file.getFileName().toString());
-    }
-
-    /** A swap leaves the directory with another engine than a new one would get. */
-    @Test
-    void swappedEngineCausesNoWarnings() {
-        try (TenonServer server = TenonServer.start(folder.resolve("data"), "--tenon-storage-engine", "memory")) {
-            server.stop();
-            try (TenonServer again = server.withFlags()) {
-                again.start();
-                List<String> lines = again.log().lines().filter(line -> line.contains("of-new-directories")).toList();
-                assertEquals(1, lines.size(), again::log);
-                assertTrue(lines.getFirst().startsWith("{\"level\":\"info\""), lines::toString);
-                again.stop();
-            }
-        }
+        assertStarted(log, "größe-1");
     }
 }

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code bin/tenon-bench}, whose loads a node has to serve without an error. */
+@Tag("system")
 class TenonBenchIT {
     @RegisterExtension
     private static final SharedServer SHARED = new SharedServer();
@@ -47,12 +49,13 @@ class TenonBenchIT {
         return CommandResult.of(command);
     }
 
+    /** The server is only the counterpart of the login here, and etcd starts faster. */
     @Test
     void userLogsInOverTlsWithAClientCertificate(@TempDir Path folder) throws IOException {
         LocalAuthority authority = LocalAuthority.in(folder);
         LocalAuthority.Issued own = authority.issue("nobody", "ip:127.0.0.1");
         String url = "https://127.0.0.1:" + FreePorts.next();
-        try (var server = TenonServer.start(folder.resolve("node.etcd"), "--listen-client-urls=" + url, "--advertise-client-urls=" + url, "--bcrypt-cost=4",
+        try (var server = EtcdServer.start(folder.resolve("node.etcd"), "--listen-client-urls=" + url, "--advertise-client-urls=" + url, "--bcrypt-cost=4",
                 "--cert-file=" + own.certificate(), "--key-file=" + own.key(), "--trusted-ca-file=" + authority.certificate(), "--client-cert-auth")) {
             Etcdctl etcdctl = Etcdctl.withCertificate(url, authority, own);
             etcdctl.run("user", "add", "root:a:b").ok();
@@ -85,8 +88,10 @@ class TenonBenchIT {
     @Test
     void quietClientIsMeasuredBesideAHeavyOne() {
         Path image = ServerKind.image().resolve("bin");
-        String said = CommandResult.of(image.resolve("tenon-bench").toString(), "noisy", "--server", "tenon=" + image.resolve("tenon"), "--loads",
-                "large-puts", "--priority", "normal", "--seconds", "1", "--warmup", "0").ok();
+        // The heavy client is a JVM of its own, which TENON_BENCH_OPTS does not reach.
+        Map<String, String> environment = Map.of("JDK_JAVA_OPTIONS", System.getenv().getOrDefault("TENON_BENCH_OPTS", ""));
+        String said = CommandResult.of(List.of(image.resolve("tenon-bench").toString(), "noisy", "--server", "tenon=" + image.resolve("tenon"), "--loads",
+                "large-puts", "--priority", "normal", "--seconds", "1", "--warmup", "0"), environment, "").ok();
         // A busy machine may delay the key of a short lease until that has expired, so the failures are not asserted.
         assertTrue(said.lines().anyMatch(line -> line.matches("\\| 500 open puts of 100 KB \\| tenon( \\| [1-9][0-9,]*){4}( \\| [0-9,]+){5} \\|")), said);
     }
@@ -97,6 +102,15 @@ class TenonBenchIT {
         String said = CommandResult.of(image.resolve("tenon-bench").toString(), "control-plane", "--server", "tenon=" + image.resolve("tenon"), "--members",
                 "1", "--pods", "300", "--nodes", "300", "--load", "0.05", "--compact-every", "1", "--seconds", "3", "--warmup", "0").ok();
         assertTrue(said.contains("| failures | 0 |") && said.contains("| restart after a kill, s |"), said);
+    }
+
+    @Test
+    @Tag("long")
+    void watchesSurviveTheRestartOfAMember() {
+        Path image = ServerKind.image().resolve("bin");
+        String said = CommandResult.of(image.resolve("tenon-bench").toString(), "restart", "--server", "tenon=" + image.resolve("tenon"), "--pods", "100",
+                "--nodes", "100", "--load", "0.01", "--seconds", "1", "--windows", "1", "--warmup-requests", "100", "--parts", "local,all").ok();
+        assertEquals(2, said.lines().filter(line -> line.equals("| failures | 0 |")).count(), said);
     }
 
     @Test

@@ -2,10 +2,13 @@ package io.tenon.blackbox;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.tenon.harness.EtcdVersion;
+import io.tenon.harness.OperatorShell;
 import io.tenon.harness.ServerKind;
+import io.tenon.servers.Await;
 import io.tenon.servers.FreePorts;
-import io.tenon.servers.OperatorShell;
 import io.tenon.servers.ServerProcess;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,6 +36,10 @@ public final class TenonServer extends ServerProcess {
         if (flags.stream().noneMatch(flag -> flag.startsWith("--listen-peer-urls"))) {
             // 127.0.0.1 is enough for tests, and port 0 avoids conflicts between servers.
             command.addAll(List.of("--listen-peer-urls", "http://127.0.0.1:0"));
+        }
+        if (!Files.exists(dataDirectory)) {
+            // An existing directory has to determine the version.
+            command.addAll(EtcdVersion.tested().tenonFlags());
         }
         command.addAll(flags);
         return command;
@@ -121,5 +128,16 @@ public final class TenonServer extends ServerProcess {
     /** Waits until the server's shell is ready. */
     public OperatorShell shell() {
         return new OperatorShell(dataDirectory);
+    }
+
+    /** Swaps the engine, and waits until another swap may begin. The command already ends when the new engine serves, while the old one may have readers. */
+    void swapEngine(String engine) {
+        long before = endedSwaps();
+        shell().run("storage swap", engine, "--wait").ok();
+        Await.until("the end of the swap to " + engine, () -> endedSwaps() > before);
+    }
+
+    private long endedSwaps() {
+        return log().lines().filter(line -> line.contains("swap ended")).count();
     }
 }

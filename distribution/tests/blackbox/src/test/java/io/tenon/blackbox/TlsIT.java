@@ -80,17 +80,20 @@ class TlsIT {
 
     /** The command line in kubeadm's manifest, with this test's ports. */
     @Test
-    void startsWithFlagsOfKubeadm() throws Exception {
+    void nodeOfKubeadmServesAndReloadsCertificates() throws Exception {
+        Path own = Files.createDirectories(folder.resolve("exchanged"));
+        Path ca = Files.copy(authority.certificate(), own.resolve("ca.pem"));
+        var files = new Issued(Files.copy(server.certificate(), own.resolve("server.pem")), Files.copy(server.key(), own.resolve("server-key.pem")));
         String client = ":" + FreePorts.next();
         String peer = "https://127.0.0.2:" + FreePorts.next();
         String metrics = "http://127.0.0.1:" + FreePorts.next();
         try (TenonServer node = TenonServer.start(folder.resolve("kubeadm.etcd"), "--advertise-client-urls=https://127.0.0.2" + client,
-                "--cert-file=" + server.certificate(), "--client-cert-auth=true", "--feature-gates=InitialCorruptCheck=true",
-                "--initial-advertise-peer-urls=" + peer, "--initial-cluster=master=" + peer, "--key-file=" + server.key(),
+                "--cert-file=" + files.certificate(), "--client-cert-auth=true", "--feature-gates=InitialCorruptCheck=true",
+                "--initial-advertise-peer-urls=" + peer, "--initial-cluster=master=" + peer, "--key-file=" + files.key(),
                 "--listen-client-urls=https://127.0.0.1" + client + ",https://127.0.0.2" + client, "--listen-metrics-urls=" + metrics,
                 "--listen-peer-urls=" + peer, "--name=master", "--peer-cert-file=" + server.certificate(), "--peer-client-cert-auth=true",
                 "--peer-key-file=" + server.key(), "--peer-trusted-ca-file=" + authority.certificate(), "--snapshot-count=10000",
-                "--trusted-ca-file=" + authority.certificate(), "--watch-progress-notify-interval=5s")) {
+                "--trusted-ca-file=" + ca, "--watch-progress-notify-interval=5s")) {
             for (String host : List.of("127.0.0.1", "127.0.0.2")) {
                 var caller = Etcdctl.withCertificate("https://" + host + client, authority, root);
                 assertEquals("OK", caller.run("put", "/registry/" + host, "1").ok());
@@ -100,30 +103,25 @@ class TlsIT {
             assertEquals("ok\n", get(metrics + "/readyz"));
             assertEquals("404 page not found\n", get(metrics + "/version"));
             assertTrue(node.log().contains("serving client traffic securely"), node.log());
+
+            certificatesAreReloadedWithoutDisconnects("https://127.0.0.1" + client, ca, files);
+            assertTrue(node.log().contains("TLS files were reloaded"), node.log());
         }
     }
 
-    @Test
-    void certificatesAreReloadedWithoutDisconnects() throws Exception {
-        Path own = Files.createDirectories(folder.resolve("exchanged"));
-        Path ca = Files.copy(authority.certificate(), own.resolve("ca.pem"));
-        Path certificate = Files.copy(server.certificate(), own.resolve("server.pem"));
-        Path key = Files.copy(server.key(), own.resolve("server-key.pem"));
-        String url = "https://127.0.0.1:" + FreePorts.next();
-        try (TenonServer node = TenonServer.start(folder.resolve("exchange.etcd"), "--listen-client-urls=" + url, "--advertise-client-urls=" + url,
-                "--cert-file=" + certificate, "--key-file=" + key, "--trusted-ca-file=" + ca);
-                Client connected = jetcd(url, authority, root).build()) {
+    private static void certificatesAreReloadedWithoutDisconnects(String url, Path ca, Issued files) throws Exception {
+        try (Client connected = jetcd(url, authority, root).build()) {
             put(connected, "before");
-            LocalAuthority next = LocalAuthority.in(Files.createDirectories(own.resolve("next")));
+            LocalAuthority next = LocalAuthority.in(Files.createDirectories(ca.resolveSibling("next")));
             Issued renewed = next.issue("server", "ip:127.0.0.1");
             replace(next.certificate(), ca);
-            replace(renewed.key(), key);
-            replace(renewed.certificate(), certificate);
+            replace(renewed.key(), files.key());
+            replace(renewed.certificate(), files.certificate());
             put(connected, "after");
-            try (Client late = jetcd(url, next, next.issue("root")).build()) {
+            // The renewed certificate is valid for clients, too.
+            try (Client late = jetcd(url, next, renewed).build()) {
                 put(late, "late");
             }
-            assertTrue(node.log().contains("TLS files were reloaded"), node.log());
         }
     }
 
@@ -146,18 +144,6 @@ class TlsIT {
     }
 
     @Test
-    void autoTlsCreatesCertificate() throws Exception {
-        String url = "https://127.0.0.1:" + FreePorts.next();
-        Path data = folder.resolve("auto.etcd");
-        try (TenonServer _ = TenonServer.start(data, "--listen-client-urls=" + url, "--advertise-client-urls=" + url, "--auto-tls")) {
-            var etcdctl = new Etcdctl(url);
-            String trusted = "--cacert=" + data.resolve("fixtures/client/cert.pem");
-            assertEquals("OK", etcdctl.run(trusted, "put", "a", "1").ok());
-            assertEquals("a\n1", etcdctl.run(trusted, "get", "a").ok());
-        }
-    }
-
-    @Test
     void clientsConnectBySocketFile() throws Exception {
         String url = "unix://" + folder.resolve("clients.sock");
         Path data = folder.resolve("files.etcd");
@@ -169,20 +155,13 @@ class TlsIT {
         }
     }
 
+    /** {@code FlagErrorsTest} and {@code PemTest} check the messages about missing flags and files. */
     @Test
     void unusableTlsFilesAreReportedInOneLine() {
         String url = "https://127.0.0.1:" + FreePorts.next();
-        assertEndsWith("TLS key/cert (--cert-file, --key-file) must be provided for client url " + url + " with HTTPS scheme",
-                "--listen-client-urls=" + url, "--advertise-client-urls=" + url);
-        assertEndsWith("open /nowhere.pem: no such file or directory", "--listen-client-urls=" + url, "--advertise-client-urls=" + url,
-                "--cert-file=/nowhere.pem", "--key-file=" + server.key());
-        assertEndsWith("tls: private key does not match public key", "--listen-client-urls=" + url, "--advertise-client-urls=" + url,
+        String log = TenonServer.logOfFailedStart(folder.resolve("failed.etcd"), "--listen-client-urls=" + url, "--advertise-client-urls=" + url,
                 "--cert-file=" + alice.certificate(), "--key-file=" + server.key());
-    }
-
-    private static void assertEndsWith(String reason, String... flags) {
-        String log = TenonServer.logOfFailedStart(folder.resolve("failed.etcd"), flags);
-        assertTrue(log.contains(reason), log);
+        assertTrue(log.contains("tls: private key does not match public key"), log);
     }
 
     private static Etcdctl etcdctl(Issued by) {

@@ -17,10 +17,12 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The command {@code top} with real clients, on a voter and on a learner. */
+@Tag("system")
 class TopIT {
     private static final RangeRequest ALL_PODS = RangeRequest.newBuilder().setKey(EtcdClient.bytes("/registry/pods/"))
             .setRangeEnd(EtcdClient.bytes("/registry/pods0")).build();
@@ -36,7 +38,7 @@ class TopIT {
     }
 
     @Test
-    void voterNamesTheClientAndLearnerNamesTheResource() throws Exception {
+    void topWorksOnVoterAndLearnerAndOutlastsAnUpdate() throws Exception {
         InitialCluster first = InitialCluster.of("voter");
         InitialCluster both = first.with("learner");
         try (TenonServer voter = TenonServer.start(folder.resolve("voter"), first.flags("voter")); EtcdClient client = new EtcdClient(voter)) {
@@ -45,8 +47,8 @@ class TopIT {
             for (int list = 0; list < 5; list++) {
                 client.ok("KV/Range", ALL_PODS);
             }
-            Await.value("the lists", () -> rows(voter, "top --by bytes --since 10m", "client", "resource", "kind", "calls").getFirst(),
-                    "127.0.0.1 pods list Range 5"::equals);
+            Await.value("the lists", () -> rows(voter, "top --by bytes --since 10m", "client", "resource", "kind", "calls"),
+                    found -> !found.isEmpty() && found.getFirst().equals("127.0.0.1 pods list Range 5"));
             try (TenonServer learner = TenonServer.start(folder.resolve("learner"), both.flags("learner", "--initial-cluster-state=existing"))) {
                 // A member knows the times of revisions only after it has caught up.
                 Await.until("a write in the learner's log", () -> {
@@ -55,14 +57,13 @@ class TopIT {
                 });
                 assertTrue(learner.shell().run("top").ok().contains("The log has no reads"));
             }
+            updateAndStopUnderLoadFailNoRequest(voter, client);
         }
     }
 
-    @Test
-    void updateAndStopUnderLoadFailNoRequest() throws Exception {
+    private static void updateAndStopUnderLoadFailNoRequest(TenonServer server, EtcdClient client) throws Exception {
         AtomicBoolean done = new AtomicBoolean();
-        try (TenonServer server = TenonServer.start(folder.resolve("a")); EtcdClient client = new EtcdClient(server);
-                ExecutorService threads = Executors.newSingleThreadExecutor()) {
+        try (ExecutorService threads = Executors.newSingleThreadExecutor()) {
             Future<Void> load = threads.submit(() -> {
                 while (!done.get()) {
                     client.putOk("/app/key", EtcdClient.bytes("value"));

@@ -125,6 +125,9 @@ class TracingIT {
             Await.until("a lost span", () -> MetricsScrape.of("http://" + tenon.endpoint()).value("tenon_trace_spans_failed_total") == 1);
             try (var collector = new Collector(port)) {
                 RawCalls.Stream older = calls.stream("Lease/LeaseKeepAlive");
+                // An answer shows that the stream has begun before the update.
+                older.send(new byte[0]);
+                older.next();
                 tenon.shell().run("update tracing").ok();
                 older.send(new byte[0]);
                 older.next();

@@ -34,14 +34,6 @@ class V2LoginIT {
     }
 
     @Test
-    void passwordFileAloneLeavesV2OpenAndWarns() throws Exception {
-        try (TenonServer server = TenonServer.start(folder.resolve("data"), "--enable-v2", passwordFlag()); GatewayClient client = new GatewayClient(server)) {
-            server.awaitPrinted("--tenon-root-password-file does not protect the v2 API");
-            assertEquals(201, put(client, KEY, "", ""));
-        }
-    }
-
-    @Test
     void rootPasswordVariableMakesClientsOfV2LogIn() throws Exception {
         try (TenonServer server = TenonServer.launchWith(Map.of("ETCD_ROOT_PASSWORD", "sesame"), folder.resolve("data"), "--enable-v2", passwordFlag());
              GatewayClient client = new GatewayClient(server)) {

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.tenon.harness.OperatorShell;
 import io.tenon.harness.ServerKind;
 import io.tenon.servers.Await;
-import io.tenon.servers.OperatorShell;
 import io.tenon.servers.ServerProcess;
 import io.tenon.wire.etcdserverpb.DeleteRangeRequest;
 import io.tenon.wire.etcdserverpb.LeaseGrantRequest;
@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * page into {@code target/screenshots}, and with {@code -Dtenon.docs.rewrite=true} those of the documentation.
  */
 @Tag("long")
+@Tag("system")
 class ConsoleFiguresIT {
     private static final int KEYS = Integer.getInteger("tenon.console.keys", 1_000_000);
     private static final int OPEN_SECONDS = Integer.getInteger("tenon.console.seconds", 600);

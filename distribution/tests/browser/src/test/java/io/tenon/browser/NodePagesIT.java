@@ -20,10 +20,12 @@ import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The pages about the node and its cluster. */
+@Tag("system")
 class NodePagesIT {
     private static final Path TEMPLATE = Path.of(System.getProperty("tenon.template", "../../template/target/storage-example-1.0.0.jar"))
             .toAbsolutePath().normalize();
@@ -78,6 +80,8 @@ class NodePagesIT {
                 ConsoleNode node = ConsoleNode.start(folder, "--tenon-snapshot-every=1h", "--tenon-recycle-bin-age=0s")) {
             node.put("/gone/a", "old");
             browser.open(ConsoleNode.address(node.console()), "All members answer");
+            // A snapshot counts as the member's own only if its records of times begin before it.
+            Await.until("the record of the put", () -> !node.shell().run("deleted").ok().contains("may be missing"));
             node.shell().run("backup save").ok();
             node.put("/gone/a", "new");
             node.call("KV/DeleteRange", DeleteRangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("/gone/a")));

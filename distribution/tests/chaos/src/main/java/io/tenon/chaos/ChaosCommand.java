@@ -4,8 +4,10 @@ import io.tenon.chaos.comparison.CompareCommand;
 import io.tenon.chaos.load.LoadSettings;
 import io.tenon.chaos.machine.Sandbox;
 import io.tenon.chaos.machine.TestEnvironment;
+import io.tenon.chaos.odd.OddCommand;
 import io.tenon.chaos.soak.SoakCommand;
 import io.tenon.chaos.swap.SwapCommand;
+import io.tenon.harness.EtcdVersion;
 import io.tenon.harness.ServerKind;
 import io.tenon.servers.FileTree;
 import io.tenon.testkit.RunTable;
@@ -27,8 +29,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** {@code chaos}. */
-@Command(name = "chaos", subcommands = {SwapCommand.class, CompareCommand.class, SoakCommand.class}, mixinStandardHelpOptions = true, sortOptions = false,
-        resourceBundle = "tenon-version", version = "tenon chaos ${bundle:tenon.version}",
+@Command(name = "chaos", subcommands = {SwapCommand.class, CompareCommand.class, OddCommand.class, SoakCommand.class}, mixinStandardHelpOptions = true,
+        sortOptions = false, resourceBundle = "tenon-version", version = "tenon chaos ${bundle:tenon.version}",
         description = "Starts a cluster, puts it under load and faults, and checks everything that its clients saw.",
         exitCodeListHeading = "%nExit codes:%n", exitCodeList = {"0:no error was found", "1:an error was found", "2:bad arguments"})
 final class ChaosCommand implements Callable<Integer> {
@@ -147,7 +149,7 @@ final class ChaosCommand implements Callable<Integer> {
         ChaosRun.Report report = new ChaosRun(plan(number, setup.testEnvironment()), setup.folder(), System.out).run();
         report.print(System.out);
         if (!report.isClean()) {
-            System.out.println("again: distribution/tests/chaos/chaos " + again(number, setup.testEnvironment()));
+            System.out.println("again: " + EtcdVersion.tested().commandPrefix() + "distribution/tests/chaos/chaos " + again(number, setup.testEnvironment()));
         }
         if (record.isPresent()) {
             String extent = String.format(Locale.ROOT, "%,d operations, %,d faults", report.operations(),

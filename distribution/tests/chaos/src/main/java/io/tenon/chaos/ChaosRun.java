@@ -19,6 +19,7 @@ import io.tenon.chaos.member.ProcessCluster;
 import io.tenon.chaos.network.ClusterNetwork;
 import io.tenon.chaos.network.NamespaceNetwork;
 import io.tenon.chaos.network.ProxyNetwork;
+import io.tenon.harness.EtcdVersion;
 import io.tenon.harness.ServerKind;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -171,7 +172,7 @@ public final class ChaosRun {
                        TestEnvironment testEnvironment, Mode mode) {
         /** Small, so that members that come back often get a snapshot. */
         private static final List<String> USUAL_FLAGS = List.of("--heartbeat-interval", "100", "--election-timeout", "1000", "--snapshot-count", "500",
-                "--experimental-snapshot-catchup-entries", "200");
+                EtcdVersion.tested().catchUpFlag(), "200");
 
         /** The default flags of runs. */
         public static List<String> usualFlags() {

@@ -8,9 +8,9 @@ import io.tenon.chaos.load.LeaseHolder;
 import io.tenon.chaos.member.EtcdMethod;
 import io.tenon.chaos.member.MemberProcess;
 import io.tenon.chaos.member.ProcessCluster;
+import io.tenon.harness.OperatorShell;
 import io.tenon.harness.ServerKind;
 import io.tenon.servers.CommandResult;
-import io.tenon.servers.OperatorShell;
 import io.tenon.wire.etcdserverpb.CompactionRequest;
 import io.tenon.wire.etcdserverpb.DefragmentRequest;
 import java.util.ArrayList;
@@ -40,7 +40,7 @@ public final class Nemesis {
     /** A leader hands leadership over before it updates one of these. */
     private static final List<String> CONSENSUS_BUNDLES = List.of("raft", "wal", "transport-http");
     private static final List<String> OTHER_BUNDLES = List.of("raft-prevote", "raft-checkquorum", "mvcc", "lease", "auth", "watch", "cluster", "v2store",
-            "storage-mvstore", "corruption", "listener", "api-grpc", "api-json", "metrics", "history");
+            "storage-mvstore", "corruption", "listener", "api-grpc", "api-json", "metrics", "history", "raft-priority", "warm-up");
     /** The first one is the default. */
     private static final List<String> ENGINES = List.of("mvstore", "rocksdb", "bolt");
 

@@ -10,9 +10,13 @@ import com.google.protobuf.UnknownFieldSet;
 import io.grpc.Status;
 import io.tenon.chaos.RandomAuthCalls.Request;
 import io.tenon.chaos.member.StoredRows;
-import io.tenon.harness.RawCalls.Reply;
+import io.tenon.chaos.odd.OddRun;
+import io.tenon.harness.EtcdVersion;
 import io.tenon.harness.RawCalls;
+import io.tenon.harness.RawCalls.Reply;
+import io.tenon.harness.TokenSigner;
 import io.tenon.testkit.TestEffort;
+import io.tenon.wire.authpb.Permission;
 import io.tenon.wire.etcdserverpb.AuthRoleGetRequest;
 import io.tenon.wire.etcdserverpb.AuthRoleGetResponse;
 import io.tenon.wire.etcdserverpb.AuthRoleGrantPermissionRequest;
@@ -20,19 +24,14 @@ import io.tenon.wire.etcdserverpb.AuthStatusRequest;
 import io.tenon.wire.etcdserverpb.AuthStatusResponse;
 import io.tenon.wire.etcdserverpb.AuthUserAddRequest;
 import io.tenon.wire.etcdserverpb.AuthUserGrantRoleRequest;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
+import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,6 +44,7 @@ class AuthDifferenceIT {
     private static final long SEED = Long.getLong("tenon.auth.seed", 1);
     private static final int CALLS = Integer.getInteger("tenon.auth.calls", TestEffort.of(600, 10_000));
     private static final int CALLS_A_LOOK = 50;
+    private static final int ODD_REQUESTS = TestEffort.of(300, 10_000);
     private static final Set<String> BUCKETS = Set.of("auth", "authUsers", "authRoles", "key", "lease");
     /** For the test's own requests, which need permissions at any revision. */
     private static final String ROOT = TokenSigner.token("root", 1);
@@ -55,9 +55,9 @@ class AuthDifferenceIT {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path folder;
 
-    /** Both apply the entries that one of them logs. */
+    /** Both apply the entries that one of them logs. The short form of {@code chaos odd} continues with the same cluster. */
     @Test
-    void randomEntriesHaveSameEffectAsOnEtcd() {
+    void randomEntriesHaveSameEffectAsOnEtcd() throws InterruptedException {
         TokenSigner secret = TokenSigner.in(folder);
         try (MixedCluster mixed = MixedCluster.start(folder, secret.flags(), ETCD, TENON);
              RawCalls etcd = mixed.calls(0); RawCalls tenon = mixed.calls(1)) {
@@ -66,10 +66,12 @@ class AuthDifferenceIT {
             RandomAuthCalls calls = new RandomAuthCalls(SEED);
             Random choice = new Random(SEED);
             StringBuilder since = new StringBuilder();
+            long current = revision(tenon);
             for (int i = 1; i <= CALLS; i++) {
                 Request asked = nextComparable(calls, tenon);
                 RawCalls member = choice.nextBoolean() ? etcd : tenon;
-                Reply reply = ask(member, asked, revision(tenon) - choice.nextInt(5) / 4);
+                Reply reply = ask(member, asked, current - choice.nextInt(5) / 4);
+                current = revisionAfter(asked, reply, current, tenon);
                 since.append(member == etcd ? "etcd " : "Tenon ").append(reply.verdict()).append(" to ").append(asked).append('\n');
                 if (i % CALLS_A_LOOK == 0) {
                     awaitApplied(etcd);
@@ -79,6 +81,14 @@ class AuthDifferenceIT {
                     since.setLength(0);
                 }
             }
+            assertOddRequestsDoNoHarm(mixed, System.err);
+        }
+    }
+
+    /** One round without authentication, and one with it. */
+    private static void assertOddRequestsDoNoHarm(MixedCluster mixed, PrintStream out) throws InterruptedException {
+        try (OddRun odd = new OddRun(mixed.cluster(), new OddRun.Plan(SEED, ODD_REQUESTS, ODD_REQUESTS / 2, 8, Set.of(TENON, ETCD)), out)) {
+            assertEquals(Optional.empty(), odd.run());
         }
     }
 
@@ -95,15 +105,22 @@ class AuthDifferenceIT {
             setUp(tenon);
             RandomAuthCalls calls = new RandomAuthCalls(SEED);
             Random choice = new Random(SEED);
+            long current = revision(tenon);
             for (int i = 0; i < CALLS; i++) {
                 Request asked = nextComparable(calls, tenon);
                 if (asked.method().startsWith("Lease") && asked.user().isEmpty()) {
                     // Forbidden since 3.5.28, which may be newer than the etcd of this test.
                     continue;
                 }
-                long revision = revision(tenon) - choice.nextInt(5) / 4;
+                long revision = current - choice.nextInt(5) / 4;
                 String call = "call " + i + " of seed " + SEED + ", revision " + revision + ", " + asked;
-                assertEquals(answer(ask(etcd, asked, revision)), answer(ask(tenon, asked, revision)), call);
+                Reply actual = ask(tenon, asked, revision);
+                if (isRefusedOnlyByTenon(asked, actual, etcd)) {
+                    continue;
+                }
+                Reply expected = ask(etcd, asked, revision);
+                assertEquals(answer(expected), answer(actual), call);
+                current = revisionAfter(asked, expected, current, tenon);
             }
         }
     }
@@ -112,21 +129,33 @@ class AuthDifferenceIT {
     private static Request nextComparable(RandomAuthCalls calls, RawCalls member) {
         while (true) {
             Request asked = calls.next();
-            if (!(asked.request() instanceof AuthRoleGrantPermissionRequest grant) || permissions(member, grant.getNameBytes()) < MAX_PERMISSIONS) {
+            if (!(asked.request() instanceof AuthRoleGrantPermissionRequest grant) || permissions(member, grant.getNameBytes()).size() < MAX_PERMISSIONS) {
                 return asked;
             }
         }
     }
 
-    /** Returns 0 for an unknown role. */
-    private static int permissions(RawCalls member, ByteString role) {
+    /** True for the grants that only Tenon refuses (docs/differences.md): of an unknown type, or beside another type for the same keys. */
+    private static boolean isRefusedOnlyByTenon(Request asked, Reply tenon, RawCalls etcd) {
+        if (!(asked.request() instanceof AuthRoleGrantPermissionRequest grant)) {
+            return false;
+        }
+        Permission given = grant.getPerm();
+        return given.getPermType() == Permission.Type.UNRECOGNIZED && tenon.verdict().contains("the type of a permission")
+                || tenon.verdict().contains("would not replace") && permissions(etcd, grant.getNameBytes()).stream()
+                .anyMatch(held -> held.getKey().equals(given.getKey()) && held.getRangeEnd().equals(given.getRangeEnd())
+                        && held.getPermType() != given.getPermType());
+    }
+
+    /** Empty for an unknown role. From 3.7 on, a name that is not UTF-8 cannot be that of a role. */
+    private static List<Permission> permissions(RawCalls member, ByteString role) {
         Reply reply = member.call("Auth/RoleGet", AuthRoleGetRequest.newBuilder().setRoleBytes(role).build(), ROOT);
-        if (reply.verdict().endsWith("role name not found")) {
-            return 0;
+        if (reply.verdict().endsWith("role name not found") || !role.isValidUtf8() && EtcdVersion.tested().atLeast(EtcdVersion.V3_7)) {
+            return List.of();
         }
         assertEquals("OK ", reply.verdict());
         try {
-            return AuthRoleGetResponse.parseFrom(reply.first()).getPermCount();
+            return AuthRoleGetResponse.parseFrom(reply.first()).getPermList();
         } catch (InvalidProtocolBufferException unreadable) {
             throw new AssertionError(unreadable);
         }
@@ -150,6 +179,11 @@ class AuthDifferenceIT {
         }
     }
 
+    /** Asking for the revision logs an entry, and only a successful call of the Auth service changes it. */
+    private static long revisionAfter(Request asked, Reply reply, long before, RawCalls member) {
+        return reply.isOk() && asked.method().startsWith("Auth/") ? revision(member) : before;
+    }
+
     /** Logs an entry: its answer comes after all earlier ones are applied. */
     private static void awaitApplied(RawCalls member) {
         assertEquals("OK ", member.call("Auth/AuthStatus", AuthStatusRequest.getDefaultInstance(), ROOT).verdict());
@@ -165,45 +199,6 @@ class AuthDifferenceIT {
             return HexFormat.of().formatHex(response.toBuilder().clearField(HEADER).build().toByteArray());
         } catch (InvalidProtocolBufferException unreadable) {
             throw new AssertionError(unreadable);
-        }
-    }
-
-    /** A secret that members sign their tokens with: it allows a test to be any user, with permissions of any revision. */
-    private record TokenSigner(Path file) {
-        private static final String SECRET = "a secret that all members and a test know";
-        private static final String ALGORITHM = "HmacSHA256";
-
-        static TokenSigner in(Path folder) {
-            try {
-                return new TokenSigner(Files.writeString(folder.resolve("secret"), SECRET));
-            } catch (IOException failure) {
-                throw new UncheckedIOException(failure);
-            }
-        }
-
-        /** For members that take such tokens. */
-        List<String> flags() {
-            return List.of("--bcrypt-cost", "4", "--auth-token", "jwt,sign-method=HS256,priv-key=" + file);
-        }
-
-        /** @param user empty for a request without a token */
-        static String token(String user, long revision) {
-            if (user.isEmpty()) {
-                return "";
-            }
-            String text = base64("{\"alg\":\"HS256\"}".getBytes(StandardCharsets.UTF_8)) + "."
-                    + base64(("{\"username\":\"" + user + "\",\"revision\":" + revision + "}").getBytes(StandardCharsets.UTF_8));
-            try {
-                Mac mac = Mac.getInstance(ALGORITHM);
-                mac.init(new SecretKeySpec(SECRET.getBytes(StandardCharsets.UTF_8), ALGORITHM));
-                return text + "." + base64(mac.doFinal(text.getBytes(StandardCharsets.US_ASCII)));
-            } catch (GeneralSecurityException everyJavaHasIt) {
-                throw new AssertionError(everyJavaHasIt);
-            }
-        }
-
-        private static String base64(byte[] bytes) {
-            return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
         }
     }
 }

@@ -6,16 +6,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.chaos.member.MemberProcess;
 import io.tenon.chaos.member.ProcessCluster;
+import io.tenon.harness.OperatorShell;
 import io.tenon.harness.ServerKind;
-import io.tenon.servers.OperatorShell;
 import io.tenon.wire.etcdserverpb.StatusResponse;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,17 +31,18 @@ class ElectionOptionsUnderPartitionIT {
     private static final String RESIGN = "RESIGN_WITHOUT_QUORUM";
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    private Path folder;
-    private ProcessCluster cluster;
+    private static Path folder;
+    /** Each test leaves all options started and all connections healed. */
+    private static ProcessCluster cluster;
 
-    @BeforeEach
-    void startThree() {
+    @BeforeAll
+    static void startThree() {
         cluster = new ProcessCluster(folder, List.of("--election-timeout", String.valueOf(ELECTION_MILLIS), "--heartbeat-interval", "100"));
         cluster.start(List.of(ServerKind.TENON, ServerKind.TENON, ServerKind.TENON));
     }
 
-    @AfterEach
-    void close() {
+    @AfterAll
+    static void close() {
         cluster.close();
     }
 

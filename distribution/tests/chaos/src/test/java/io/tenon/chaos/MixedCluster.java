@@ -8,9 +8,11 @@ import io.tenon.chaos.history.HistoryChecker;
 import io.tenon.chaos.history.RoundHistory;
 import io.tenon.chaos.load.ClusterLoad;
 import io.tenon.chaos.load.LoadSettings;
+import io.tenon.chaos.machine.PlainDisks;
 import io.tenon.chaos.member.HashComparison;
 import io.tenon.chaos.member.MemberProcess;
 import io.tenon.chaos.member.ProcessCluster;
+import io.tenon.chaos.network.DirectNetwork;
 import io.tenon.harness.RawCalls;
 import io.tenon.harness.ServerKind;
 import io.tenon.wire.etcdserverpb.AuthenticateRequest;
@@ -22,6 +24,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Members of stock etcd and of Tenon as one cluster, and clients whose observations are checked. */
@@ -35,26 +38,33 @@ final class MixedCluster implements AutoCloseable {
     private static final Duration CALL_LIMIT = Duration.ofSeconds(20);
 
     private final ProcessCluster cluster;
-    private final ClusterLoad load;
+    private Optional<ClusterLoad> load = Optional.empty();
 
-    private MixedCluster(ProcessCluster cluster, LoadSettings settings) {
+    private MixedCluster(ProcessCluster cluster) {
         this.cluster = cluster;
-        load = new ClusterLoad(cluster, settings);
     }
 
     /** Starts these members; clients do nothing yet. */
     static MixedCluster start(Path folder, List<String> flags, ServerKind... kinds) {
         RequiredPrograms.require(List.of(kinds));
-        ProcessCluster cluster = new ProcessCluster(folder, flags);
+        ProcessCluster cluster = new ProcessCluster(folder, flags, new PlainDisks(PlainDisks.FirstDisk.LIKE_OTHERS), new DirectNetwork());
         try {
             cluster.start(List.of(kinds));
-            LoadSettings usual = LoadSettings.usual(SEED);
-            return new MixedCluster(cluster, new LoadSettings(usual.clients(), 3_000, usual.keys() * 4, usual.recorders(), usual.keyWatchers(),
-                    usual.leases(), SEED));
+            return new MixedCluster(cluster);
         } catch (RuntimeException | Error failure) {
             cluster.close();
             throw failure;
         }
+    }
+
+    /** Created at the first use, because its watchers poll the members from then on. */
+    private ClusterLoad load() {
+        if (load.isEmpty()) {
+            LoadSettings usual = LoadSettings.usual(SEED);
+            load = Optional.of(new ClusterLoad(cluster, new LoadSettings(usual.clients(), 3_000, usual.keys() * 4, usual.recorders(), usual.keyWatchers(),
+                    usual.leases(), SEED)));
+        }
+        return load.get();
     }
 
     ProcessCluster cluster() {
@@ -72,33 +82,33 @@ final class MixedCluster implements AutoCloseable {
 
     /** Clients work until this many operations have ended. */
     void work(long operations) throws InterruptedException {
-        long until = load.operations() + operations;
-        load.begin();
-        ProcessCluster.await(operations + " operations", () -> load.operations() >= until);
-        load.end();
+        long until = load().operations() + operations;
+        load().begin();
+        ProcessCluster.await(operations + " operations", () -> load().operations() >= until);
+        load().end();
     }
 
     /** Clients work while something else is done. */
     void workWhile(Runnable something) throws InterruptedException {
-        load.begin();
+        load().begin();
         try {
             something.run();
         } finally {
-            load.end();
+            load().end();
         }
     }
 
     /** Everything that clients saw since the start, or since the last call, is correct, and all members have the same data. */
     void assertNothingWrong() throws InterruptedException {
         cluster.awaitServing();
-        RoundHistory roundHistory = load.history(List.of(), List.of());
+        RoundHistory roundHistory = load().history(List.of(), List.of());
         assertEquals(List.of(), HistoryChecker.check(roundHistory).anomalies());
         assertEquals("", HashComparison.differ(cluster, roundHistory.end()).map(Object::toString).orElse(""));
     }
 
     /** Operations with an error or without an answer, counted by reason. */
     Map<String, Long> failures() {
-        return load.counts().entrySet().stream().filter(count -> count.getKey().contains("failed") || count.getKey().contains("unknown"))
+        return load().counts().entrySet().stream().filter(count -> count.getKey().contains("failed") || count.getKey().contains("unknown"))
                 .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
     }
 
@@ -132,7 +142,7 @@ final class MixedCluster implements AutoCloseable {
 
     @Override
     public void close() {
-        load.close();
+        load.ifPresent(ClusterLoad::close);
         cluster.close();
     }
 }

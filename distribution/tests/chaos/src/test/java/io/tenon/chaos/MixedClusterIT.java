@@ -9,6 +9,8 @@ import com.google.protobuf.ByteString;
 import io.tenon.chaos.member.EtcdMethod;
 import io.tenon.chaos.member.MemberProcess;
 import io.tenon.chaos.member.ProcessCluster;
+import io.tenon.harness.EtcdVersion;
+import io.tenon.harness.ServerKind;
 import io.tenon.testkit.TestEffort;
 import io.tenon.wire.etcdserverpb.Compare;
 import io.tenon.wire.etcdserverpb.PutRequest;
@@ -17,6 +19,7 @@ import io.tenon.wire.etcdserverpb.TxnRequest;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -34,11 +37,13 @@ class MixedClusterIT {
     private static final long OPERATIONS = TestEffort.of(1_500, 10_000);
     /** More than the flags keep of the log. */
     private static final long BEHIND_THE_LOG = TestEffort.of(1_000, 2_000);
-    private static final List<String> SHORT_LOG = List.of("--snapshot-count", "100", "--experimental-snapshot-catchup-entries", "20");
-    private static final List<String> SHORTEST_LOG = List.of("--snapshot-count", "20", "--experimental-snapshot-catchup-entries", "5",
-            "--max-wals", "1", "--max-snapshots", "1");
-    private static final int SEGMENTS_MIB = 230;
-    /** A sync that takes long on a busy disk is no reason for an election, of which requests would notice. */
+    private static final List<String> SHORT_LOG = List.of("--snapshot-count", "100", EtcdVersion.tested().catchUpFlag(), "20");
+    private static final List<String> SHORTEST_LOG = Stream.concat(
+            Stream.of("--snapshot-count", "20", EtcdVersion.tested().catchUpFlag(), "5", "--max-wals", "1"),
+            EtcdVersion.tested().atLeast(EtcdVersion.V3_8) ? Stream.empty() : Stream.of("--max-snapshots", "1")).toList();
+    /** More than two segments: the log keeps one that it does not need, and removes the one before. */
+    private static final int SEGMENTS_MIB = 135;
+    /** A leader of etcd sends no heartbeats during a slow sync, and loses requests in the election that follows (ADR 46). */
     private static final List<String> LONG_LOG = List.of("--snapshot-count", "100000", "--election-timeout", "3000");
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -72,35 +77,32 @@ class MixedClusterIT {
         }
     }
 
-    @Test
-    void learnersArePromotedByLeaderOfOtherKind() throws Exception {
-        try (MixedCluster mixed = MixedCluster.start(folder, SHORT_LOG, ETCD, JOINING_TENON, ETCD)) {
-            mixed.work(OPERATIONS / 10);
-            mixed.cluster().lead(mixed.member(0));
-            mixed.cluster().promote(mixed.cluster().add(JOINING_TENON, ProcessCluster.Role.LEARNER));
-            mixed.work(OPERATIONS / 10);
-            mixed.cluster().lead(mixed.member(1));
-            mixed.cluster().promote(mixed.cluster().add(ETCD, ProcessCluster.Role.LEARNER));
-            mixed.work(OPERATIONS / 10);
-            mixed.assertNothingWrong();
-        }
-    }
-
     @ParameterizedTest
     @CsvSource({"0, 2", "2, 0"})
     @Tag("long")
     void bothKindsCatchUpFromLogOfOtherKind(int leader, int behind) throws Exception {
         try (MixedCluster mixed = MixedCluster.start(folder, LONG_LOG, ETCD, ETCD, TENON)) {
             catchUpIn(mixed, leader, behind, cluster -> { });
+            mixed.assertNothingWrong();
         }
     }
 
     @Test
-    void tenonCatchesUpFromEtcdSnapshot() throws Exception {
+    void tenonCatchesUpFromEtcdSnapshotAndLearnersJoin() throws Exception {
         try (MixedCluster mixed = MixedCluster.start(folder, SHORT_LOG, ETCD, ETCD, JOINING_TENON)) {
             catchUpIn(mixed, 0, 2, cluster -> { });
             MixedCluster.assertLogged(mixed.member(0), "sent database snapshot", 0);
+            promoteLearner(mixed, 0, JOINING_TENON);
+            promoteLearner(mixed, 2, ETCD);
+            mixed.assertNothingWrong();
         }
+    }
+
+    /** A learner joins under a leader of the other kind, and becomes a voter. */
+    private static void promoteLearner(MixedCluster mixed, int leader, ServerKind kind) throws InterruptedException {
+        mixed.cluster().lead(mixed.member(leader));
+        mixed.cluster().promote(mixed.cluster().add(kind, ProcessCluster.Role.LEARNER));
+        mixed.work(OPERATIONS / 10);
     }
 
     @Test
@@ -109,10 +111,11 @@ class MixedClusterIT {
         try (MixedCluster mixed = MixedCluster.start(folder, SHORTEST_LOG, ETCD, ETCD, JOINING_TENON)) {
             catchUpIn(mixed, 2, 0, MixedClusterIT::fillSegments);
             MixedCluster.assertLogged(mixed.member(0), "received and saved database snapshot", 0);
+            mixed.assertNothingWrong();
         }
     }
 
-    /** More than three segments of the log, by transactions that change nothing, so that they add no revisions. */
+    /** Fills segments of the log with transactions that change nothing, so that they add no revisions. */
     private static void fillSegments(MixedCluster mixed) {
         ByteString key = ByteString.copyFromUtf8("nobody writes it");
         PutRequest large = PutRequest.newBuilder().setKey(key).setValue(ByteString.copyFrom(new byte[1 << 20])).build();
@@ -129,12 +132,10 @@ class MixedClusterIT {
         mixed.work(OPERATIONS / 20);
         MemberProcess missing = mixed.member(behind);
         missing.kill();
-        mixed.work(BEHIND_THE_LOG);
         meanwhile.accept(mixed);
+        mixed.work(BEHIND_THE_LOG);
         missing.launch();
         mixed.cluster().awaitServing();
-        mixed.assertNothingWrong();
         mixed.work(OPERATIONS / 20);
-        mixed.assertNothingWrong();
     }
 }

@@ -56,86 +56,79 @@ class MixedStateIT {
                 .first()).getHash());
     }
 
-    /** Steps are + or - and the alarm; each goes through another member than the one before. */
     @Test
-    void alarmsHaveSameEffectOnBothKinds() throws Exception {
-        try (MixedCluster mixed = MixedCluster.start(folder, List.of(), ETCD, ETCD, TENON);
+    void surprisingEntriesApplyAlikeOnBothKinds() throws Exception {
+        try (MixedCluster mixed = MixedCluster.start(folder, List.of("--bcrypt-cost", "4"), ETCD, ETCD, TENON);
              RawCalls first = mixed.calls(0); RawCalls second = mixed.calls(1); RawCalls tenon = mixed.calls(2)) {
-            mixed.cluster().awaitServing();
-            List<RawCalls> members = List.of(first, tenon, second);
-            int turn = 0;
-            for (String steps : List.of("+NOSPACE +CORRUPT -CORRUPT -NOSPACE", "+NOSPACE +CORRUPT -NOSPACE -CORRUPT", "+CORRUPT +NOSPACE -CORRUPT -NOSPACE",
-                    "+CORRUPT +NOSPACE -NOSPACE -CORRUPT")) {
-                for (String step : steps.split(" ")) {
-                    sure(members.get(turn++ % 3), "Maintenance/Alarm", AlarmRequest.newBuilder().setMemberID(5).setAlarm(AlarmType.valueOf(step.substring(1)))
-                            .setAction(step.startsWith("+") ? AlarmAction.ACTIVATE : AlarmAction.DEACTIVATE).build());
-                    String put = verdict(first, "KV/Put", PUT, "");
-                    String deletion = verdict(first, "KV/DeleteRange", DeleteRangeRequest.newBuilder().setKey(KEY).build(), "");
-                    assertEquals(put, verdict(tenon, "KV/Put", PUT, ""), steps + " at " + step);
-                    assertEquals(deletion, verdict(tenon, "KV/DeleteRange", DeleteRangeRequest.newBuilder().setKey(KEY).build(), ""), steps + " at " + step);
-                    assertEquals(hash(first, ""), hash(tenon, ""), steps + " at " + step);
-                }
-            }
-            assertEquals(hash(first, ""), hash(second, ""));
+            alarmsHaveSameEffectOnBothKinds(first, second, tenon);
+            learnerStaysLearnerAfterUrlUpdate(mixed, first, tenon);
+            txnWithUnreadableRangeAppliesAsOnOtherEtcdMembers(first, second, tenon);
+            // The first member has other data from here on.
+            unauthorizedDeleteDuringAlarmIsRefusedByTenonOnly(second, tenon);
         }
     }
 
-    @Test
-    void unauthorizedDeleteDuringAlarmIsRefusedByTenonOnly() throws Exception {
-        try (MixedCluster mixed = MixedCluster.start(folder, List.of("--bcrypt-cost", "4"), ETCD, ETCD, TENON);
-             RawCalls etcd = mixed.calls(0); RawCalls tenon = mixed.calls(2)) {
-            mixed.cluster().awaitServing();
-            sure(etcd, "KV/Put", PUT);
-            sure(etcd, "Auth/RoleAdd", AuthRoleAddRequest.newBuilder().setName("root").build());
-            for (String user : List.of("root", "bob")) {
-                sure(etcd, "Auth/UserAdd", AuthUserAddRequest.newBuilder().setName(user).setPassword(user).build());
+    /** Steps are + or - and the alarm; each goes through another member than the one before. */
+    private static void alarmsHaveSameEffectOnBothKinds(RawCalls first, RawCalls second, RawCalls tenon) throws Exception {
+        List<RawCalls> members = List.of(first, tenon, second);
+        int turn = 0;
+        for (String steps : List.of("+NOSPACE +CORRUPT -CORRUPT -NOSPACE", "+NOSPACE +CORRUPT -NOSPACE -CORRUPT", "+CORRUPT +NOSPACE -CORRUPT -NOSPACE",
+                "+CORRUPT +NOSPACE -NOSPACE -CORRUPT")) {
+            for (String step : steps.split(" ")) {
+                sure(members.get(turn++ % 3), "Maintenance/Alarm", AlarmRequest.newBuilder().setMemberID(5).setAlarm(AlarmType.valueOf(step.substring(1)))
+                        .setAction(step.startsWith("+") ? AlarmAction.ACTIVATE : AlarmAction.DEACTIVATE).build());
+                String put = verdict(first, "KV/Put", PUT, "");
+                String deletion = verdict(first, "KV/DeleteRange", DeleteRangeRequest.newBuilder().setKey(KEY).build(), "");
+                assertEquals(put, verdict(tenon, "KV/Put", PUT, ""), steps + " at " + step);
+                assertEquals(deletion, verdict(tenon, "KV/DeleteRange", DeleteRangeRequest.newBuilder().setKey(KEY).build(), ""), steps + " at " + step);
+                assertEquals(hash(first, ""), hash(tenon, ""), steps + " at " + step);
             }
-            sure(etcd, "Auth/UserGrantRole", AuthUserGrantRoleRequest.newBuilder().setUser("root").setRole("root").build());
-            sure(etcd, "Auth/AuthEnable", AuthEnableRequest.getDefaultInstance());
-            String root = MixedCluster.login(etcd, "root");
-            String bob = MixedCluster.login(etcd, "bob");
-            assertEquals("OK ", verdict(etcd, "Maintenance/Alarm",
-                    AlarmRequest.newBuilder().setAction(AlarmAction.ACTIVATE).setMemberID(5).setAlarm(AlarmType.NOSPACE).build(), root));
-            hash(tenon, root);
-            DeleteRangeRequest deletion = DeleteRangeRequest.newBuilder().setKey(KEY).build();
-            assertEquals("PERMISSION_DENIED etcdserver: permission denied", verdict(tenon, "KV/DeleteRange", deletion, bob));
-            long before = hash(tenon, root);
-            assertEquals(before, hash(etcd, root));
-            assertEquals("OK ", verdict(etcd, "KV/DeleteRange", deletion, bob), "fixed in 3.6");
-            assertNotEquals(before, hash(tenon, root));
-            assertEquals(hash(etcd, root), hash(tenon, root));
         }
+        assertEquals(hash(first, ""), hash(second, ""));
+    }
+
+    private static void unauthorizedDeleteDuringAlarmIsRefusedByTenonOnly(RawCalls etcd, RawCalls tenon) throws Exception {
+        sure(etcd, "KV/Put", PUT);
+        sure(etcd, "Auth/RoleAdd", AuthRoleAddRequest.newBuilder().setName("root").build());
+        for (String user : List.of("root", "bob")) {
+            sure(etcd, "Auth/UserAdd", AuthUserAddRequest.newBuilder().setName(user).setPassword(user).build());
+        }
+        sure(etcd, "Auth/UserGrantRole", AuthUserGrantRoleRequest.newBuilder().setUser("root").setRole("root").build());
+        sure(etcd, "Auth/AuthEnable", AuthEnableRequest.getDefaultInstance());
+        String root = MixedCluster.login(etcd, "root");
+        String bob = MixedCluster.login(etcd, "bob");
+        assertEquals("OK ", verdict(etcd, "Maintenance/Alarm",
+                AlarmRequest.newBuilder().setAction(AlarmAction.ACTIVATE).setMemberID(5).setAlarm(AlarmType.NOSPACE).build(), root));
+        hash(tenon, root);
+        DeleteRangeRequest deletion = DeleteRangeRequest.newBuilder().setKey(KEY).build();
+        assertEquals("PERMISSION_DENIED etcdserver: permission denied", verdict(tenon, "KV/DeleteRange", deletion, bob));
+        long before = hash(tenon, root);
+        assertEquals(before, hash(etcd, root));
+        assertEquals("OK ", verdict(etcd, "KV/DeleteRange", deletion, bob), "fixed in 3.6");
+        assertNotEquals(before, hash(tenon, root));
+        assertEquals(hash(etcd, root), hash(tenon, root));
     }
 
     /** The member of etcd that gets such a transaction refuses it, and the other one makes its changes. */
-    @Test
-    void txnWithUnreadableRangeAppliesAsOnOtherEtcdMembers() throws Exception {
-        try (MixedCluster mixed = MixedCluster.start(folder, List.of(), ETCD, ETCD, TENON);
-             RawCalls asked = mixed.calls(0); RawCalls other = mixed.calls(1); RawCalls tenon = mixed.calls(2)) {
-            mixed.cluster().awaitServing();
-            TxnRequest txn = TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestPut(PUT))
-                    .addSuccess(RequestOp.newBuilder().setRequestRange(RangeRequest.newBuilder().setKey(KEY).setRevision(1_000))).build();
-            String future = "OUT_OF_RANGE etcdserver: mvcc: required revision is a future revision";
-            long before = hash(tenon, "");
-            assertEquals(future, verdict(tenon, "KV/Txn", txn, ""));
-            assertEquals(before, hash(other, ""), "it was not logged");
-            assertEquals(future, verdict(asked, "KV/Txn", txn, ""));
-            assertNotEquals(before, hash(other, ""));
-            assertEquals(hash(other, ""), hash(tenon, ""));
-        }
+    private static void txnWithUnreadableRangeAppliesAsOnOtherEtcdMembers(RawCalls asked, RawCalls other, RawCalls tenon) throws Exception {
+        TxnRequest txn = TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestPut(PUT))
+                .addSuccess(RequestOp.newBuilder().setRequestRange(RangeRequest.newBuilder().setKey(KEY).setRevision(1_000))).build();
+        String future = "OUT_OF_RANGE etcdserver: mvcc: required revision is a future revision";
+        long before = hash(tenon, "");
+        assertEquals(future, verdict(tenon, "KV/Txn", txn, ""));
+        assertEquals(before, hash(other, ""), "it was not logged");
+        assertEquals(future, verdict(asked, "KV/Txn", txn, ""));
+        assertNotEquals(before, hash(other, ""));
+        assertEquals(hash(other, ""), hash(tenon, ""));
     }
 
-    @Test
-    void learnerStaysLearnerAfterUrlUpdate() throws Exception {
-        try (MixedCluster mixed = MixedCluster.start(folder, List.of(), ETCD, ETCD, TENON);
-             RawCalls etcd = mixed.calls(0); RawCalls tenon = mixed.calls(2)) {
-            MemberProcess learner = mixed.cluster().add(ETCD, ProcessCluster.Role.LEARNER);
-            io.tenon.wire.etcdserverpb.Member known = learner(tenon);
-            sure(tenon, "Cluster/MemberUpdate", MemberUpdateRequest.newBuilder().setID(known.getID()).addAllPeerURLs(known.getPeerURLsList()).build());
-            assertEquals(known.getID(), learner(tenon).getID());
-            assertEquals(known.getID(), learner(etcd).getID());
-            mixed.cluster().promote(learner);
-        }
+    private static void learnerStaysLearnerAfterUrlUpdate(MixedCluster mixed, RawCalls etcd, RawCalls tenon) throws Exception {
+        MemberProcess learner = mixed.cluster().add(ETCD, ProcessCluster.Role.LEARNER);
+        io.tenon.wire.etcdserverpb.Member known = learner(tenon);
+        sure(tenon, "Cluster/MemberUpdate", MemberUpdateRequest.newBuilder().setID(known.getID()).addAllPeerURLs(known.getPeerURLsList()).build());
+        assertEquals(known.getID(), learner(tenon).getID());
+        assertEquals(known.getID(), learner(etcd).getID());
+        mixed.cluster().promote(learner);
     }
 
     private static io.tenon.wire.etcdserverpb.Member learner(RawCalls member) throws Exception {

@@ -9,9 +9,9 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.tenon.chaos.member.MemberProcess;
 import io.tenon.chaos.member.ProcessCluster;
+import io.tenon.harness.OperatorShell;
 import io.tenon.harness.RawCalls;
 import io.tenon.servers.CommandResult;
-import io.tenon.servers.OperatorShell;
 import io.tenon.servers.ServerAddresses;
 import io.tenon.servers.ServerProcess;
 import io.tenon.testkit.process.TestPrograms;
@@ -27,6 +27,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A learner of Tenon beside members of etcd finds those whose data is wrong. */
 class SecondOpinionIT {
     private static final Duration CALL_LIMIT = Duration.ofSeconds(20);
+    private static final long WRITE_PAUSE_MILLIS = 10;
     private static final ByteString KEY = ByteString.copyFromUtf8("k");
     private static final ByteString FROM_FIRST_TO_LAST = ByteString.copyFrom(new byte[1]);
 
@@ -71,7 +76,12 @@ class SecondOpinionIT {
                     .addSuccess(RequestOp.newBuilder().setRequestRange(RangeRequest.newBuilder().setKey(KEY).setRevision(1_000))).build(), "");
             String wanted = "\"next\":\"etcdctl member remove " + Long.toHexString(mixed.cluster().id(mixed.member(0))) + "\"";
             // Its revision is one behind for good, so it has a hash to compare only while others write.
-            mixed.workWhile(() -> ProcessCluster.await(wanted, () -> compare(learner).contains(wanted)));
+            try (ScheduledExecutorService writer = Executors.newSingleThreadScheduledExecutor()) {
+                PutRequest other = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("other")).build();
+                ScheduledFuture<?> writes = writer.scheduleWithFixedDelay(() -> etcd.call("KV/Put", other, ""), 0, WRITE_PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+                ProcessCluster.await(wanted, () -> compare(learner).contains(wanted));
+                writes.cancel(false);
+            }
             assertContains(new OperatorShell(learner.data()).run("compare").output(), " " + KEY.toStringUtf8() + " ");
             assertContains(new OperatorShell(learner.data()).run("status").output(), "learner");
         }
@@ -92,6 +102,7 @@ class SecondOpinionIT {
                     .addSuccess(RequestOp.newBuilder().setRequestPut(put("second"))).build()));
             assertContains(compare(learner), "\"finding\":\"agreement\"");
             sure(etcd, "KV/Compact", CompactionRequest.newBuilder().setRevision(rewritten.getHeader().getRevision()).setPhysical(true).build());
+            awaitCompaction(learner, rewritten.getHeader().getRevision());
             String found = compare(learner);
             assertContains(found, "\"finding\":\"lost keys\"");
             assertEquals(4, found.split("\"verdict\":\"lost keys\"", -1).length, found);
@@ -101,6 +112,14 @@ class SecondOpinionIT {
                 assertEquals("second", value.getKvs(0).getValue().toStringUtf8());
             }
             assertEquals("second", valueInRestoredEtcd(learner.endpoint()));
+        }
+    }
+
+    /** Until the learner has applied the compaction, it asks for the hash of that revision, and etcd answers with its hash from before the compaction. */
+    private static void awaitCompaction(MemberProcess learner, long revision) {
+        RangeRequest older = RangeRequest.newBuilder().setKey(KEY).setSerializable(true).setRevision(revision - 1).build();
+        try (RawCalls calls = new RawCalls(learner.endpoint(), CALL_LIMIT)) {
+            ProcessCluster.await("the compaction on the learner", () -> calls.call("KV/Range", older, "").verdict().endsWith("has been compacted"));
         }
     }
 

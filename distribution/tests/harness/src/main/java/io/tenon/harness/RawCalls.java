@@ -41,6 +41,11 @@ public final class RawCalls implements AutoCloseable {
         this(channel, Optional.empty());
     }
 
+    /** With a channel and a deadline, as above. */
+    public RawCalls(ManagedChannel channel, Duration deadline) {
+        this(channel, Optional.of(deadline));
+    }
+
     private RawCalls(ManagedChannel channel, Optional<Duration> deadline) {
         this.channel = channel;
         this.deadline = deadline;
@@ -86,12 +91,17 @@ public final class RawCalls implements AutoCloseable {
      * @param token authentication token; empty for none
      */
     public Reply call(MethodType type, String method, MessageLite request, String token) {
-        return call(type, method, request.toByteArray(), token.isEmpty() ? Map.of() : Map.of("token", token));
+        return call(type, method, request.toByteArray(), token);
     }
 
     /** The same for a unary method. */
     public Reply call(String method, MessageLite request, String token) {
         return call(MethodType.UNARY, method, request, token);
+    }
+
+    /** The same with a message that need not be well-formed. */
+    public Reply call(MethodType type, String method, byte[] request, String token) {
+        return call(type, method, request, token.isEmpty() ? Map.of() : Map.of("token", token));
     }
 
     private Reply call(MethodType type, String method, byte[] request, Map<String, String> headers) {

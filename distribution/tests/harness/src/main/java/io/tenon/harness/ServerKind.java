@@ -1,7 +1,5 @@
 package io.tenon.harness;
 
-import io.tenon.servers.ServerProcess;
-import io.tenon.testkit.process.TestPrograms;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
@@ -17,17 +15,17 @@ public enum ServerKind {
         return valueOf(name.strip().toUpperCase(Locale.ROOT));
     }
 
-    /** The program, or empty when this machine has none. */
+    /** The program, or empty when this machine has none. That of etcd has the {@linkplain EtcdVersion#tested() tested version}. */
     public Optional<Path> program() {
         return switch (this) {
-            case ETCD -> TestPrograms.find("etcd");
+            case ETCD -> EtcdVersion.tested().find("etcd");
             case TENON -> Optional.of(image().resolve("bin/tenon")).filter(Files::isExecutable);
         };
     }
 
-    /** The image of Tenon that this build has made; {@code -Dtenon.image} names another one. */
+    /** The folder of Tenon's server: the property {@code tenon.image}, or by default the result of the build as seen from {@code distribution/tests/MODULE}. */
     public static Path image() {
-        return ServerProcess.tenonHome();
+        return Path.of(System.getProperty("tenon.image", "../../target/tenon")).toAbsolutePath().normalize();
     }
 
     /** @throws IllegalArgumentException this machine has no such program; the message names the remedy */
@@ -38,7 +36,7 @@ public enum ServerKind {
     /** How to get a missing program. */
     public String remedy() {
         return switch (this) {
-            case ETCD -> TestPrograms.missing();
+            case ETCD -> EtcdVersion.tested().remedy();
             case TENON -> "no image of Tenon found: build with mvn -q -DskipTests package";
         };
     }

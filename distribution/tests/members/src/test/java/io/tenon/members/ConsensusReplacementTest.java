@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.api.consensus.LogMark;
 import io.tenon.storage.memory.MemoryEngine;
+import io.tenon.testkit.disk.MemoryTempDir;
 import io.tenon.testkit.state.RecordedReply;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The bundles of consensus and of the log are replaced under a member. */
 class ConsensusReplacementTest {
-    @TempDir
+    @TempDir(factory = MemoryTempDir.class)
     Path folder;
 
     private ManualCluster cluster;

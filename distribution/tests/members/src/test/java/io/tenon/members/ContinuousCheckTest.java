@@ -40,6 +40,7 @@ class ContinuousCheckTest {
     private DamagedMember damaged;
     private ContinuousCheck check;
     private long wallMillis = 1_000_000;
+    private boolean warmingUp;
 
     static Stream<StorageEngine> engines() {
         return Stream.of(new MvStoreEngine(), new BoltEngine());
@@ -51,7 +52,7 @@ class ContinuousCheckTest {
     }
 
     private void startCheck(Schedule schedule) {
-        check = ContinuousCheck.start(damaged.member().parts, schedule, () -> wallMillis);
+        check = ContinuousCheck.start(damaged.member().parts, schedule, () -> wallMillis, () -> warmingUp);
     }
 
     private long metric(String name) {
@@ -84,6 +85,19 @@ class ContinuousCheckTest {
 
         damaged.cluster.rest(Duration.ofSeconds(10));
         assertStoppedWithRecord();
+        assertEquals(1, metric(PASSES));
+    }
+
+    @Test
+    void checkWaitsDuringAWarmUpAndTheFirstRequests() throws Exception {
+        damaged = new DamagedMember(folder, new MvStoreEngine(), 0);
+        warmingUp = true;
+        startCheck(EACH_MINUTE);
+        damaged.cluster.rest(Duration.ofSeconds(5));
+        warmingUp = false;
+        damaged.cluster.rest(Duration.ofSeconds(30));
+        assertEquals(0, metric(BYTES));
+        damaged.cluster.rest(Duration.ofSeconds(30));
         assertEquals(1, metric(PASSES));
     }
 

@@ -12,6 +12,7 @@ import io.tenon.spi.storage.StorageEngine;
 import io.tenon.storage.bolt.BoltEngine;
 import io.tenon.storage.memory.MemoryEngine;
 import io.tenon.storage.mvstore.MvStoreEngine;
+import io.tenon.testkit.disk.MemoryTempDir;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,7 +28,7 @@ class EngineSwapCrashTest {
     private static final long FAST = 1L << 40;
     private static final Map<String, StorageEngine> ENGINES = Map.of("memory", new MemoryEngine(), "mvstore", new MvStoreEngine(), "bolt", new BoltEngine());
 
-    @TempDir
+    @TempDir(factory = MemoryTempDir.class)
     Path folder;
 
     /** The engine in MANIFEST after each crash, in the order of the places. */

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.tenon.api.config.Compat;
 import io.tenon.cluster.EtcdDatabase;
 import io.tenon.runtime.member.bootstrap.StartRefusedException;
 import io.tenon.spi.storage.EngineOptions;
@@ -34,11 +35,12 @@ class EtcdDirectoryTest {
     Path folder;
 
     private StorageEngine engine = new MemoryEngine();
+    private Compat compat = Compat.V3_5;
 
     /** Three members that wrote something and ended, the last of them with a directory of etcd. */
     private Path base() throws Exception {
         Path base = folder.resolve("base");
-        ManualCluster cluster = new ManualCluster(base, engine);
+        ManualCluster cluster = new ManualCluster(base, engine, compat);
         cluster.fill("before", 30);
         InProcessMember member = cluster.member("c");
         makeForeign(member, () -> cluster.fill("behind", 7));
@@ -102,10 +104,62 @@ class EtcdDirectoryTest {
         }
     }
 
+    @Test
+    void crashAtAnyPointIsSafeWithoutSnapshotFilesIn38() throws Exception {
+        compat = Compat.V3_8;
+        Path base = baseWithoutSnapshotFiles();
+        List<String> places = run(base, 0);
+        for (int at = 1; at <= places.size(); at++) {
+            run(base, at);
+        }
+    }
+
+    /** The file had the only copy of the keys of the v2 API. */
+    @Test
+    void lostSnapshotFileOf35IsRefusedBeforeAnyChange() throws Exception {
+        Path base = baseWithoutSnapshotFiles();
+        String refusal = assertThrows(IOException.class, () -> new ManualCluster(base, engine, List.of("c"))).getMessage();
+        assertTrue(refusal.contains("no valid snapshot file"), refusal);
+        assertEquals(List.of(base.resolve("c").resolve(DATABASE)), list(base.resolve("c/member/snap")));
+        assertTrue(Files.notExists(base.resolve("c").resolve(TENON).resolve("MANIFEST")));
+    }
+
+    @Test
+    void lostSnapshotFileOfOwnStoreIsRefused() throws Exception {
+        ManualCluster cluster = new ManualCluster(folder, engine);
+        cluster.fill("before", 30);
+        cluster.stop();
+        removeSnapshotFiles(folder.resolve("c"));
+        String refusal = assertThrows(IOException.class, () -> new ManualCluster(folder, engine, List.of("c"))).getMessage();
+        assertTrue(refusal.contains("no valid snapshot file"), refusal);
+    }
+
+    private Path baseWithoutSnapshotFiles() throws Exception {
+        Path base = base();
+        removeSnapshotFiles(base.resolve("c"));
+        return base;
+    }
+
+    /** Also purges the first segment, with which the log would need no snapshot. */
+    private static void removeSnapshotFiles(Path data) throws IOException {
+        Files.delete(data.resolve("member/wal/0000000000000000-0000000000000000.wal"));
+        for (Path file : list(data.resolve("member/snap"))) {
+            if (file.toString().endsWith(".snap")) {
+                Files.delete(file);
+            }
+        }
+    }
+
+    private static List<Path> list(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.toList();
+        }
+    }
+
     private List<String> run(Path base, int crashAt) throws Exception {
         Path data = folder.resolve("run" + crashAt);
         CrashingDirectory.copy(base, data);
-        ManualCluster cluster = new ManualCluster(data, engine, List.of("a", "b"));
+        ManualCluster cluster = new ManualCluster(data, engine, List.of("a", "b"), compat);
         List<String> passed = new ArrayList<>();
         if (crashAt > 0) {
             assertThrows(CrashPoints.Crash.class, () -> cluster.startCrashing("c", data.resolve("c"), crashAt, passed));
@@ -149,7 +203,7 @@ class EtcdDirectoryTest {
     @Test
     void databaseReceivedBeforeEtcdCrashIsUsed() throws Exception {
         Path base = folder.resolve("base");
-        ManualCluster cluster = new ManualCluster(base, engine);
+        ManualCluster cluster = new ManualCluster(base, engine, compat);
         cluster.fill("before", 70);
         InProcessMember member = cluster.member("c");
         long snapshotIndex = newestSnapshot(member.data);

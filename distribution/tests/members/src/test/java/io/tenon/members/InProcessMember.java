@@ -3,11 +3,14 @@ package io.tenon.members;
 import com.google.protobuf.ByteString;
 import io.tenon.api.CallContext;
 import io.tenon.api.NodeControl;
+import io.tenon.api.Refusal;
+import io.tenon.api.Reply;
 import io.tenon.api.config.Flags;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.consensus.Consensus;
 import io.tenon.api.consensus.ConsensusStatus;
 import io.tenon.api.kv.RangeResult;
+import io.tenon.api.loop.WorkerPool;
 import io.tenon.api.maintenance.Maintenance;
 import io.tenon.auth.AuthMachine;
 import io.tenon.cluster.ClusterEndpoint;
@@ -37,6 +40,7 @@ import io.tenon.spi.consensus.ConsensusProvider;
 import io.tenon.spi.log.LogLocation;
 import io.tenon.spi.log.LogStore;
 import io.tenon.spi.state.Rows;
+import io.tenon.spi.state.StateMachine;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineException;
 import io.tenon.spi.storage.StorageEngine;
@@ -57,6 +61,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -67,10 +72,18 @@ import java.util.stream.Stream;
 
 /** One member: a node of the real parts over a folder of the real disk. */
 final class InProcessMember implements DeployedProviders {
+    static final WorkerPool SAME_THREAD = work -> {
+        work.run();
+        return true;
+    };
+
     private static final int SEGMENT_BYTES = 4096;
 
     final String name;
     final Path data;
+    final NodeConfig config;
+    final ProposalService proposals = new ProposalService();
+    final Slots slots = new Slots();
     final CrashPoints crashPoints;
     final SteppedLoopHost host;
     final NodeParts parts;
@@ -84,18 +97,26 @@ final class InProcessMember implements DeployedProviders {
     final PeerEndpoint endpoint;
     final CrashingDirectory disk;
     private final Mvcc mvcc;
+    private final List<StateMachine> stateMachines;
     private final LogStore log = smallSegmentLog();
     private final ConsensusProvider consensus = new RaftProvider();
     private final Seats seats;
     /** Consensus was stopped and not started again. */
     private volatile boolean withoutConsensus;
 
-    /** The settings that all members of a cluster share. */
-    record Setting(String initialCluster, NodeConfig.Bootstrap.State state, StorageEngine engine, LongSupplier clockNanos, Network network) {
+    /**
+     * The settings that all members of a cluster share.
+     *
+     * @param flags beside or in the place of the usual ones, by their names
+     */
+    record Setting(String initialCluster, NodeConfig.Bootstrap.State state, StorageEngine engine, LongSupplier clockNanos, Network network,
+                   Map<String, String> flags) {
 
         /** For a member that was added to the cluster. */
-        Setting joining(String cluster) {
-            return new Setting(cluster, NodeConfig.Bootstrap.State.EXISTING, engine, clockNanos, network);
+        Setting joining(String cluster, long quotaBytes) {
+            Map<String, String> own = new HashMap<>(flags);
+            own.put("quota-backend-bytes", Long.toString(quotaBytes));
+            return new Setting(cluster, NodeConfig.Bootstrap.State.EXISTING, engine, clockNanos, network, own);
         }
     }
 
@@ -121,30 +142,28 @@ final class InProcessMember implements DeployedProviders {
         this.crashPoints = crashPoints;
         host = new SteppedLoopHost(setting.clockNanos, crashPoints);
         engine = InterceptedEngine.crashing(setting.engine, crashPoints);
-        NodeConfig config = Flags.parse(Map.of("name", name, "data-dir", data.toString(), "initial-cluster", setting.initialCluster,
+        Map<String, String> flags = new HashMap<>(Map.of("name", name, "data-dir", data.toString(), "initial-cluster", setting.initialCluster,
                 "initial-advertise-peer-urls", urlOf(setting.initialCluster, name), "snapshot-count", "20",
                 "experimental-snapshot-catchup-entries", "5", "tenon-storage-engine", setting.engine.id(),
                 "initial-cluster-state", setting.state.name().toLowerCase(Locale.ROOT)));
+        flags.putAll(setting.flags);
+        config = Flags.parse(flags);
         peerUrl = config.urls().initialAdvertisePeer().getFirst();
-        ProposalService proposals = new ProposalService();
-        StateMachineFactory machines = new StateMachineFactory(config, proposals, new Slots(), host, work -> {
-            work.run();
-            return true;
-        });
+        StateMachineFactory machines = new StateMachineFactory(config, proposals, slots, host, SAME_THREAD);
         PeerCalls calls = setting.network.calls(name);
         PeerAddresses book = new PeerAddresses();
         mvcc = machines.keys(new Ends(failures));
         cluster = machines.cluster(calls, setting.network.links(name), new Ends(failures));
         AuthMachine auth = machines.auth();
-        endpoint = new ClusterEndpoint(config, proposals, cluster, absent(Maintenance.class), auth);
+        endpoint = new ClusterEndpoint(config, proposals, cluster, statusOnly(), auth);
         databaseFiles = EtcdDatabaseFiles.in(data.resolve("member").resolve("snap"));
         databaseFiles.form(Optional.of(new EtcdDatabase()));
         disk = new CrashingDirectory(data, crashPoints);
         node = new Node(config, new Node.Environment(host, disk, () -> 1_000, () -> name.hashCode(),
                 new FirstStart(() -> config, () -> Optional.of(calls), book), book, databaseFiles, failures::add));
-        parts = node.start(new Node.Providers(log, engine, consensus,
-                List.of(cluster, machines.v2store(() -> System.currentTimeMillis() * 1_000_000), machines.leases(calls, new PeerAddresses()), auth, mvcc),
-                Set.of()), made -> {
+        stateMachines = List.of(cluster, machines.v2store(() -> System.currentTimeMillis() * 1_000_000),
+                machines.leases(calls, new PeerAddresses()), auth, mvcc);
+        parts = node.start(new Node.Providers(log, engine, consensus, stateMachines, Set.of()), made -> {
             proposals.node(Optional.of(made));
             return made;
         });
@@ -161,16 +180,21 @@ final class InProcessMember implements DeployedProviders {
         throw new IllegalArgumentException(name);
     }
 
-    /** A service that these tests never call. */
-    private static <T> T absent(Class<T> slot) {
-        return slot.cast(Proxy.newProxyInstance(slot.getClassLoader(), new Class<?>[] {slot}, (proxy, method, arguments) -> {
-            throw new AssertionError(method);
-        }));
+    /** From 3.6 on, the answer to {@code /version} asks for the status, and does without it. These tests make no other call. */
+    private static Maintenance statusOnly() {
+        return (Maintenance) Proxy.newProxyInstance(Maintenance.class.getClassLoader(), new Class<?>[] {Maintenance.class}, (_, method, arguments) -> {
+            if (!method.getName().equals("status")) {
+                throw new AssertionError(method);
+            }
+            ((Reply<?>) arguments[1]).refuse(Refusal.unknown("this member has no status"));
+            return null;
+        });
     }
 
     @Override
     public <P> List<P> all(Class<P> contract) {
-        return Stream.of(log, consensus).filter(one -> one != consensus || !withoutConsensus).filter(contract::isInstance).map(contract::cast).toList();
+        return Stream.concat(Stream.of(log, consensus), stateMachines.stream()).filter(one -> one != consensus || !withoutConsensus)
+                .filter(contract::isInstance).map(contract::cast).toList();
     }
 
     /** Acts like a stop of the consensus bundle. Blocks until the loops have done their part. */

@@ -1,6 +1,7 @@
 package io.tenon.members;
 
 import io.tenon.api.Refusal;
+import io.tenon.api.config.Compat;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.consensus.Message;
 import io.tenon.api.consensus.SnapshotOutcome;
@@ -18,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
@@ -31,14 +33,17 @@ import java.util.function.UnaryOperator;
 final class ManualCluster {
     static final String INITIAL = "a=http://localhost:1,b=http://localhost:2,c=http://localhost:3";
     private static final int MOST_ROUNDS = 20_000;
-    private static final long TURN_NANOS = 50_000;
-    private static final long MOST_TURNS = 600_000;
+    private static final long MIN_PAUSE_NANOS = 50_000;
+    private static final long MAX_PAUSE_NANOS = 10_000_000;
+    private static final Duration WORK_TIMEOUT = Duration.ofMinutes(1);
 
     final TreeMap<String, InProcessMember> members = new TreeMap<>();
     final List<Long> snapshotIndexes = new ArrayList<>();
     final List<String> refusals = new ArrayList<>();
     /** Changes the stream of a snapshot between members. */
     UnaryOperator<InputStream> wire = stream -> stream;
+    /** Changes the message that announces a snapshot's state. */
+    UnaryOperator<Message> announcement = message -> message;
     /** The form of snapshots between members. */
     SnapshotForm form = SnapshotForm.EXPORT;
     /** Snapshots wait in {@link #snapshots} while this is set. */
@@ -56,7 +61,17 @@ final class ManualCluster {
 
     /** Of three members, only these are started. */
     ManualCluster(Path folder, StorageEngine engine, List<String> names) throws Exception {
-        setting = new InProcessMember.Setting(INITIAL, NodeConfig.Bootstrap.State.NEW, engine, () -> nowNanos, new Side());
+        this(folder, engine, names, Compat.V3_5);
+    }
+
+    /** Three members that follow this version of etcd. */
+    ManualCluster(Path folder, StorageEngine engine, Compat compat) throws Exception {
+        this(folder, engine, List.of("a", "b", "c"), compat);
+    }
+
+    ManualCluster(Path folder, StorageEngine engine, List<String> names, Compat compat) throws Exception {
+        setting = new InProcessMember.Setting(INITIAL, NodeConfig.Bootstrap.State.NEW, engine, () -> nowNanos, new Side(),
+                Map.of("tenon-compat", compat.minorVersion()));
         for (String name : names) {
             start(name, folder.resolve(name));
         }
@@ -69,7 +84,7 @@ final class ManualCluster {
     /** Starts a member with another engine than the others. */
     InProcessMember startWith(String name, Path data, StorageEngine engine) throws Exception {
         return started(new InProcessMember(name, data,
-                new InProcessMember.Setting(INITIAL, NodeConfig.Bootstrap.State.NEW, engine, () -> nowNanos, new Side())));
+                new InProcessMember.Setting(INITIAL, NodeConfig.Bootstrap.State.NEW, engine, () -> nowNanos, new Side(), Map.of())));
     }
 
     /** Lets a member crash while it starts, at one of the places that are added to the list. */
@@ -91,7 +106,12 @@ final class ManualCluster {
 
     /** Starts a member that was added, with the flags that name it too. */
     InProcessMember join(String name, String cluster, Path data) throws Exception {
-        return started(new InProcessMember(name, data, setting.joining(cluster)));
+        return join(name, cluster, data, 0);
+    }
+
+    /** @param quotaBytes 0 for the default */
+    InProcessMember join(String name, String cluster, Path data, long quotaBytes) throws Exception {
+        return started(new InProcessMember(name, data, setting.joining(cluster, quotaBytes)));
     }
 
     /** Three members over copies of the data that three others left. */
@@ -159,12 +179,15 @@ final class ManualCluster {
 
     /** Steps every member until another thread has done its work. No time passes, because the number of rounds is not predictable. */
     <T> T await(CompletableFuture<T> work) {
-        for (long turn = 0; !work.isDone(); turn++) {
-            if (turn > MOST_TURNS) {
+        long startNanos = System.nanoTime();
+        while (!work.isDone()) {
+            long waitedNanos = System.nanoTime() - startNanos;
+            if (waitedNanos > WORK_TIMEOUT.toNanos()) {
                 throw new AssertionError("work on another thread does not end");
             }
             up().forEach(member -> guarded(member, member.host::round));
-            LockSupport.parkNanos(TURN_NANOS);
+            // The pauses grow, because some work waits for a timeout of several seconds.
+            LockSupport.parkNanos(Math.clamp(waitedNanos / 100, MIN_PAUSE_NANOS, MAX_PAUSE_NANOS));
         }
         return work.join();
     }
@@ -205,7 +228,7 @@ final class ManualCluster {
             return false;
         }
         try {
-            form.receive(target.parts.snapshots().inbox(), snapshot.message(), wire.apply(form.state(snapshot)));
+            form.receive(target.parts.snapshots().inbox(), announcement.apply(snapshot.message()), wire.apply(form.state(snapshot)));
             snapshotIndexes.add(snapshot.message().snapshot().index());
             return true;
         } catch (IOException refused) {
@@ -226,6 +249,12 @@ final class ManualCluster {
         }
         throw new AssertionError("never: " + what + ", " + up().stream().map(member -> member.name + " applied " + member.applied() + " "
                 + member.status() + member.failures).toList() + " " + new TreeSet<>(refusals));
+    }
+
+    /** The leader decides on the cluster's version only while all members answer. */
+    void awaitClusterVersion() {
+        until("the cluster has a version", () -> up().stream().allMatch(member -> member.cluster.clusterVersion()
+                .equals(Optional.of(member.config.compat().clusterVersion()))));
     }
 
     /** Puts this many rows, each answered before the next. */

@@ -102,6 +102,22 @@ class MembershipChangeTest {
     }
 
     @Test
+    void fullStoreRaisesAnAlarmOnlyOnAVoter() throws Exception {
+        cluster.fill("before", 40);
+        long id = answer("a learner is added", add(follower(), NEW_URL)).getMember().getID();
+        InProcessMember joined = cluster.join("d", ManualCluster.INITIAL + ",d=" + NEW_URL, folder.resolve("d"), 1_000);
+        for (int round = 0; round < 3; round++) {
+            cluster.fill("learner" + round, 5);
+            cluster.rest(Duration.ofSeconds(1));
+        }
+        assertEquals(cluster.leader().applied(), joined.applied());
+        assertEquals(List.of(), joined.cluster.alarms());
+        answer("the learner is promoted", promote(follower(), id));
+        cluster.fill("voter", 5);
+        cluster.until("the alarm", () -> !joined.cluster.alarms().isEmpty());
+    }
+
+    @Test
     void refusalDuringApplyReachesCaller() {
         assertEquals(Refusals.PEER_URLS_ALREADY_EXISTS, refused(add(follower(), "http://localhost:2")));
         answer("a learner is added", add(follower(), NEW_URL));

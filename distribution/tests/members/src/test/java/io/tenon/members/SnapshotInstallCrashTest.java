@@ -3,9 +3,12 @@ package io.tenon.members;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.tenon.api.config.Compat;
+import io.tenon.api.consensus.Message;
 import io.tenon.spi.storage.StorageEngine;
 import io.tenon.storage.bolt.BoltEngine;
 import io.tenon.storage.memory.MemoryEngine;
+import io.tenon.testkit.disk.MemoryTempDir;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,10 +27,12 @@ import org.junit.jupiter.params.provider.EnumSource;
  * disk had at that moment.
  */
 class SnapshotInstallCrashTest {
-    @TempDir
+    @TempDir(factory = MemoryTempDir.class)
     Path folder;
 
     private StorageEngine engine = new MemoryEngine();
+    private Compat compat = Compat.V3_5;
+    private UnaryOperator<Message> announcement = message -> message;
     /** What each restarted member had applied when it started, in the order of the places. */
     private final List<Long> startedAt = new ArrayList<>();
 
@@ -43,7 +49,8 @@ class SnapshotInstallCrashTest {
 
     private Path fallenBehind() throws Exception {
         Path base = folder.resolve("base");
-        ManualCluster cluster = new ManualCluster(base, engine);
+        ManualCluster cluster = new ManualCluster(base, engine, compat);
+        cluster.awaitClusterVersion();
         cluster.fallBehind("c");
         cluster.stop();
         return base;
@@ -51,7 +58,9 @@ class SnapshotInstallCrashTest {
 
     /** Lets the follower crash at a place; returns the places it passed. */
     private List<String> run(Path base, SnapshotForm form, int crashAt) throws Exception {
-        ManualCluster cluster = ManualCluster.copyOf(base, folder.resolve("run" + crashAt), engine);
+        CrashingDirectory.copy(base, folder.resolve("run" + crashAt));
+        ManualCluster cluster = new ManualCluster(folder.resolve("run" + crashAt), engine, compat);
+        cluster.announcement = announcement;
         cluster.form = form;
         InProcessMember victim = cluster.member("c");
         cluster.wire = stream -> {
@@ -72,6 +81,7 @@ class SnapshotInstallCrashTest {
         cluster.fill("after", 2);
         cluster.converge();
         assertEquals(List.of(), cluster.member("c").failures);
+        assertEquals(List.of(), cluster.refusals);
         cluster.stop();
         return passed;
     }
@@ -81,6 +91,13 @@ class SnapshotInstallCrashTest {
     void crashAtAnyPointIsSafeWithEtcdDatabase() throws Exception {
         engine = new BoltEngine();
         crashAtAnyPointIsSafe(SnapshotForm.EXPORT);
+    }
+
+    @Test
+    void crashAtAnyPointIsSafeWithDatabaseAheadOfMessage() throws Exception {
+        compat = Compat.V3_8;
+        announcement = SnapshotForm::beforeItsDatabase;
+        crashAtAnyPointIsSafe(SnapshotForm.DATABASE);
     }
 
     @ParameterizedTest

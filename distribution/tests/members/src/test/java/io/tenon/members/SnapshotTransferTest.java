@@ -6,7 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.Refusals;
+import com.google.protobuf.ByteString;
+import io.tenon.api.config.Compat;
 import io.tenon.api.consensus.Message;
+import io.tenon.api.consensus.Snapshot;
 import io.tenon.api.consensus.SnapshotOutcome;
 import io.tenon.api.kv.RangeResult;
 import io.tenon.cluster.EtcdDatabase;
@@ -216,6 +219,47 @@ class SnapshotTransferTest {
         assertEquals(List.of(), behind.receivedDatabases());
         cluster.deliver(second);
         cluster.converge();
+    }
+
+    @Test
+    void databaseAheadOfMessageIsInstalledAtItsOwnIndex() throws Exception {
+        cluster = new ManualCluster(folder, new MemoryEngine(), Compat.V3_8);
+        cluster.awaitClusterVersion();
+        cluster.form = SnapshotForm.DATABASE;
+        cluster.announcement = SnapshotForm::beforeItsDatabase;
+        InProcessMember behind = cluster.fallBehind("c");
+        cluster.heal("c");
+        cluster.converge();
+        assertEquals(List.of(behind.parts.snapshots().installedIndex()), cluster.snapshotIndexes);
+        assertEquals(cluster.leader().parts.machines().membership().confState(), behind.parts.machines().membership().confState());
+        cluster.fill("after", 5);
+        cluster.converge();
+        assertEquals(List.of(), cluster.refusals);
+    }
+
+    @Test
+    void databaseOf35AheadOfMessageIsRefused() throws Exception {
+        InProcessMember behind = start(new MemoryEngine()).fallBehind("c");
+        OutgoingSnapshot sent = held();
+        assertRefused(behind, SnapshotForm.beforeItsDatabase(sent.message()), sent);
+    }
+
+    @Test
+    void databaseOf38BehindMessageIsRefused() throws Exception {
+        cluster = new ManualCluster(folder, new MemoryEngine(), Compat.V3_8);
+        cluster.awaitClusterVersion();
+        InProcessMember behind = cluster.fallBehind("c");
+        OutgoingSnapshot sent = held();
+        Snapshot state = sent.message().snapshot();
+        assertRefused(behind, SnapshotForm.withSnapshot(sent.message(), new Snapshot(state.index() + 1, state.term(), state.confState(), ByteString.EMPTY)), sent);
+    }
+
+    private void assertRefused(InProcessMember receiver, Message message, OutgoingSnapshot state) {
+        String refusal = assertThrows(IOException.class,
+                () -> receiver.parts.snapshots().inbox().receiveDatabase(message, SnapshotForm.DATABASE.state(state))).getMessage();
+        assertTrue(refusal.contains("the message before it says"), refusal);
+        assertEquals(List.of("1-memory"), receiver.folders());
+        state.ended(SnapshotOutcome.FAILED);
     }
 
     @Test

@@ -50,6 +50,8 @@ public final class ClusterSimulation {
     private static final long LOOK_NANOS = 100 * MILLISECOND;
     /** A hundred times the events of a usual run. */
     private static final long MOST_EVENTS = 3_000_000;
+    /** Seeds that end in 99 finish with priorities for leading, which take minutes of simulated time. */
+    private static final int PRIORITY_PERIOD = 100;
     private static final int[] SIZES = {1, 2, 3, 3, 3, 3, 3, 4, 5, 5, 5, 6, 7};
     private static final int[] MAINTAINED_SIZES = {1, 2, 3, 3, 3, 3, 3, 3, 4, 5};
     /** Twice the request timeout. */
@@ -125,6 +127,10 @@ public final class ClusterSimulation {
             stall.ifPresent(this::endure);
             if (kind == RunKind.MAINTENANCE) {
                 new LostMemberChange(context, members, random.split(), () -> runUntil(schedule.nowNanos() + LOOK_NANOS)).run();
+            } else if (kind == RunKind.FAULTS && membershipChanges.expected().size() == 2) {
+                removeFollowerAndFailPower();
+            } else if (Math.floorMod(seed, PRIORITY_PERIOD) == PRIORITY_PERIOD - 1) {
+                new LeaderPriorities(context, members, random.split(), () -> runUntil(schedule.nowNanos() + LOOK_NANOS)).run();
             }
         } catch (Violation found) {
             violation = Optional.of(found);
@@ -163,6 +169,26 @@ public final class ClusterSimulation {
 
     private void endure(LongStall stall) {
         stall.run(membershipChanges::expected, random.split(), () -> runUntil(schedule.nowNanos() + LOOK_NANOS));
+        converge();
+    }
+
+    /** The last voter has to remember the removal, because the other one has ended. Under load, the sync of the next entry would hide a fault. */
+    private void removeFollowerAndFailPower() {
+        long deadlineNanos = schedule.nowNanos() + CONVERGENCE_NANOS;
+        while (membershipChanges.expected().size() != 1) {
+            if (schedule.nowNanos() >= deadlineNanos) {
+                throw new Violation("Convergence", "a follower is not removed: " + picture());
+            }
+            members.leader().flatMap(leader -> membershipChanges.expected().stream().filter(member -> member != leader).findFirst())
+                    .ifPresent(follower -> membershipChanges.removeFromRaft(follower.id()));
+            runUntil(schedule.nowNanos() + LOOK_NANOS);
+        }
+        SimulatedMember last = membershipChanges.expected().getFirst();
+        // The disk gets the time for a sync that is under way.
+        runUntil(schedule.nowNanos() + LOOK_NANOS);
+        members.staying().stream().filter(member -> member != last).forEach(SimulatedMember::leave);
+        last.powerFailed();
+        last.start();
         converge();
     }
 

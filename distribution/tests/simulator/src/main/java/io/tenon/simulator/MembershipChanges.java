@@ -84,9 +84,9 @@ public final class MembershipChanges implements Invariant {
         if (configuration.isPresent()) {
             List<Long> candidates = new ArrayList<>(configuration.get().voters());
             candidates.addAll(configuration.get().learners());
-            long gone = draw.of(candidates);
-            leaving.add(gone);
-            propose(EntryType.CONF_CHANGE, ConfChange.newBuilder().setType(ConfChangeType.ConfChangeRemoveNode).setNodeId(gone).build().toByteString());
+            long id = draw.of(candidates);
+            leaving.add(id);
+            propose(EntryType.CONF_CHANGE, ConfChange.newBuilder().setType(ConfChangeType.ConfChangeRemoveNode).setNodeId(id).build().toByteString());
         }
     }
 
@@ -148,8 +148,13 @@ public final class MembershipChanges implements Invariant {
     /** Removes members that came back by a change drawn before they left, and that will never start again. */
     private void removeGone() {
         Optional<SimulatedMember> gone = expected().stream().filter(SimulatedMember::isGone).findFirst();
-        gone.ifPresent(member -> propose(EntryType.CONF_CHANGE_V2,
-                ConfChangeV2.newBuilder().addChanges(single(ConfChangeType.ConfChangeRemoveNode, member.id())).build().toByteString()));
+        gone.ifPresent(member -> removeFromRaft(member.id()));
+    }
+
+    /** Also removes a member that a joint change added. The member list does not have it, so the ordinary removal would be refused. */
+    void removeFromRaft(long id) {
+        leaving.add(id);
+        propose(EntryType.CONF_CHANGE_V2, ConfChangeV2.newBuilder().addChanges(single(ConfChangeType.ConfChangeRemoveNode, id)).build().toByteString());
     }
 
     @Override

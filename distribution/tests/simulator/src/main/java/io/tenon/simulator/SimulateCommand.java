@@ -47,7 +47,7 @@ final class SimulateCommand implements Callable<Integer> {
     @Option(names = "--managed", description = "members with --tenon-peers found and change the cluster, while disks, addresses and its size change")
     private boolean managed;
 
-    @Option(names = "--versions", description = "members of Tenon, and members that stand for etcd 3.4 to 3.7, are upgraded and downgraded in random orders")
+    @Option(names = "--versions", description = "members of Tenon, and members that stand for etcd 3.4 to 3.8, are upgraded and downgraded in random orders")
     private boolean versions;
 
     @Option(names = "--backup", description = "members upload a continuous backup to a target with faults, and the checks recover from it")

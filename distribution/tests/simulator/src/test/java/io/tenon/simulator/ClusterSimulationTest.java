@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ClusterSimulationTest {
     private static final int FIRST_SEED = 1;
@@ -39,6 +41,13 @@ class ClusterSimulationTest {
         for (long seed = 1000; seed < 1010; seed++) {
             assertEquals(Optional.empty(), new ClusterSimulation(seed, EngineKind.MVSTORE, Optional.empty()).run().complaint());
         }
+    }
+
+    /** In these runs one member has each kind of trouble. In the last one, a slow member has caught up between writes. */
+    @ParameterizedTest
+    @ValueSource(longs = {99, 399, 599, 16_899})
+    void prioritiesMoveLeadershipWithoutHarm(long seed) {
+        assertEquals(Optional.empty(), run(seed).complaint());
     }
 
     /** In this run a leader gives a transfer up, logs an entry and stops, while the only other member has begun to campaign. */
@@ -76,8 +85,8 @@ class ClusterSimulationTest {
     @Test
     void runsInTwoProcessesAreEqual() throws IOException, InterruptedException {
         List<String> here = LongStream.range(200, 210).mapToObj(seed -> run(seed).text()).toList();
-        Process there = ChildProcess.builder(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx512m", "-cp",
-                System.getProperty("java.class.path"), Lines.class.getName(), "200", "210").redirectErrorStream(true).start();
+        Process there = ChildProcess.builder(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx512m", "-XX:TieredStopAtLevel=1",
+                "-cp", System.getProperty("java.class.path"), Lines.class.getName(), "200", "210").redirectErrorStream(true).start();
         List<String> lines = there.inputReader().readAllLines();
         assertEquals(0, there.waitFor(), () -> String.join("\n", lines));
         assertEquals(here, lines.stream().filter(line -> line.startsWith("seed ")).toList(), "between them are warnings of members");

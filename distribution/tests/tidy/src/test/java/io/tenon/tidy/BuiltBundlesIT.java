@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 @Tag("smoke")
 class BuiltBundlesIT {
 
-    /** The kernel's modules that are no bundles: they start the framework or serve tests. */
-    private static final Set<String> PLAIN_JARS = Set.of("kernel/launcher", "kernel/testkit");
+    /** The kernel's modules that are no bundles: they start the framework, are part of the runtime bundle, or serve tests. */
+    private static final Set<String> PLAIN_JARS = Set.of("kernel/launcher", "kernel/member", "kernel/servers", "kernel/testkit");
     /** The load generator has classes such as {@code ServerUnderTest}, which are no tests. */
     private static final Pattern TEST_CLASS = Pattern.compile(
             "(io/tenon/(testkit|harness|simulator|chaos)|org/junit|org/opentest4j)/.*\\.class|io/tenon/(.*/)?(Test[A-Z]\\w*|\\w*((?<!Under)Test|IT))\\.class");

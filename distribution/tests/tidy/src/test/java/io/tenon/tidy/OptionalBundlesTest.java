@@ -8,16 +8,30 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** A feature is a bundle: the code that hosts bundles names none that the profile {@code minimal} lacks, and no flag that a bundle declares. */
+/**
+ * A feature is a bundle: the code that hosts bundles names none that the profile {@code minimal} lacks, and no flag that a bundle declares. The same holds for
+ * the code of {@code kernel/api}, except that a contract names its provider, so that a message can say which bundle is missing.
+ */
 class OptionalBundlesTest {
-    private static final List<String> HOSTS = List.of("kernel/launcher/src/main/", "kernel/runtime/src/main/", "distribution/cli/src/main/",
-            "distribution/classpath/src/main/");
+    private static final List<String> HOSTS = List.of("kernel/launcher/src/main/", "kernel/member/src/main/", "kernel/runtime/src/main/",
+            "distribution/cli/src/main/", "distribution/classpath/src/main/");
+    private static final String API = "kernel/api/src/main/";
+    /** Each of these types serves one optional bundle, and stays only because released jars of that bundle use it. Do not add to this list. */
+    private static final Set<String> RELEASED_EXCEPTIONS = Set.of("ConsoleChoice.java", "PeersChoice.java");
+    /**
+     * Text of {@code kernel/api} that is not searched: Javadoc, the messages for a provider that is absent or too old, and etcd's log format that has the name
+     * of a bundle.
+     */
+    private static final Pattern EXPLANATION = Pattern.compile("(?s)/\\*\\*.*?\\*/|ABSENT = \"[^\"]*\"|needs a newer bundle \\w+|\"console\" -> Format");
+    private static final Pattern INTERFACE = Pattern.compile("^public (sealed )?interface ", Pattern.MULTILINE);
     private static final String FLAGS = "src/main/resources/META-INF/tenon/flags.conf";
     /** These bundles have the name of a flag of etcd, which every installation accepts. */
     private static final Set<String> ALSO_FLAGS_OF_ETCD = Set.of("discovery", "metrics");
@@ -27,7 +41,9 @@ class OptionalBundlesTest {
         SourceTree tree = SourceTree.here();
         Set<String> optional = optionalBundles(tree);
         assertTrue(optional.containsAll(Set.of("backup", "shell", "storage-rocksdb")) && !optional.contains("raft"), optional.toString());
-        assertEquals("", mentions(tree, optional.stream().map(OptionalBundlesTest::patternOfBundle).toList()));
+        Map<String, String> sources = sources(tree);
+        sources.entrySet().removeIf(source -> source.getKey().startsWith(API) && INTERFACE.matcher(source.getValue()).find());
+        assertEquals("", mentions(sources, optional.stream().map(OptionalBundlesTest::patternOfBundle).toList()));
     }
 
     @Test
@@ -35,7 +51,7 @@ class OptionalBundlesTest {
         SourceTree tree = SourceTree.here();
         Set<String> flags = declaredFlags(tree);
         assertTrue(flags.contains("tenon-backup-url"), flags.toString());
-        assertEquals("", mentions(tree, flags.stream().map(OptionalBundlesTest::patternOfFlag).toList()));
+        assertEquals("", mentions(sources(tree), flags.stream().map(OptionalBundlesTest::patternOfFlag).toList()));
     }
 
     @Test
@@ -60,14 +76,24 @@ class OptionalBundlesTest {
         return Pattern.compile("(?i)" + name.replace("-", "[-_]") + "(?![-\\w])");
     }
 
-    private static String mentions(SourceTree tree, List<Pattern> patterns) throws IOException {
-        List<Path> sources = tree.sources().stream().filter(file -> HOSTS.stream().anyMatch(tree.root().relativize(file).toString()::startsWith)).toList();
-        assertTrue(sources.size() > 100, "only " + sources.size() + " sources found");
-        List<String> found = new ArrayList<>();
-        for (Path source : sources) {
-            String text = Files.readString(source);
-            patterns.forEach(pattern -> pattern.matcher(text).results().forEach(match -> found.add(tree.root().relativize(source) + ": " + match.group())));
+    /** The text to search, by its path from the root. */
+    private static Map<String, String> sources(SourceTree tree) throws IOException {
+        Map<String, String> sources = new TreeMap<>();
+        for (Path source : tree.sources()) {
+            String path = tree.root().relativize(source).toString();
+            if (HOSTS.stream().anyMatch(path::startsWith)) {
+                sources.put(path, Files.readString(source));
+            } else if (path.startsWith(API) && !RELEASED_EXCEPTIONS.contains(source.getFileName().toString())) {
+                sources.put(path, EXPLANATION.matcher(Files.readString(source)).replaceAll(""));
+            }
         }
+        assertTrue(sources.size() > 100 && sources.keySet().stream().anyMatch(path -> path.startsWith(API)), "sources not found");
+        return sources;
+    }
+
+    private static String mentions(Map<String, String> sources, List<Pattern> patterns) {
+        List<String> found = new ArrayList<>();
+        sources.forEach((path, text) -> patterns.forEach(pattern -> pattern.matcher(text).results().forEach(match -> found.add(path + ": " + match.group()))));
         return String.join("\n", found);
     }
 

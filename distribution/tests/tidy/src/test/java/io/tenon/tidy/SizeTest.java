@@ -19,9 +19,15 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Gatherers;
+import javax.tools.JavaCompiler;
+import javax.tools.JavaFileManager;
 import javax.tools.JavaFileObject;
 import javax.tools.SimpleJavaFileObject;
 import javax.tools.ToolProvider;
@@ -105,18 +111,23 @@ class SizeTest {
 
         static final int FILE_LINES_MAX = 600;
         static final int METHOD_LINES_MAX = 60;
+        private static final int FILES_PER_TASK = 50;
+        private static final JavaCompiler COMPILER = ToolProvider.getSystemJavaCompiler();
+        /** One for all files, because each new one opens every jar of the class path. */
+        private static final JavaFileManager FILES = COMPILER.getStandardFileManager(null, null, null);
 
         private SourceSizes() {}
 
         /** Files and methods over the limit: path, or path{@code #Type.method}, to its lines. */
         static Map<String, Integer> overCeiling(Map<String, JavaFileObject> sources) throws IOException {
             var over = new TreeMap<String, Integer>();
+            Iterator<Map<String, Integer>> measured = measureAll(sources.values()).iterator();
             for (var source : sources.entrySet()) {
                 int lines = (int) source.getValue().getCharContent(true).toString().lines().count();
                 if (lines > FILE_LINES_MAX) {
                     over.put(source.getKey(), lines);
                 }
-                measure(source.getValue()).forEach((member, size) -> {
+                measured.next().forEach((member, size) -> {
                     if (size > METHOD_LINES_MAX) {
                         over.put(source.getKey() + "#" + member, size);
                     }
@@ -127,13 +138,21 @@ class SizeTest {
 
         /** Every member with code of one file, with its lines. */
         static Map<String, Integer> measure(JavaFileObject source) throws IOException {
-            var compiler = ToolProvider.getSystemJavaCompiler();
-            var task = (JavacTask) compiler.getTask(null, null, _ -> {}, List.of("-proc:none"), null, List.of(source));
-            var members = new TreeMap<String, Integer>();
-            for (CompilationUnitTree unit : task.parse()) {
-                new Scanner(unit, Trees.instance(task).getSourcePositions(), members).scan(unit, "");
+            return measureAll(List.of(source)).getFirst();
+        }
+
+        /** The members of each file, in the order of the files. One task parses many files, because its start costs more than a file. */
+        private static List<Map<String, Integer>> measureAll(Collection<JavaFileObject> sources) throws IOException {
+            var measured = new ArrayList<Map<String, Integer>>();
+            for (List<JavaFileObject> some : sources.stream().gather(Gatherers.windowFixed(FILES_PER_TASK)).toList()) {
+                var task = (JavacTask) COMPILER.getTask(null, FILES, _ -> {}, List.of("-proc:none"), null, some);
+                for (CompilationUnitTree unit : task.parse()) {
+                    var members = new TreeMap<String, Integer>();
+                    new Scanner(unit, Trees.instance(task).getSourcePositions(), members).scan(unit, "");
+                    measured.add(members);
+                }
             }
-            return members;
+            return measured;
         }
 
         /** Walks one file; the argument is the name of the member it is in. */

@@ -20,7 +20,8 @@ class SlotReferencesIT {
     /** The kernel registers the configuration, and never replaces it. */
     private static final String CONFIG = "io.tenon.api.config.NodeConfig";
     /** Any number of bundles register these, and the caller uses all of them. */
-    private static final Set<String> COLLECTED = Set.of("io.tenon.api.metrics.MetricSource", "io.tenon.spi.console.PageSource");
+    private static final Set<String> COLLECTED = Set.of("io.tenon.api.metrics.MetricSource", "io.tenon.spi.console.PageSource",
+            "io.tenon.api.status.Lack");
 
     @Test
     void shellAndConsoleReferToContractsOnlyThroughSlots() throws IOException {

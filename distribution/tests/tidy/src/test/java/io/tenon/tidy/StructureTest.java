@@ -25,7 +25,7 @@ class StructureTest {
     private static final int TEST_NAME_MAX = 60;
     private static final int SMALL_LINES = 15;
     private static final Pattern TEST = Pattern.compile("@(?:\\w*Test|TestFactory)\\b.*?\\b(?:void|Stream<\\w+>) (\\w+)\\(", Pattern.DOTALL);
-    private static final String STARTER = "distribution/servers/src/main/java/io/tenon/servers/ChildProcess.java";
+    private static final String STARTER = "kernel/servers/src/main/java/io/tenon/servers/ChildProcess.java";
     private static final Pattern START = Pattern.compile("new\\s+ProcessBuilder\\s*\\(|getRuntime\\(\\)\\s*\\.exec\\(|ProcessBuilder::new");
     private static final Pattern QUESTION = Pattern.compile("(?:what|who|whose|which|where)[A-Z].*");
     private static final Pattern TYPE_NAME = Pattern.compile("\\b[A-Z]\\w*");
@@ -62,6 +62,16 @@ class StructureTest {
         // A file system provider has to declare the method, but must not call it either.
         sources.values().removeIf(Pattern.compile("(?<!public FileStore )\\bgetFileStore\\(").asPredicate().negate());
         assertEquals(Set.of(), sources.keySet(), "use DiskSpace instead");
+    }
+
+    /** A class with tests of both levels would run twice in {@code .ci/run}, and its second report would replace the first. */
+    @Test
+    void onlyWholeIntegrationTestsAreSystemTests() throws IOException {
+        Map<String, String> sources = sources();
+        sources.values().removeIf(Pattern.compile("(?m)^ *@Tag\\(\"system\"\\)").asPredicate().negate());
+        assertTrue(sources.size() > 10, "only " + sources.keySet() + " found");
+        sources.entrySet().removeIf(source -> source.getKey().endsWith("IT.java") && !source.getValue().contains(" @Tag(\"system\")"));
+        assertEquals(Set.of(), sources.keySet(), "move the system tests into a class of their own, whose name ends in IT");
     }
 
     @Test

@@ -21,11 +21,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code tenon util backup} on the two timelines of a cluster that was restored once, with a raised revision. No key has its newest revision. */
+@Tag("system")
 class BackupCommandsIT {
     private static final long BUMP = 1_000_000_000;
     private static final long LAST_REVISION = 3 + BUMP + 2;
@@ -40,15 +42,15 @@ class BackupCommandsIT {
     static void loseTheClusterTwice() throws Exception {
         target = folder.resolve("backups");
         InitialCluster cluster = InitialCluster.of("m1");
-        try (TenonServer server = TenonServer.start(folder.resolve("node"), cluster.flags("m1", "--tenon-backup-url=" + target))) {
+        try (TenonServer server = TenonServer.start(folder.resolve("node"), cluster.flags("m1", "--tenon-backup-url=" + target, BackupView.SHORT_DELAY))) {
             BackupView.await(server, 1);
             Etcdctl.ok(server.endpoint(), "put", "stays", "1");
             Etcdctl.ok(server.endpoint(), "put", "goes", "1");
             first = BackupView.await(server, 3).timeline();
             server.stop();
-            TenonUtil.ok("backup", "restore", target, "-o", folder.resolve("first.db"));
+            new DirectBackupCall("restore", target, "-o=" + folder.resolve("first.db")).okWithoutWarnings();
             FileTree.remove(server.dataDirectory());
-            TenonUtil.ok("snapshot", "restore", folder.resolve("first.db"), "--data-dir", server.dataDirectory(), "--name=m1",
+            EtcdPrograms.etcdutl("snapshot", "restore", folder.resolve("first.db").toString(), "--data-dir=" + server.dataDirectory(), "--name=m1",
                     "--initial-cluster=" + cluster.members(), "--initial-advertise-peer-urls=" + cluster.urls().get("m1"), "--bump-revision=" + BUMP,
                     "--mark-compacted");
             server.start();
@@ -87,14 +89,15 @@ class BackupCommandsIT {
     }
 
     @Test
-    void stateBeforeABumpNamesTheAmountThatIsNeeded() {
+    void stateBeforeABumpNamesTheAmountThatIsNeeded() throws IOException {
         assertContains("--bump-revision " + (LAST_REVISION - 3 + BUMP),
-                TenonUtil.run("backup", "restore", target, "--timeline", first, "-o", folder.resolve("before.db")).err());
+                new DirectBackupCall("restore", target, "--timeline=" + first, "-o=" + folder.resolve("before.db")).warnings());
     }
 
     @Test
-    void eachListedTimeGivesItsRevision() {
-        String text = TenonUtil.ok("backup", "list", target);
+    void eachListedTimeGivesItsRevision() throws IOException {
+        String text = new DirectBackupCall("list", target).okWithoutWarnings();
+        assertTrue(text.lines().anyMatch(line -> line.strip().startsWith("recoverable ") && line.contains(" revision " + LAST_REVISION + " (")), text);
         JsonArray timelines = JsonParser.parseString(TenonUtil.ok("backup", "list", target, "-w", "json")).getAsJsonObject().getAsJsonArray("timelines");
         assertEquals(2, timelines.size());
         for (int number = 0; number < timelines.size(); number++) {
@@ -102,10 +105,10 @@ class BackupCommandsIT {
                 JsonObject point = timelines.get(number).getAsJsonObject().getAsJsonArray("ranges").get(0).getAsJsonObject().getAsJsonObject(end);
                 assertContains("revision " + point.get("revision") + " (" + point.get("time").getAsString() + ")", text);
                 assertContains("Recovered revision " + point.get("revision") + " ",
-                        TenonUtil.run("backup", "restore", target, "--at", point.get("time").getAsString(), "-o", folder.resolve(end + number)).ok());
+                        new DirectBackupCall("restore", target, "--at=" + point.get("time").getAsString(), "-o=" + folder.resolve(end + number)).ok());
             }
         }
-        assertContains("unsupported output format", TenonUtil.run("backup", "list", target, "-w", "table").err());
+        assertContains("unsupported output format", new DirectBackupCall("list", target, "-w=table").failure());
     }
 
     @Test
@@ -121,14 +124,14 @@ class BackupCommandsIT {
                 Files.copy(file, copy.resolve(target.relativize(file)));
             }
         }
-        assertContains("give the timeline with --timeline", TenonUtil.run("backup", "remove", copy, "--yes").err());
-        assertContains("no later timeline", TenonUtil.run("backup", "remove", copy, "--timeline", second, "--yes").err());
-        assertContains("not removed: it was written within the last day", TenonUtil.run("backup", "remove", copy, "--timeline", first, "--yes").err());
-        assertContains("Nothing was changed yet", TenonUtil.run("backup", "remove", copy, "--timeline", first, "--force").ok());
+        assertContains("give the timeline with --timeline", new DirectBackupCall("remove", copy, "--yes").failure());
+        assertContains("no later timeline", new DirectBackupCall("remove", copy, "--timeline=" + second, "--yes").failure());
+        assertContains("not removed: it was written within the last day", new DirectBackupCall("remove", copy, "--timeline=" + first, "--yes").failure());
+        assertContains("Nothing was changed yet", new DirectBackupCall("remove", copy, "--timeline=" + first, "--force").ok());
         assertContains("Removed the timeline", TenonUtil.run("backup", "remove", copy, "--timeline", first, "--force", "--yes").ok());
         try (Stream<Path> files = Files.walk(copy)) {
             assertFalse(files.filter(Files::isRegularFile).anyMatch(file -> file.toString().contains(first)));
         }
-        assertContains("Recovered revision " + LAST_REVISION, TenonUtil.ok("backup", "restore", copy, "-o", folder.resolve("left.db")));
+        assertContains("Recovered revision " + LAST_REVISION, new DirectBackupCall("restore", copy, "-o=" + folder.resolve("left.db")).okWithoutWarnings());
     }
 }

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code undelete} and {@code restore} choose their source, name it, and take the next one if it fails. */
+@Tag("system")
 class RestoreSourcesIT {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path folder;
@@ -39,10 +40,14 @@ class RestoreSourcesIT {
         return JsonParser.parseString(server.shell().run(command + " --json").ok()).getAsJsonObject();
     }
 
-    /** The source of the values of the only deletion below {@code /gone/}; empty until it is recorded. */
+    /** The source of the values of the first deletion, which is below {@code /gone/}; empty until it is recorded. */
     private static String values(TenonServer server) {
-        return json(server, "deleted /gone/").getAsJsonArray("deleted").asList().stream().map(row -> row.getAsJsonObject())
-                .filter(row -> row.get("number").getAsInt() == 1).map(row -> row.get("values").getAsString()).findFirst().orElse("");
+        return values(server, "/gone/", 1);
+    }
+
+    private static String values(TenonServer server, String prefix, int number) {
+        return json(server, "deleted " + prefix).getAsJsonArray("deleted").asList().stream().map(row -> row.getAsJsonObject())
+                .filter(row -> row.get("number").getAsInt() == number).map(row -> row.get("values").getAsString()).findFirst().orElse("");
     }
 
     /** A member serves before its tools have started. */
@@ -55,15 +60,22 @@ class RestoreSourcesIT {
         return String.join(" ", Etcdctl.ok(server.endpoint(), "get", "--prefix", prefix).lines().toList());
     }
 
-    /** Times are recorded, and snapshots named, to the second, and a busy node records them late. Returns a time after all that was written. */
-    private static Instant nextSeconds() {
-        Instant time = Instant.ofEpochSecond(Instant.now().getEpochSecond() + 2);
-        Await.until("the next seconds", () -> Instant.now().isAfter(time.plusSeconds(1)));
-        return time;
+    /** Waits until this number of seconds has begun, and returns the second of the call. */
+    private static Instant awaitSeconds(int count) {
+        Instant second = Instant.ofEpochSecond(Instant.now().getEpochSecond());
+        Await.until("a later second", () -> Instant.now().isAfter(second.plusSeconds(count)));
+        return second;
+    }
+
+    /** Times are recorded, and snapshots named, to the second. Returns a time whose recorded revision is the current one, whatever is written later. */
+    private static Instant endSecond(TenonServer server) {
+        // The command waits until the current revision is recorded, and warns if a busy node has not done that in time.
+        Await.until("the record of the last revision", () -> !server.shell().run("deleted").ok().contains("may be missing"));
+        return awaitSeconds(1);
     }
 
     private static Path saveSnapshot(TenonServer server) {
-        nextSeconds();
+        endSecond(server);
         return Path.of(server.shell().run("backup save").ok().strip().replaceFirst(".*saved the snapshot ", ""));
     }
 
@@ -92,7 +104,7 @@ class RestoreSourcesIT {
     void eachSourceIsTakenWhenTheOneBeforeFails() throws Exception {
         Path target = folder.resolve("backups");
         try (TenonServer server = TenonServer.start(folder.resolve("node"), "--tenon-backup-url=" + target, "--tenon-backup-verify-every=0s",
-                "--tenon-recycle-bin-age=0s", "--tenon-snapshot-every=1h"); EtcdClient client = new EtcdClient(server)) {
+                BackupView.SHORT_DELAY, "--tenon-recycle-bin-age=0s", "--tenon-snapshot-every=1h"); EtcdClient client = new EtcdClient(server)) {
             awaitTools(server);
             BackupView.await(server, 1);
             long old = 0;
@@ -104,7 +116,7 @@ class RestoreSourcesIT {
                 client.putOk(key, EtcdClient.bytes("new"));
             }
             long good = client.putOk("/app/web", EtcdClient.bytes("good"));
-            Instant goodTime = nextSeconds();
+            Instant goodTime = endSecond(server);
             new Etcdctl(server).runWithInput("\ndel /gone/a\ndel /gone/b\ndel /gone/c\n\n\n", "txn").ok();
             client.putOk("/app/web", EtcdClient.bytes("bad"));
             Await.until("the record of the deletion", () -> values(server).equals("history"));
@@ -153,7 +165,7 @@ class RestoreSourcesIT {
     }
 
     @Test
-    void snapshotsOfAnEarlierHistoryAreNeverExact() throws Exception {
+    void earlierHistoryIsNeverExactAndAHungFolderIsUnknown() throws Exception {
         Path snapshots = folder.resolve("snapshots");
         try (TenonServer server = TenonServer.start(folder.resolve("node"), "--tenon-recycle-bin-age=0s", "--tenon-snapshot-every=1h",
                 "--tenon-snapshot-dir=" + snapshots)) {
@@ -174,7 +186,7 @@ class RestoreSourcesIT {
 
             server.stop();
             FileTree.remove(server.dataDirectory());
-            nextSeconds();
+            awaitSeconds(1);
             server.start();
             awaitTools(server);
             try (EtcdClient client = new EtcdClient(server)) {
@@ -190,25 +202,21 @@ class RestoreSourcesIT {
             assertContains("NOT EXACT", byTime);
             assertContains("ABANDONED HISTORY", byTime);
             assertFalse(byTime.contains(exact.toString()), byTime);
+            assertDeletedAnswersWhileTheFolderHangs(server, snapshots);
         }
     }
 
-    /** The lease has ended, so the rows would not show that the key was deleted: only the note of the keyspace does. */
-    @Test
-    void deletionWaitsForHistoryBesideARunningBackup() throws Exception {
-        try (TenonServer server = TenonServer.start(folder.resolve("node"), "--tenon-backup-url=" + folder.resolve("backups"));
-             EtcdClient client = new EtcdClient(server)) {
-            awaitTools(server);
-            server.shell().run("stop history").ok();
-            String lease = Etcdctl.ok(server.endpoint(), "lease", "grant", "600").split(" ", -1)[1];
-            Etcdctl.ok(server.endpoint(), "put", "/gone/a", "value", "--lease", lease);
-            Etcdctl.ok(server.endpoint(), "del", "/gone/a");
-            Etcdctl.ok(server.endpoint(), "lease", "revoke", lease);
-            BackupView.await(server, client.putOk("/other", EtcdClient.bytes("")));
-            nextSeconds();
-            server.shell().run("start history").ok();
-            awaitTools(server);
-            Await.until("the record of the deletion", () -> values(server).equals("history"));
+    /** Opening a named pipe blocks, as a mount does whose server is away. */
+    private void assertDeletedAnswersWhileTheFolderHangs(TenonServer server, Path snapshots) throws Exception {
+        try (EtcdClient client = new EtcdClient(server)) {
+            client.putOk("/hung/a", EtcdClient.bytes("value"));
+            server.shell().run("backup save").ok();
+            Files.move(snapshots, folder.resolve("aside"));
+            CommandResult.of("mkfifo", snapshots.toString()).ok();
+            Etcdctl.ok(server.endpoint(), "del", "/hung/a");
+            Await.until("the record of the deletion", () -> values(server, "/hung/", 2).equals("history"));
+            compact(client);
+            Await.until("the compaction", () -> values(server, "/hung/", 2).equals("unknown"));
         }
     }
 
@@ -238,24 +246,6 @@ class RestoreSourcesIT {
         }
     }
 
-    /** Opening a named pipe blocks, as a mount does whose server is away. */
-    @Test
-    void deletedAnswersWhileTheSnapshotFolderHangs() throws Exception {
-        Path snapshots = folder.resolve("snapshots");
-        try (TenonServer server = TenonServer.start(folder.resolve("node"), "--tenon-recycle-bin-age=0s", "--tenon-snapshot-every=1h",
-                "--tenon-snapshot-dir=" + snapshots); EtcdClient client = new EtcdClient(server)) {
-            awaitTools(server);
-            client.putOk("/gone/a", EtcdClient.bytes("value"));
-            server.shell().run("backup save").ok();
-            Files.move(snapshots, folder.resolve("aside"));
-            CommandResult.of("mkfifo", snapshots.toString()).ok();
-            Etcdctl.ok(server.endpoint(), "del", "/gone/a");
-            Await.until("the record of the deletion", () -> values(server).equals("history"));
-            compact(client);
-            Await.until("the compaction", () -> values(server).equals("unknown"));
-        }
-    }
-
     @Test
     @Tag("long")
     void unusableTargetIsNamedAndASnapshotTaken() throws Exception {
@@ -264,7 +254,7 @@ class RestoreSourcesIT {
                 "--tenon-snapshot-keep=0"); EtcdClient client = new EtcdClient(server)) {
             awaitTools(server);
             long good = client.putOk("/app/web", EtcdClient.bytes("good"));
-            Instant written = nextSeconds();
+            Instant written = endSecond(server);
             Await.until("a later snapshot", () -> json(server, "backup").getAsJsonArray("snapshots").asList().stream()
                     .anyMatch(row -> Instant.parse(row.getAsJsonObject().get("time").getAsString()).isAfter(written)));
             client.putOk("/app/web", EtcdClient.bytes("bad"));
@@ -277,16 +267,18 @@ class RestoreSourcesIT {
     }
 
     @Test
-    void restoreWarnsIfTheBackupEndsBeforeAnUnrecordedTime() throws Exception {
+    void historyAndBinAndLaggingBackupAreNamed() throws Exception {
         String url = "--tenon-backup-url=" + folder.resolve("backups");
         long saved;
-        try (TenonServer server = TenonServer.start(folder.resolve("node"), url); EtcdClient client = new EtcdClient(server)) {
+        try (TenonServer server = TenonServer.start(folder.resolve("node"), url, BackupView.SHORT_DELAY); EtcdClient client = new EtcdClient(server)) {
             awaitTools(server);
+            assertDeletionWaitsForHistoryBesideTheBackup(server, client);
+            assertRecycleBinIsNamedAndTakesAnotherPrefix(server, client);
             saved = client.putOk("/app/web", EtcdClient.bytes("good"));
             BackupView.await(server, saved);
         }
-        nextSeconds();
-        Instant whileStopped = nextSeconds();
+        // The times within a pause of the records are unknown if it lasts longer than two seconds.
+        Instant whileStopped = awaitSeconds(3).plusSeconds(1);
         try (TenonServer server = TenonServer.start(folder.resolve("node"), url, "--tenon-backup-delay=5m"); EtcdClient client = new EtcdClient(server)) {
             awaitTools(server);
             Await.until("the range of the backup", () -> json(server, "backup").toString().contains("\"ranges\":[{"));
@@ -297,18 +289,29 @@ class RestoreSourcesIT {
         }
     }
 
-    @Test
-    void recycleBinIsNamedAndTakesAnotherPrefix() throws Exception {
-        try (TenonServer server = TenonServer.start(folder.resolve("node")); EtcdClient client = new EtcdClient(server)) {
-            awaitTools(server);
-            client.putOk("/gone/a", EtcdClient.bytes("value"));
-            Etcdctl.ok(server.endpoint(), "del", "/gone/a");
-            compact(client);
-            Await.until("the compaction", () -> values(server).equals("bin"));
-            String preview = server.shell().run("undelete 1 --into /copy/").ok();
-            assertContains("The values come from the recycle bin.", preview);
-            server.shell().run(preview.strip().replaceFirst("(?s).*run: +", "")).ok();
-            assertEquals(List.of("/copy/a value", ""), List.of(stored(server, "/copy/"), stored(server, "/gone/")));
-        }
+    /** The lease has ended, so the rows would not show that the key was deleted: only the note of the keyspace does. */
+    private static void assertDeletionWaitsForHistoryBesideTheBackup(TenonServer server, EtcdClient client) throws Exception {
+        server.shell().run("stop history").ok();
+        String lease = Etcdctl.ok(server.endpoint(), "lease", "grant", "600").split(" ", -1)[1];
+        Etcdctl.ok(server.endpoint(), "put", "/gone/a", "value", "--lease", lease);
+        Etcdctl.ok(server.endpoint(), "del", "/gone/a");
+        Etcdctl.ok(server.endpoint(), "lease", "revoke", lease);
+        BackupView.await(server, client.putOk("/other", EtcdClient.bytes("")));
+        // The keyspace passes its notes on once a second.
+        awaitSeconds(3);
+        server.shell().run("start history").ok();
+        awaitTools(server);
+        Await.until("the record of the deletion", () -> values(server).equals("history"));
+    }
+
+    private static void assertRecycleBinIsNamedAndTakesAnotherPrefix(TenonServer server, EtcdClient client) throws Exception {
+        client.putOk("/binned/a", EtcdClient.bytes("value"));
+        Etcdctl.ok(server.endpoint(), "del", "/binned/a");
+        compact(client);
+        Await.until("the compaction", () -> values(server, "/binned/", 2).equals("bin"));
+        String preview = server.shell().run("undelete 2 --into /copy/").ok();
+        assertContains("The values come from the recycle bin.", preview);
+        server.shell().run(preview.strip().replaceFirst("(?s).*run: +", "")).ok();
+        assertEquals(List.of("/copy/a value", ""), List.of(stored(server, "/copy/"), stored(server, "/binned/")));
     }
 }

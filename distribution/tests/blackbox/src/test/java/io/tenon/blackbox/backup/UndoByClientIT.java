@@ -15,10 +15,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The audit logs of two members name the authors of changes, and {@code undo --by} takes those of one client. The second member is a learner at first. */
+@Tag("system")
 class UndoByClientIT {
     @TempDir
     private Path folder;
@@ -60,7 +62,7 @@ class UndoByClientIT {
         InitialCluster one = InitialCluster.of("m1");
         InitialCluster both = one.with("m2");
         try (TenonServer first = TenonServer.start(folder.resolve("m1"), one.flags("m1", "--tenon-audit", "--bcrypt-cost=4",
-                "--tenon-backup-url=" + folder.resolve("backups"), "--tenon-backup-verify-every=0s"))) {
+                "--tenon-backup-url=" + folder.resolve("backups"), BackupView.SHORT_DELAY, "--tenon-backup-verify-every=0s"))) {
             BackupView.await(first, 1);
             for (String user : List.of("root", "rogue")) {
                 Etcdctl.ok(first.endpoint(), "user", "add", user + ":pw");

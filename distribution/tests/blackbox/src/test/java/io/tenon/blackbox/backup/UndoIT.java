@@ -17,10 +17,12 @@ import io.tenon.wire.etcdserverpb.LeaseRevokeRequest;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code undo} with plain keys, from each source. */
+@Tag("system")
 class UndoIT {
     @TempDir
     private Path folder;
@@ -142,7 +144,7 @@ class UndoIT {
 
     @Test
     void backupHasTheValuesThatTheMemberLacks() throws Exception {
-        try (TenonServer server = TenonServer.start(folder.resolve("node"), "--tenon-backup-url=" + folder.resolve("backups"),
+        try (TenonServer server = TenonServer.start(folder.resolve("node"), "--tenon-backup-url=" + folder.resolve("backups"), BackupView.SHORT_DELAY,
                 "--tenon-backup-verify-every=0s", "--tenon-recycle-bin-age=0s"); EtcdClient client = new EtcdClient(server)) {
             awaitTools(server);
             BackupView.await(server, 1);

@@ -27,7 +27,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
@@ -42,7 +44,11 @@ import org.junit.jupiter.api.io.TempDir;
 class CertificateDifferenceIT {
     private static final List<String> VERSIONS = List.of("TLSv1.2", "TLSv1.3");
     private static final Duration SHORT = Duration.ofSeconds(8);
+    /** More handshakes could evict the open sessions from a server's cache before their certificate has expired. */
+    private static final int MAX_CASES_BESIDE_SESSIONS = 100;
     private static final String LOCAL = "127.0.0.1";
+    private static final List<String> PEER_SETTINGS = List.of("--peer-client-cert-auth", "--peer-cert-allowed-cn=alice,server",
+            "--peer-cert-allowed-hostname=" + HostsFile.UNDERSCORE);
     /** etcd cannot read such a certificate, not even as its own. Tenon serves it, to clients that are not written in Go. */
     private static final Pattern UNREADABLE_FOR_GO = Pattern.compile("\\bcritical extension: (own key id|issuer's key id)"
             + "|(permit|exclude) (2: a\\.\\.b|7: #7f000000ff00ff00)");
@@ -77,13 +83,20 @@ class CertificateDifferenceIT {
                 (_, addresses) -> ServerPair.securedClients(addresses, certificate, key, "--trusted-ca-file=" + trusted, "--client-cert-auth"));
     }
 
+    /** The comparison runs while a certificate with open sessions expires. */
     @Test
     void clientCertificatesAreTreatedLikeEtcd() throws Exception {
         try (ServerPair pair = launchForClients().awaitClients()) {
             PresentedCertificates root = new PresentedCertificates(List.of(issue("root", CertificateDraft.DAY)));
             pair.addresses().values().forEach(each -> new TlsClientPort(each.clientPort()).enableAuthentication(root, SubjectNames.users()));
-            VerdictComparison comparison = new VerdictComparison("CertificateDifferenceIT#clients*", authorities);
-            comparison.run(_ -> true, (product, shown) -> new TlsClientPort(pair.addresses().get(product).clientPort()).judge(shown));
+            ExpiringSessions sessions = openSessions((product, version) -> Map.of("client",
+                    context -> HttpsPort.ofClients(pair.addresses().get(product).clientPort()).judge(context, version, LOCAL)));
+            VerdictComparison comparison = new VerdictComparison("CertificateDifferenceIT#client*", authorities);
+            comparison.run(number -> number < MAX_CASES_BESIDE_SESSIONS, (product, shown) ->
+                    new TlsClientPort(pair.addresses().get(product).clientPort()).judge(shown));
+            sessions.assertNoneIsResumedAfterExpiry();
+            comparison.run(number -> number >= MAX_CASES_BESIDE_SESSIONS, (product, shown) ->
+                    new TlsClientPort(pair.addresses().get(product).clientPort()).judge(shown));
             comparison.end();
         }
     }
@@ -122,24 +135,39 @@ class CertificateDifferenceIT {
         }
     }
 
+    /** Each setting gets its share of the cases. The second runs while a certificate expires that has sessions with the first pair, in both directions. */
     @Test
     void peerCertificatesAreTreatedLikeEtcd() throws Exception {
-        VerdictComparison comparison = new VerdictComparison("CertificateDifferenceIT#peers*", authorities);
-        List<String> settings = List.of("--peer-client-cert-auth", "--peer-cert-allowed-cn=alice,server", "--peer-cert-allowed-hostname="
-                + HostsFile.UNDERSCORE);
-        for (int i = 0; i < settings.size(); i++) {
-            int turn = i;
-            if (VerdictComparison.isTried(number -> number % settings.size() == turn)) {
-                try (OtherMembers others = OtherMembers.open(); ServerPair pair = launchForPeers(others, settings.get(i)).awaitPeers()) {
-                    comparison.run(number -> number % settings.size() == turn, (product, shown) -> {
-                        CertificateVerdict incoming = HttpsPort.ofPeers(pair.addresses().get(product).peerPort())
-                                .judge(shown.context(), shown.version(), shown.from());
-                        return incoming.and(others.judge(product, shown));
-                    });
-                }
+        VerdictComparison comparison = new VerdictComparison("CertificateDifferenceIT#peer*", authorities);
+        try (OtherMembers others = OtherMembers.open(); ServerPair pair = launchForPeers(others, PEER_SETTINGS.getFirst()).awaitPeers()) {
+            comparePeers(comparison, 0, pair, others);
+            ExpiringSessions sessions = openSessions((product, version) -> Map.of(
+                    "peer", context -> HttpsPort.ofPeers(pair.addresses().get(product).peerPort()).judge(context, version, LOCAL),
+                    "dialled", context -> others.judge(product, 0, context, version)));
+            comparePeersOfNewPair(comparison, 1);
+            sessions.assertNoneIsResumedAfterExpiry();
+        }
+        comparePeersOfNewPair(comparison, 2);
+        comparison.end();
+    }
+
+    private void comparePeersOfNewPair(VerdictComparison comparison, int setting) throws InterruptedException {
+        if (VerdictComparison.isTried(shareOf(setting))) {
+            try (OtherMembers others = OtherMembers.open(); ServerPair pair = launchForPeers(others, PEER_SETTINGS.get(setting)).awaitPeers()) {
+                comparePeers(comparison, setting, pair, others);
             }
         }
-        comparison.end();
+    }
+
+    private static void comparePeers(VerdictComparison comparison, int setting, ServerPair pair, OtherMembers others) throws InterruptedException {
+        comparison.run(shareOf(setting), (product, shown) -> {
+            CertificateVerdict incoming = HttpsPort.ofPeers(pair.addresses().get(product).peerPort()).judge(shown.context(), shown.version(), shown.from());
+            return incoming.and(others.judge(product, shown));
+        });
+    }
+
+    private static IntPredicate shareOf(int setting) {
+        return number -> number % PEER_SETTINGS.size() == setting;
     }
 
     private ServerPair launchForPeers(OtherMembers others, String setting) {
@@ -156,7 +184,7 @@ class CertificateDifferenceIT {
         CertificateFiles files = new CertificateFiles(served, servedKey);
         try (ServerPair pair = ServerPair.launch(folder.resolve("served"), names, (_, addresses) -> ServerPair.securedClients(addresses, served, servedKey))
                 .awaitClients()) {
-            VerdictComparison comparison = new VerdictComparison("CertificateDifferenceIT#files*", authorities);
+            VerdictComparison comparison = new VerdictComparison("CertificateDifferenceIT#certificateFiles*", authorities);
             comparison.runOneByOne((product, shown) -> {
                 if (UNREADABLE_FOR_GO.matcher(shown.description()).find()) {
                     return CertificateVerdict.refused("not compared");
@@ -172,27 +200,29 @@ class CertificateDifferenceIT {
         }
     }
 
-    /** A connection to each port, and one from each member, before and after the certificate has expired. */
-    @Test
-    void expiredCertificateCannotResumeSession() throws Exception {
-        try (OtherMembers others = OtherMembers.open(); ServerPair peers = launchForPeers(others, "--peer-client-cert-auth").awaitPeers();
-                ServerPair clients = launchForClients().awaitClients()) {
-            PresentedCertificates presentedCertificates = new PresentedCertificates(List.of(issue("alice", SHORT)));
-            Instant end = Instant.now().plus(SHORT).plusSeconds(1);
-            List<Repeated> connections = new ArrayList<>();
-            for (ServerKind product : ServerKind.values()) {
-                for (String version : VERSIONS) {
-                    HttpsPort toClients = HttpsPort.ofClients(clients.addresses().get(product).clientPort());
-                    HttpsPort toPeers = HttpsPort.ofPeers(peers.addresses().get(product).peerPort());
-                    connections.add(new Repeated(product + " " + version + " client", presentedCertificates.context(),
-                            context -> toClients.judge(context, version, LOCAL)));
-                    connections.add(new Repeated(product + " " + version + " peer", presentedCertificates.context(),
-                            context -> toPeers.judge(context, version, LOCAL)));
-                    connections.add(new Repeated(product + " " + version + " dialled", presentedCertificates.context(),
-                            context -> others.judge(product, 0, context, version)));
-                }
+    /**
+     * Makes connections with a certificate that expires soon, and expects that all are accepted.
+     *
+     * @param judges by the name of each connection, for a product and a version of TLS
+     */
+    private ExpiringSessions openSessions(BiFunction<ServerKind, String, Map<String, Function<SSLContext, CertificateVerdict>>> judges) {
+        PresentedCertificates presented = new PresentedCertificates(List.of(issue("alice", SHORT)));
+        Instant end = Instant.now().plus(SHORT).plusSeconds(1);
+        List<Repeated> connections = new ArrayList<>();
+        for (ServerKind product : ServerKind.values()) {
+            for (String version : VERSIONS) {
+                judges.apply(product, version).forEach((name, judge) -> connections.add(new Repeated(product + " " + version + " " + name,
+                        presented.context(), judge)));
             }
-            assertEquals(List.of(), connections.stream().filter(one -> !one.isAccepted()).toList(), "a valid certificate is refused");
+        }
+        assertEquals(List.of(), connections.stream().filter(one -> !one.isAccepted()).toList(), "a valid certificate is refused");
+        return new ExpiringSessions(connections, end);
+    }
+
+    /** @param end a time at which the certificate of the connections has expired */
+    private record ExpiringSessions(List<Repeated> connections, Instant end) {
+
+        void assertNoneIsResumedAfterExpiry() throws InterruptedException {
             TimeUnit.MILLISECONDS.sleep(Math.max(0, Duration.between(Instant.now(), end).toMillis()));
             assertEquals(List.of(), connections.stream().filter(Repeated::isAccepted).toList(), "an expired certificate is accepted");
         }

@@ -73,6 +73,7 @@ final class FakePeer implements AutoCloseable {
         for (int turn = 0; turn < MOST_SILENT; turn++) {
             try (Socket plain = next();
                     SSLSocket secured = (SSLSocket) context.getSocketFactory().createSocket(plain, InputStream.nullInputStream(), true)) {
+                plain.setTcpNoDelay(true);
                 secured.setUseClientMode(false);
                 secured.setSoTimeout(HANDSHAKE_MILLIS);
                 secured.setEnabledProtocols(new String[] {version});

@@ -30,6 +30,7 @@ record HttpsPort(int port, String path) {
     CertificateVerdict judge(SSLContext context, String version, String from) {
         try (Socket plain = new Socket(InetAddress.ofLiteral(HOST), port, InetAddress.ofLiteral(from), 0);
                 SSLSocket secured = (SSLSocket) context.getSocketFactory().createSocket(plain, HOST, port, true)) {
+            plain.setTcpNoDelay(true);
             secured.setSoTimeout(LIMIT_MILLIS);
             secured.setEnabledProtocols(new String[] {version});
             secured.startHandshake();

@@ -104,8 +104,6 @@ final class FrameworkExtension implements BeforeAllCallback, AfterAllCallback, I
 
         static Option[] options(Path folder) throws IOException {
             String url = "http://127.0.0.1:" + FreePorts.next();
-            // A good version must not be rejected because the machine is busy.
-            Path patient = Files.writeString(folder.resolve("deploy.conf"), "self-check = 20s\n");
             // A new working directory, because the container does not clean the framework's cache.
             List<Option> options = new ArrayList<>(List.of(workingDirectory(folder.resolve("work").toString()),
                     frameworkStartLevel(Constants.START_LEVEL_TEST_BUNDLE),
@@ -114,7 +112,6 @@ final class FrameworkExtension implements BeforeAllCallback, AfterAllCallback, I
                             "org.opentest4j"),
                     frameworkProperty("felix.service.urlhandlers").value("false"),
                     frameworkProperty("ds.loglevel").value("warn"),
-                    frameworkProperty("tenon.deploy.conf").value(patient.toString()),
                     frameworkProperty("tenon.flags.shipped").value(DeclaredFlags.format(ShippedFlags.read())),
                     frameworkProperty("tenon.flag.data-dir").value(folder.resolve("node.etcd").toString()),
                     frameworkProperty("tenon.flag.listen-client-urls").value(url),

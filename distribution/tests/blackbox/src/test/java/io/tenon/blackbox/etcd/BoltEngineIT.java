@@ -13,6 +13,7 @@ import io.tenon.blackbox.Etcdctl;
 import io.tenon.blackbox.TenonServer;
 import io.tenon.blackbox.V2Client;
 import io.tenon.blackbox.etcd.SampleData.Hash;
+import io.tenon.harness.EtcdVersion;
 import io.tenon.harness.RawCalls;
 import io.tenon.wire.etcdserverpb.MemberRemoveRequest;
 import java.io.IOException;
@@ -32,6 +33,8 @@ import org.junit.jupiter.api.io.TempDir;
 class BoltEngineIT {
     private static final String[] BOLT = {"--tenon-storage-engine=bolt", "--snapshot-count=25"};
 
+    /** Of the sample data in the directory. */
+    private final List<String> names = new ArrayList<>();
     @TempDir
     private Path folder;
     private Path data;
@@ -52,38 +55,76 @@ class BoltEngineIT {
         return JsonParser.parseString(EtcdPrograms.etcdutl("snapshot", "status", snapshot.toString(), "-w", "json")).getAsJsonObject();
     }
 
+    /** Each step begins and ends with a running Tenon, and checks the data of all earlier steps too. */
     @Test
     void etcdAndTenonAlternateInOneDirectory() throws Exception {
-        List<String> names = new ArrayList<>();
-        TenonServer tenon = TenonServer.start(data, BOLT);
-        try {
-            for (int turn = 1; turn <= 2; turn++) {
-                names.add("tenon" + turn);
-                SampleData.fill(tenon.endpoint(), names.getLast(), 40);
-                Hash hash = Hash.of(tenon.endpoint(), 0);
-                tenon.stop();
-                assertEquals(hash.revision(), status().get("revision").getAsLong());
-                try (EtcdServer go = EtcdServer.start(data, "--snapshot-count=25")) {
-                    assertEquals(hash, Hash.of(go.endpoint(), 0));
-                    names.add("etcd" + turn);
-                    SampleData.fill(go.endpoint(), names.getLast(), 40);
-                    SampleData.check(go.endpoint(), names);
-                    hash = Hash.of(go.endpoint(), 0);
-                    go.stop();
-                }
-                if (turn == 2) {
-                    EtcdPrograms.etcdutl("defrag", "--data-dir", data.toString());
-                }
-                tenon.start();
-                assertEquals(hash, Hash.of(tenon.endpoint(), 0));
-                SampleData.check(tenon.endpoint(), names);
+        try (TenonServer tenon = TenonServer.start(data, BOLT)) {
+            etcdReplaysLogOfKilledTenon(tenon);
+            alternateAfterOrderlyStops(tenon);
+            // The step takes the index of a snapshot from the name of a file that 3.8 does not write.
+            if (!EtcdVersion.tested().atLeast(EtcdVersion.V3_8)) {
+                databaseReceivedBeforeEtcdCrashIsFound(tenon);
             }
-            Etcdctl.ok(tenon.endpoint(), "defrag");
-            SampleData.check(tenon.endpoint(), names);
-            assertTrue(Files.exists(database));
-        } finally {
-            tenon.close();
         }
+    }
+
+    private Hash fill(String endpoint, String name) {
+        names.add(name);
+        SampleData.fill(endpoint, name, 40);
+        return Hash.of(endpoint, 0);
+    }
+
+    private void startAndCheck(TenonServer tenon, Hash expected) {
+        tenon.start();
+        assertEquals(expected, Hash.of(tenon.endpoint(), 0));
+        SampleData.check(tenon.endpoint(), names);
+    }
+
+    private void etcdReplaysLogOfKilledTenon(TenonServer tenon) {
+        Hash hash = fill(tenon.endpoint(), "one");
+        tenon.kill();
+        try (EtcdServer go = EtcdServer.start(data)) {
+            assertEquals(hash, Hash.of(go.endpoint(), 0));
+            hash = fill(go.endpoint(), "two");
+            go.kill();
+        }
+        startAndCheck(tenon, hash);
+    }
+
+    private void alternateAfterOrderlyStops(TenonServer tenon) throws Exception {
+        for (int turn = 1; turn <= 2; turn++) {
+            Hash hash = fill(tenon.endpoint(), "tenon" + turn);
+            tenon.stop();
+            assertEquals(hash.revision(), status().get("revision").getAsLong());
+            try (EtcdServer go = EtcdServer.start(data, "--snapshot-count=25")) {
+                assertEquals(hash, Hash.of(go.endpoint(), 0));
+                hash = fill(go.endpoint(), "etcd" + turn);
+                SampleData.check(go.endpoint(), names);
+                go.stop();
+            }
+            if (turn == 2) {
+                EtcdPrograms.etcdutl("defrag", "--data-dir", data.toString());
+            }
+            startAndCheck(tenon, hash);
+        }
+        Etcdctl.ok(tenon.endpoint(), "defrag");
+        SampleData.check(tenon.endpoint(), names);
+        assertTrue(Files.exists(database));
+    }
+
+    /** etcd first logs a snapshot from its leader. If it stops before it has installed the database of that snapshot, it does so at the next start. */
+    private void databaseReceivedBeforeEtcdCrashIsFound(TenonServer tenon) throws IOException {
+        fill(tenon.endpoint(), "stored");
+        tenon.stop();
+        Path before = Files.copy(database, folder.resolve("before"));
+        Hash hash;
+        try (EtcdServer go = EtcdServer.start(data, "--snapshot-count=25")) {
+            hash = fill(go.endpoint(), "received");
+            go.stop();
+        }
+        Files.move(database, database.resolveSibling(newestSnapshotIndex() + ".snap.db"));
+        Files.move(before, database);
+        startAndCheck(tenon, hash);
     }
 
     private static void putV2(String endpoint, String key, String value) throws Exception {
@@ -125,50 +166,6 @@ class BoltEngineIT {
                 putV2(tenon.endpoint(), "tenon" + turn, "x");
                 tenon.stop();
             }
-        }
-    }
-
-    @Test
-    void etcdReplaysLogOfKilledTenon() {
-        Hash before;
-        try (TenonServer tenon = TenonServer.start(data, BOLT)) {
-            SampleData.fill(tenon.endpoint(), "one", 40);
-            before = Hash.of(tenon.endpoint(), 0);
-            tenon.kill();
-        }
-        try (EtcdServer go = EtcdServer.start(data)) {
-            assertEquals(before, Hash.of(go.endpoint(), 0));
-            SampleData.fill(go.endpoint(), "two", 40);
-            before = Hash.of(go.endpoint(), 0);
-            go.kill();
-        }
-        try (TenonServer tenon = TenonServer.start(data, BOLT)) {
-            assertEquals(before, Hash.of(tenon.endpoint(), 0));
-            SampleData.check(tenon.endpoint(), List.of("one", "two"));
-        }
-    }
-
-    /** etcd first logs a snapshot from its leader. If it stops before it has installed the database of that snapshot, it does so at the next start. */
-    @Test
-    void databaseReceivedBeforeEtcdCrashIsFound() throws IOException {
-        TenonServer tenon = TenonServer.start(data, BOLT);
-        try {
-            SampleData.fill(tenon.endpoint(), "tenon", 40);
-            tenon.stop();
-            Path before = Files.copy(database, folder.resolve("before"));
-            Hash hash;
-            try (EtcdServer go = EtcdServer.start(data, "--snapshot-count=25")) {
-                SampleData.fill(go.endpoint(), "etcd", 40);
-                hash = Hash.of(go.endpoint(), 0);
-                go.stop();
-            }
-            Files.move(database, database.resolveSibling(newestSnapshotIndex() + ".snap.db"));
-            Files.move(before, database);
-            tenon.start();
-            assertEquals(hash, Hash.of(tenon.endpoint(), 0));
-            SampleData.check(tenon.endpoint(), List.of("tenon", "etcd"));
-        } finally {
-            tenon.close();
         }
     }
 

@@ -10,8 +10,8 @@ import io.tenon.blackbox.EtcdClient;
 import io.tenon.blackbox.GatewayClient;
 import io.tenon.blackbox.InitialCluster;
 import io.tenon.blackbox.TenonServer;
+import io.tenon.harness.OperatorShell;
 import io.tenon.servers.FileTree;
-import io.tenon.servers.OperatorShell;
 import io.tenon.wire.etcdserverpb.DowngradeRequest;
 import io.tenon.wire.etcdserverpb.MemberAddRequest;
 import io.tenon.wire.etcdserverpb.SnapshotRequest;
@@ -73,25 +73,15 @@ class CompatFlagIT {
         return complaints.getFirst();
     }
 
-    @Test
-    void restartedNodeKeepsItsVersion() throws Exception {
-        makeNode("3.6");
-        try (TenonServer server = TenonServer.start(data()); EtcdClient client = new EtcdClient(server)) {
-            assertEquals(List.of("3.6"), played(server));
-            assertEquals(bytes("1"), client.get("key").getKvs(0).getValue());
-            awaitStatus(server, "3.6", "3.6");
-            server.stop();
-        }
+    private void assertOlderFlagIsRefused() {
         String line = refused("--tenon-compat=3.5");
         assertTrue(line.contains("--tenon-compat=3.5 is older than the cluster, which has version 3.6.0"), line);
     }
 
-    @Test
-    void versionIsDerivedFromDataWithoutVersion() throws Exception {
-        makeNode("3.6");
+    /** Needs the directory of a stopped node of version 3.6. */
+    private void versionIsDerivedFromDataWithoutVersion() throws Exception {
         Files.delete(data().resolve("member/tenon/VERSIONS"));
-        String line = refused("--tenon-compat=3.5");
-        assertTrue(line.contains("--tenon-compat=3.5 is older than the cluster, which has version 3.6.0"), line);
+        assertOlderFlagIsRefused();
         try (TenonServer server = TenonServer.start(data()); EtcdClient client = new EtcdClient(server)) {
             assertEquals(List.of("3.5", "3.6"), played(server));
             assertEquals(bytes("1"), client.get("key").getKvs(0).getValue());
@@ -114,9 +104,12 @@ class CompatFlagIT {
     }
 
     @Test
-    void downgradedClusterVersionIsAdoptedAtRestart() throws Exception {
+    void restartsKeepTheVersionAndAdoptADowngrade() throws Exception {
         makeNode("3.7");
         try (TenonServer server = TenonServer.start(data()); EtcdClient client = new EtcdClient(server)) {
+            assertEquals(List.of("3.7"), played(server));
+            assertEquals(bytes("1"), client.get("key").getKvs(0).getValue());
+            awaitStatus(server, "3.7", "3.7");
             assertStorageVersion(server, "3.7.0");
             client.ok("Maintenance/Downgrade", DowngradeRequest.newBuilder().setAction(DowngradeRequest.DowngradeAction.ENABLE).setVersion("3.6").build());
             awaitStatus(server, "3.7", "3.6");
@@ -129,7 +122,11 @@ class CompatFlagIT {
             server.start();
             assertEquals(List.of("3.6"), played(server));
             assertEquals(bytes("1"), client.get("key").getKvs(0).getValue());
+            awaitStatus(server, "3.6", "3.6");
+            server.stop();
         }
+        assertOlderFlagIsRefused();
+        versionIsDerivedFromDataWithoutVersion();
     }
 
     @Test
@@ -139,7 +136,7 @@ class CompatFlagIT {
         try (TenonServer one = TenonServer.start(data(), first.flags("one", "--tenon-compat=3.7")); EtcdClient client = new EtcdClient(one)) {
             client.ok("Cluster/MemberAdd", MemberAddRequest.newBuilder().addPeerURLs(both.urls().get("two")).build());
             try (TenonServer two = TenonServer.start(folder.resolve("two"), both.flags("two", "--initial-cluster-state=existing"))) {
-                assertEquals(List.of("3.5", "3.7"), played(two));
+                assertEquals(List.of("3.7"), played(two));
                 awaitStatus(two, "3.7", "3.7");
                 two.stop();
                 two.start();

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.blackbox.Etcdctl;
 import io.tenon.blackbox.TenonServer;
+import io.tenon.harness.ServerKind;
 import io.tenon.servers.Await;
 import io.tenon.servers.CommandResult;
 import io.tenon.servers.FileTree;
@@ -124,7 +125,7 @@ class CopiedVolumesIT {
         for (String copy : List.of("c0", "c1")) {
             Files.move(folder.resolve(copy + "/member"), folder.resolve(copy + "/member.copy"));
         }
-        CommandResult.of("sh", "-c", ServerProcess.tenonHome().resolve("bin") + "/" + find("(tenon util recover [^\"\\n]*-token test)", otherToken.log())).ok();
+        CommandResult.of("sh", "-c", ServerKind.image().resolve("bin") + "/" + find("(tenon util recover [^\"\\n]*-token test)", otherToken.log())).ok();
         List<TenonServer> copies = startAll("c", urls, "test");
         assertEquals("before", get(copies.getLast()));
         assertNotEquals(clusterId(originals.getFirst()), clusterId(copies.getLast()));

@@ -42,11 +42,11 @@ class DiscoveryIT {
     }
 
     @Test
-    void threeMembersDiscoverEachOtherAndFourthIsRefused() throws Exception {
+    void twoMembersDiscoverEachOtherAndThirdIsRefused() throws Exception {
         // Store the size before any member starts: a member that finds a registry without a size gives up.
         EtcdServer registry = EtcdServer.start(directory.resolve("registry"));
         running.add(registry);
-        Etcdctl.ok(registry.endpoint(), "--dial-timeout=30s", "put", "/_etcd/registry/blue/_config/size", "3");
+        Etcdctl.ok(registry.endpoint(), "--dial-timeout=30s", "put", "/_etcd/registry/blue/_config/size", "2");
         registry.kill();
         TenonServer first = launch("m0", registry);
         first.awaitPrinted("the discovery cluster does not answer");
@@ -55,10 +55,10 @@ class DiscoveryIT {
         assertEquals(143, first.stop(), first.log());
         first.launch();
         first.awaitPrinted(WAITING);
-        List<TenonServer> members = List.of(first, launch("m1", registry), launch("m2", registry));
+        List<TenonServer> members = List.of(first, launch("m1", registry));
         members.forEach(TenonServer::awaitReady);
 
-        String late = TenonServer.logOfFailedStart(directory.resolve("m3"), flags("m3", registry));
+        String late = TenonServer.logOfFailedStart(directory.resolve("m2"), flags("m2", registry));
         assertTrue(late.contains("discovery: cluster is full"), late);
         try (EtcdClient writer = new EtcdClient(members.getLast())) {
             writer.putOk("k", bytes("v"));

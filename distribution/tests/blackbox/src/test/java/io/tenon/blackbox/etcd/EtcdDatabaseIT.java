@@ -10,7 +10,9 @@ import io.tenon.blackbox.EtcdPrograms;
 import io.tenon.blackbox.EtcdServer;
 import io.tenon.blackbox.Etcdctl;
 import io.tenon.blackbox.TenonServer;
+import io.tenon.blackbox.TenonUtil;
 import io.tenon.blackbox.etcd.SampleData.Hash;
+import io.tenon.harness.EtcdVersion;
 import io.tenon.servers.FreePorts;
 import io.tenon.testkit.process.NotifySocket;
 import java.io.IOException;
@@ -18,8 +20,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -52,16 +56,11 @@ class EtcdDatabaseIT {
             assertEquals(before, Hash.of(tenon.endpoint(), 0));
             assertEquals("OK", Etcdctl.ok(tenon.endpoint(), "put", "one", "more"));
         }
+        backupRestoredAsNewClusterStarts(backup);
     }
 
     /** The database in such a directory still names the members of the original cluster, of which none is a member any more. */
-    @Test
-    void backupRestoredAsNewClusterStarts() {
-        Path backup = folder.resolve("backup.db");
-        try (TenonServer tenon = TenonServer.start(folder.resolve("tenon"))) {
-            SampleData.fill(tenon.endpoint(), "key", 5);
-            Etcdctl.ok(tenon.endpoint(), "snapshot", "save", backup.toString());
-        }
+    private void backupRestoredAsNewClusterStarts(Path backup) {
         String peer = "http://127.0.0.1:" + FreePorts.next();
         Path data = folder.resolve("other");
         EtcdPrograms.etcdutl("snapshot", "restore", backup.toString(), "--data-dir", data.toString(), "--name", "other", "--initial-cluster",
@@ -74,18 +73,24 @@ class EtcdDatabaseIT {
         }
     }
 
+    /** Both tools describe the snapshot of etcd alike, and Tenon's tool restores it. */
     @Test
-    void firstStartOnEtcdDirectoryExtendsSystemdTimeout() {
-        Path data = folder.resolve("etcd");
-        try (EtcdServer go = EtcdServer.start(data)) {
-            Etcdctl.ok(go.endpoint(), "put", "key", "value");
-            go.stop();
+    @Tag("long")
+    void snapshotOfEtcdIsDescribedAndRestoredByUtil() {
+        Path backup = folder.resolve("backup.db");
+        Hash before;
+        try (EtcdServer go = EtcdServer.start(folder.resolve("first"))) {
+            SampleData.fill(go.endpoint(), "key", 40);
+            Etcdctl.ok(go.endpoint(), "snapshot", "save", backup.toString());
+            before = Hash.of(go.endpoint(), 0);
         }
-        try (NotifySocket manager = new NotifySocket(folder.resolve("notify").toString());
-                TenonServer tenon = TenonServer.startWith(Map.of("NOTIFY_SOCKET", manager.name()), data)) {
-            assertTrue(tenon.isAlive());
-            assertEquals("EXTEND_TIMEOUT_USEC=300000000", manager.await(Duration.ofMinutes(1)));
-            assertEquals("READY=1", manager.await(Duration.ofMinutes(1)));
+        assertEquals(JsonParser.parseString(EtcdPrograms.etcdutl("snapshot", "status", backup.toString(), "-w", "json")),
+                JsonParser.parseString(TenonUtil.ok("snapshot", "status", backup, "-w", "json")));
+        Path data = folder.resolve("second");
+        TenonUtil.ok("snapshot", "restore", backup, "--data-dir", data);
+        try (TenonServer tenon = TenonServer.start(data)) {
+            assertEquals(before, Hash.of(tenon.endpoint(), 0));
+            SampleData.check(tenon.endpoint(), List.of("key"));
         }
     }
 
@@ -95,6 +100,7 @@ class EtcdDatabaseIT {
         return data;
     }
 
+    /** The import may take long, so the first start extends the timeout of systemd. */
     @Test
     void etcdDirectoryIsServed() throws IOException {
         Path data = folder.resolve("data");
@@ -105,9 +111,12 @@ class EtcdDatabaseIT {
             go.stop();
         }
         try (Stream<Path> files = Files.list(EtcdServer.database(data).getParent())) {
-            assertTrue(files.anyMatch(file -> file.toString().endsWith(".snap")), "etcd made snapshots");
+            assertEquals(!EtcdVersion.tested().atLeast(EtcdVersion.V3_8), files.anyMatch(file -> file.toString().endsWith(".snap")), "files of snapshots");
         }
-        try (TenonServer tenon = TenonServer.start(data)) {
+        try (NotifySocket manager = new NotifySocket(folder.resolve("notify").toString());
+                TenonServer tenon = TenonServer.startWith(Map.of("NOTIFY_SOCKET", manager.name()), data)) {
+            assertEquals("EXTEND_TIMEOUT_USEC=300000000", manager.await(Duration.ofMinutes(1)));
+            assertEquals("READY=1", manager.await(Duration.ofMinutes(1)));
             assertEquals(before, Hash.of(tenon.endpoint(), 0));
             assertEquals("key1\nagain", Etcdctl.ok(tenon.endpoint(), "get", "key1"));
             assertEquals("OK", Etcdctl.ok(tenon.endpoint(), "put", "one", "more"));

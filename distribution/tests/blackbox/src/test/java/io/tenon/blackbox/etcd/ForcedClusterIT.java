@@ -4,13 +4,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.tenon.blackbox.EtcdServer;
 import io.tenon.blackbox.Etcdctl;
 import io.tenon.blackbox.InitialCluster;
 import io.tenon.blackbox.TenonServer;
 import io.tenon.servers.Await;
+import io.tenon.servers.ServerProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,14 +26,21 @@ final class ForcedClusterIT {
     @Test
     void survivorKeepsCommittedDataAsSingleMember() {
         InitialCluster cluster = InitialCluster.of("m0", "m1", "m2");
-        List<TenonServer> servers = cluster.urls().keySet().stream().map(name -> TenonServer.launch(folder.resolve(name), cluster.flags(name))).toList();
-        servers.forEach(TenonServer::awaitReady);
-        TenonServer last = servers.get(2);
-        for (int i = 0; i < 20; i++) {
-            new Etcdctl(servers.get(i % 3)).run("put", "key" + i, "value" + i).ok();
+        TenonServer last = TenonServer.launch(folder.resolve("m2"), cluster.flags("m2"));
+        // The members that get lost are etcd's, which start much faster.
+        try (last; EtcdServer first = EtcdServer.start(folder.resolve("m0"), cluster.flags("m0"));
+                EtcdServer second = EtcdServer.start(folder.resolve("m1"), cluster.flags("m1"))) {
+            last.awaitReady();
+            List<String> endpoints = List.of(first.endpoint(), second.endpoint(), last.endpoint());
+            for (int i = 0; i < 20; i++) {
+                Etcdctl writer = new Etcdctl(endpoints.get(i % 3));
+                String[] put = {"put", "key" + i, "value" + i};
+                // Members of etcd lose requests in an election, which a busy machine may cause (ADR 46).
+                Await.value("the put of key" + i, () -> writer.run(put), result -> result.exitCode() == 0);
+            }
+            assertEquals("key19\nvalue19", new Etcdctl(last).run("get", "key19").ok());
+            Stream.of(first, second, last).forEach(ServerProcess::kill);
         }
-        assertEquals("key19\nvalue19", new Etcdctl(last).run("get", "key19").ok());
-        servers.forEach(TenonServer::kill);
         try (TenonServer alone = last.withFlags("--name=m2", "--listen-peer-urls=" + cluster.urls().get("m2"), "--force-new-cluster")) {
             alone.start();
             String members = new Etcdctl(alone).run("member", "list").ok();
@@ -50,10 +60,10 @@ final class ForcedClusterIT {
     void learnerBecomesSingleMember() {
         InitialCluster first = InitialCluster.of("m0");
         InitialCluster both = first.with("m1");
-        TenonServer voter = TenonServer.start(folder.resolve("m0"), first.flags("m0"));
-        new Etcdctl(voter).run("member", "add", "m1", "--learner", "--peer-urls=" + both.urls().get("m1")).ok();
+        EtcdServer voter = EtcdServer.start(folder.resolve("m0"), first.flags("m0"));
+        new Etcdctl(voter.endpoint()).run("member", "add", "m1", "--learner", "--peer-urls=" + both.urls().get("m1")).ok();
         TenonServer learner = TenonServer.start(folder.resolve("m1"), both.flags("m1", "--initial-cluster-state=existing"));
-        new Etcdctl(voter).run("put", "key", "value").ok();
+        new Etcdctl(voter.endpoint()).run("put", "key", "value").ok();
         Await.until("the key on the learner", () -> new Etcdctl(learner).run("get", "--consistency=s", "key").ok().equals("key\nvalue"));
         voter.kill();
         learner.kill();

@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.tenon.blackbox.EtcdServer;
 import io.tenon.blackbox.Etcdctl;
 import io.tenon.blackbox.TenonServer;
+import io.tenon.harness.ServerKind;
 import io.tenon.servers.Await;
 import io.tenon.servers.CommandResult;
 import io.tenon.servers.FileTree;
@@ -64,7 +66,7 @@ class FoundFromIT {
 
     private Path snapshot() {
         Path file = folder.resolve("saved.db");
-        try (TenonServer old = TenonServer.start(folder.resolve("old"))) {
+        try (EtcdServer old = EtcdServer.start(folder.resolve("old"))) {
             Etcdctl.ok(old.endpoint(), PATIENT, "put", "key", "saved");
             Etcdctl.ok(old.endpoint(), PATIENT, "snapshot", "save", file.toString());
         }
@@ -113,10 +115,11 @@ class FoundFromIT {
                 "--tenon-founded-file=" + founded);
         TenonServer lost = launch(urls, 0, flags.toArray(String[]::new));
         lost.awaitReady();
-        Await.until("a first base", () -> backupList(backup, key).contains("recoverable"));
+        lost.awaitPrinted("saved a base of the backup");
         Etcdctl root = new Etcdctl(lost, PATIENT, "--user=root:old");
         root.run("put", "key", "wanted").ok();
         root.run("put", "key", "accident").ok();
+        awaitRecoverable(lost, "3");
         Await.until("the upload", () -> backupList(backup, key).contains(" revision 3 (") && Files.exists(founded));
         lost.kill();
         FileTree.remove(lost.dataDirectory());
@@ -131,6 +134,7 @@ class FoundFromIT {
         member.awaitPrinted("root keeps its password");
         member.awaitReady();
         assertEquals("wanted", value(member, "--user=root:old"));
+        awaitRecoverable(member, "100000000");
         Await.until("a timeline of the new cluster", () -> backupList(backup, key).contains(" revision 100000000") && Files.exists(founded));
     }
 
@@ -157,8 +161,14 @@ class FoundFromIT {
         }
     }
 
+    /** Asks the shell, which is much cheaper to poll than {@link #backupList}. */
+    private static void awaitRecoverable(TenonServer member, String revisionPrefix) {
+        Await.value("the revision in the backup", () -> member.shell().run("backup").out(),
+                report -> report.lines().anyMatch(line -> line.contains("from ") && line.contains("(revision " + revisionPrefix)));
+    }
+
     private static String backupList(Path backup, Path key) {
-        return CommandResult.of(List.of(ServerProcess.tenonHome().resolve("bin/tenon").toString(), "util", "backup", "list", backup.toString(),
+        return CommandResult.of(List.of(ServerKind.image().resolve("bin/tenon").toString(), "util", "backup", "list", backup.toString(),
                 "--key-file=" + key)).out();
     }
 }

@@ -43,22 +43,22 @@ class FoundingIT {
         assertFalse(server.log().contains(FOUNDS), server::log);
     }
 
-    @Test
-    void listThatShrinksToWitnessFoundsNoSecondCluster() throws IOException {
-        String memberUrl = "http://127.0.0.1:" + FreePorts.next();
-        launch("member", memberUrl, "--tenon-peers=" + memberUrl).awaitReady();
-        TenonServer witness = launch("witness", url, "--tenon-peers=" + url + "," + memberUrl);
+    /** @param memberUrl of the only member of a running cluster */
+    private void listThatShrinksToWitnessFoundsNoSecondCluster(String memberUrl) throws IOException {
+        String witnessUrl = "http://127.0.0.1:" + FreePorts.next();
+        TenonServer witness = launch("witness", witnessUrl, "--tenon-peers=" + witnessUrl + "," + memberUrl);
         witness.awaitPrinted("adds this process when its leader's list has it");
         witness.kill();
 
-        witness = launch("witness", url, "--tenon-peers=" + url);
+        witness = launch("witness", witnessUrl, "--tenon-peers=" + witnessUrl);
         awaitRefusal(witness, "To begin empty and lose all keys, delete the file cluster-seen in the data directory of witness");
         Files.delete(witness.dataDirectory().resolve("cluster-seen"));
         witness.awaitReady();
+        witness.kill();
     }
 
     @Test
-    void foundedFileAndBackupOutliveTheDisk() throws IOException {
+    void witnessFoundedFileAndBackupForbidSecondFounding() throws IOException {
         Path founded = folder.resolve("founded");
         Path target = folder.resolve("backup");
         String[] flags = {"--tenon-peers=" + url, "--tenon-founded-file=" + founded, "--tenon-backup-url=" + target};
@@ -66,6 +66,7 @@ class FoundingIT {
         server.awaitPrinted("began a new timeline");
         server.awaitPrinted("wrote the file that forbids another founding");
         assertTrue(Files.exists(server.dataDirectory().resolve("cluster-seen")));
+        listThatShrinksToWitnessFoundsNoSecondCluster(url);
         server.kill();
         FileTree.remove(server.dataDirectory());
 

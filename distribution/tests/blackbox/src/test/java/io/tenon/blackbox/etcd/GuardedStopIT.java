@@ -21,10 +21,12 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three managed members get real signals. Each has its own file of peers, as a pod does. */
+@Tag("system")
 class GuardedStopIT {
     private static final int SIGTERM_CODE = 143;
     private static final String WAITS = "this member was asked to stop, but serves on";
@@ -73,8 +75,16 @@ class GuardedStopIT {
         assertTrue(member.log().contains(reason), member.log());
     }
 
+    /** Each step needs the members that the one before leaves running. */
     @Test
-    void voterServesOnUntilTheQuorumCanSpareIt() {
+    void votersStopOnlyWhenTheClusterCanSpareThem() throws IOException {
+        voterServesOnUntilTheQuorumCanSpareIt();
+        wholeClusterStopsWithoutWaiting();
+        threeMembersShrinkToOneInOneStep();
+    }
+
+    /** Leaves only m2 running. */
+    private void voterServesOnUntilTheQuorumCanSpareIt() {
         TenonServer first = members.get(0);
         TenonServer second = members.get(1);
         signal(first);
@@ -94,32 +104,32 @@ class GuardedStopIT {
         assertEquals(SIGTERM_CODE, first.stop(), "a second signal ends the wait");
     }
 
-    @Test
-    void wholeClusterStopsWithoutWaiting() {
+    /** m1 has stopped already. Leaves no member running. */
+    private void wholeClusterStopsWithoutWaiting() {
+        members.get(0).start();
+        put(members.get(0));
         signal(members.get(0));
-        members.get(0).awaitExit();
-        signal(members.get(1));
-        members.get(1).awaitPrinted(WAITS);
+        members.get(0).awaitPrinted(WAITS);
         signal(members.get(2));
-        members.subList(1, 3).forEach(member -> assertEnds(member, "all voters that run were asked to stop"));
+        Stream.of(members.get(0), members.get(2)).forEach(member -> assertEnds(member, "all voters that run were asked to stop"));
     }
 
-    /** The pods that terminate never get the new list, and one of them leads. */
-    @Test
-    void threeMembersShrinkToOneInOneStep() throws IOException {
+    /** The pods that terminate never get the new list, and one of them leads. m2 has stopped already. */
+    private void threeMembersShrinkToOneInOneStep() throws IOException {
+        List<TenonServer> running = members.subList(0, 2);
+        running.forEach(TenonServer::launch);
+        running.forEach(TenonServer::awaitReady);
         String leaving = new Etcdctl(members.get(1)).run("endpoint", "status").ok().split(", ", -1)[1];
-        Etcdctl all = new Etcdctl(String.join(",", members.stream().map(TenonServer::endpoint).toList()));
+        Etcdctl all = new Etcdctl(String.join(",", running.stream().map(TenonServer::endpoint).toList()));
         Await.until("m1 leads", () -> all.run("move-leader", leaving).exitCode() == 0);
-        signal(members.get(2));
-        members.get(2).awaitExit();
         signal(members.get(1));
         members.get(1).awaitPrinted(WAITS);
         put(members.get(0));
 
         list(0, urls.subList(0, 1));
+        assertEquals(SIGTERM_CODE, members.get(1).awaitExit(), members.get(1)::log);
         Etcdctl staying = new Etcdctl(members.get(0));
         Await.until("one member is left", () -> staying.run("member", "list").out().lines().count() == 1);
-        assertEquals(SIGTERM_CODE, members.get(1).awaitExit(), members.get(1).log());
         assertFalse(members.get(1).log().contains("joining the cluster"), members.get(1).log());
         put(members.get(0));
     }

@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,16 +33,24 @@ class LongNamesIT {
     private static final String FILE = "/dir/" + LONG + "/file";
     private static final String EMPTY_DIRECTORY = "\"nodes\":[{\"key\":\"/dir\",\"dir\":true,\"modifiedIndex\"";
 
+    private static LocalAuthority authority;
+    private static Issued certificate;
+
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path folder;
 
+    @BeforeAll
+    static void issueCertificate(@TempDir Path certificates) throws IOException {
+        authority = LocalAuthority.in(certificates);
+        certificate = authority.issue("server", "ip:127.0.0.1");
+    }
+
     /** etcd with TLS on its client port, which accepts such long paths. */
-    private final class SecuredEtcd implements AutoCloseable {
+    private static final class SecuredEtcd implements AutoCloseable {
         private final String url = "https://127.0.0.1:" + FreePorts.next();
         private final EtcdServer server;
 
-        SecuredEtcd(Path data, String... flags) throws IOException {
-            Issued certificate = LocalAuthority.in(folder).issue("server", "ip:127.0.0.1");
+        SecuredEtcd(Path data, String... flags) {
             List<String> all = new ArrayList<>(List.of("--enable-v2", "--listen-client-urls=" + url, "--advertise-client-urls=" + url,
                     "--cert-file=" + certificate.certificate(), "--key-file=" + certificate.key()));
             all.addAll(List.of(flags));
@@ -50,7 +59,7 @@ class LongNamesIT {
 
         /** A command of the v2 API. */
         void run(String... words) {
-            List<String> command = new ArrayList<>(List.of(EtcdPrograms.program("etcdctl").toString(), "--no-sync", "--ca-file=" + folder.resolve("ca.pem"),
+            List<String> command = new ArrayList<>(List.of(EtcdPrograms.program("etcdctl").toString(), "--no-sync", "--ca-file=" + authority.certificate(),
                     "--endpoints=" + url));
             command.addAll(List.of(words));
             CommandResult.of(command, Map.of("ETCDCTL_API", "2"), "").ok();
@@ -83,7 +92,7 @@ class LongNamesIT {
 
     /** etcd has written no snapshot, so the tree is only in its log. */
     @Test
-    void longPathInEtcdDirectoryIsImported() throws Exception {
+    void longPathIsImportedAndLongAuthNamesAreRefused() throws Exception {
         Path data = folder.resolve("data");
         try (SecuredEtcd etcd = new SecuredEtcd(data)) {
             etcd.run("set", FILE, "before");
@@ -93,6 +102,7 @@ class LongNamesIT {
             awaitTree(tenon, fileWith("before"));
             restart(tenon);
             awaitTree(tenon, fileWith("before"));
+            longUserAndRoleNamesAreRefused(tenon);
         }
     }
 
@@ -116,9 +126,8 @@ class LongNamesIT {
     }
 
     /** Such names would stop members of etcd. */
-    @Test
-    void longUserAndRoleNamesAreRefused() throws Exception {
-        try (TenonServer server = TenonServer.start(folder.resolve("node"), BOLT); GatewayClient gateway = new GatewayClient(server)) {
+    private static void longUserAndRoleNamesAreRefused(TenonServer server) throws Exception {
+        try (GatewayClient gateway = new GatewayClient(server)) {
             Etcdctl client = new Etcdctl(server);
             assertSays("request is too large", client.run("user", "add", "--no-password", LONG).err());
             assertSays("request is too large", client.run("role", "add", LONG).err());

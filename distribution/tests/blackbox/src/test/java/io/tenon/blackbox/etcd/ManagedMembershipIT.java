@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Members with {@code --tenon-peers}, in the cases that the tests of the chart do not have. */
 class ManagedMembershipIT {
     private static final String PATIENT = "--dial-timeout=30s";
+    private static final String READY = "ready to serve client requests";
 
     private final List<ServerProcess> running = new ArrayList<>();
     @TempDir
@@ -68,8 +69,9 @@ class ManagedMembershipIT {
         return urls.stream().map(url -> rows.stream().filter(row -> row[3].equals(url)).findFirst().orElseThrow()[0]).toList();
     }
 
+    /** The steps share one cluster, because its founding costs three starts. */
     @Test
-    void membersKeepTheirIdsWhenAllAddressesChange() throws IOException {
+    void clusterOutlivesNewAddressesRemovalAndLostMajority() throws IOException {
         List<String> first = freeUrls(3);
         list(first);
         List<TenonServer> members = launchAll(first);
@@ -85,21 +87,23 @@ class ManagedMembershipIT {
         Etcdctl client = new Etcdctl(members.getFirst());
         Await.value("each id at its new URL", () -> awaitVoters(client, moved), ids::equals);
 
-        // A member that an operator removes comes back without its data, in the same process.
-        Await.until("the removal is accepted", () -> client.run("member", "remove", ids.getLast()).exitCode() == 0);
+        removedMemberJoinsAgain(members, moved, ids.getLast());
+        lostMajorityWaitsUntilOperatorForcesCluster(members, moved);
+    }
+
+    /** The last member, which an operator removes, comes back without its data, in the same process. */
+    private static void removedMemberJoinsAgain(List<TenonServer> members, List<String> urls, String id) throws IOException {
+        Etcdctl client = new Etcdctl(members.getFirst());
+        Await.until("the removal is accepted", () -> client.run("member", "remove", id).exitCode() == 0);
         members.getLast().awaitPrinted("joining the cluster");
-        assertNotEquals(ids.getLast(), awaitVoters(new Etcdctl(members.getFirst()), moved).getLast());
+        Await.until("the member serves again", () -> members.getLast().log().lines().filter(line -> line.contains(READY)).count() > 1);
+        assertNotEquals(id, awaitVoters(client, urls).getLast());
         try (Stream<Path> files = Files.list(members.getLast().dataDirectory())) {
             assertEquals(1, files.filter(file -> file.getFileName().toString().startsWith("member.removed-")).count());
         }
     }
 
-    @Test
-    void lostMajorityWaitsUntilOperatorForcesCluster() throws IOException {
-        List<String> urls = freeUrls(3);
-        list(urls);
-        List<TenonServer> members = launchAll(urls);
-        members.forEach(TenonServer::awaitReady);
+    private void lostMajorityWaitsUntilOperatorForcesCluster(List<TenonServer> members, List<String> urls) throws IOException {
         TenonServer survivor = members.getLast();
         Etcdctl.ok(survivor.endpoint(), PATIENT, "put", "key", "value");
         members.forEach(TenonServer::kill);
@@ -118,11 +122,11 @@ class ManagedMembershipIT {
         survivor.stop();
         Path request = Files.createFile(survivor.dataDirectory().resolve("force-new-cluster"));
         survivor.start();
+        members.forEach(TenonServer::awaitReady);
         awaitVoters(new Etcdctl(survivor), urls);
         assertFalse(Files.exists(request));
         Files.createFile(request);
         Await.until("a request is deleted while there is a leader", () -> !Files.exists(request) && !Files.exists(exclusion));
-        members.getFirst().awaitReady();
         assertEquals("value", Etcdctl.ok(members.getFirst().endpoint(), PATIENT, "get", "key", "--print-value-only").strip());
     }
 
@@ -162,7 +166,7 @@ class ManagedMembershipIT {
     void membersJoinEtcdAndReplaceThemselvesUnderAuth() throws IOException {
         List<String> urls = freeUrls(3);
         EtcdServer etcd = EtcdServer.start(folder.resolve("go"), "--name=go", "--listen-peer-urls=" + urls.getFirst(),
-                "--initial-advertise-peer-urls=" + urls.getFirst(), "--initial-cluster=go=" + urls.getFirst());
+                "--initial-advertise-peer-urls=" + urls.getFirst(), "--initial-cluster=go=" + urls.getFirst(), "--bcrypt-cost=4");
         running.add(etcd);
         list(urls);
         launch("m1", urls.get(1)).awaitPrinted("changed the members through the client API");
@@ -172,6 +176,7 @@ class ManagedMembershipIT {
         Etcdctl.ok(etcd.endpoint(), PATIENT, "auth", "enable");
         Etcdctl root = new Etcdctl(etcd.endpoint(), "--user=root:secret");
         TenonServer second = launch("m2", urls.get(2));
+        second.awaitReady();
         List<String> ids = awaitVoters(root, urls);
         second.kill();
         FileTree.remove(second.dataDirectory());

@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,15 +24,17 @@ import org.junit.jupiter.api.io.TempDir;
 class RescueIT {
     private static final int KEYS = 500;
 
+    private static Path killed;
+    private static List<KeyValue> content;
+
     @TempDir
     private Path folder;
     private Path damaged;
-    private List<KeyValue> content;
 
-    @BeforeEach
-    void fill() throws Exception {
-        damaged = folder.resolve("damaged.etcd");
-        try (TenonServer server = TenonServer.start(damaged); EtcdClient client = new EtcdClient(server)) {
+    @BeforeAll
+    static void fill(@TempDir Path shared) throws Exception {
+        killed = shared.resolve("killed.etcd");
+        try (TenonServer server = TenonServer.start(killed); EtcdClient client = new EtcdClient(server)) {
             for (int key = 0; key < KEYS; key++) {
                 client.putOk("key" + key % (KEYS / 2), EtcdClient.bytes("value " + key));
             }
@@ -39,6 +42,12 @@ class RescueIT {
             content = client.all().getKvsList();
             server.kill();
         }
+    }
+
+    @BeforeEach
+    void copy() {
+        damaged = folder.resolve("damaged.etcd");
+        CommandResult.of("cp", "-a", killed.toString(), damaged.toString()).ok();
     }
 
     private void compareAfterStart(Path rescued) throws Exception {

@@ -15,10 +15,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code --tenon-snapshot-every}. */
+@Tag("system")
 class ScheduledSnapshotsIT {
     private static final String SAVED = "saved and verified a scheduled snapshot";
 
@@ -35,10 +37,14 @@ class ScheduledSnapshotsIT {
         return server.log().lines().filter(line -> line.contains(SAVED)).count();
     }
 
+    /** At first a file is in the place of the directory: the member reports that, and tries again. */
     @Test
     void newestAreKeptAndEtcdRestoresThem() throws IOException {
-        Path saved = folder.resolve("node.etcd/snapshots");
+        Path saved = Files.createFile(Files.createDirectory(folder.resolve("node.etcd")).resolve("snapshots"));
         try (var server = TenonServer.start(folder.resolve("node.etcd"), "--tenon-snapshot-every=1s", "--tenon-snapshot-keep=2", "--profile=minimal")) {
+            server.awaitPrinted("cannot save a scheduled snapshot");
+            Files.delete(saved);
+            server.awaitPrinted(SAVED);
             Etcdctl.ok(server.endpoint(), "put", "k", "v");
             Etcdctl.ok(server.endpoint(), "user", "add", "root:secret");
             Etcdctl.ok(server.endpoint(), "auth", "enable");
@@ -64,7 +70,7 @@ class ScheduledSnapshotsIT {
             server.awaitPrinted(SAVED);
             server.stop();
             server.start();
-            server.shell().run("status").ok();
+            server.shell().runProgram("status").ok();
             server.stop();
             assertFalse(server.log().contains(SAVED), server.log());
             assertEquals(1, snapshots(saved).size());
@@ -80,19 +86,9 @@ class ScheduledSnapshotsIT {
         try (var server = TenonServer.launch(folder.resolve("node.etcd"), "--name=m1", "--initial-cluster=" + cluster.members(), "--listen-peer-urls=" + peer,
                 "--initial-advertise-peer-urls=" + peer, "--tenon-snapshot-every=1s", "--tenon-snapshot-keep=1", "--tenon-snapshot-dir=" + saved)) {
             Await.until("the bundle", () -> server.shell().run("bundles").out().lines().anyMatch(line -> line.matches(".* backup .* active .*")));
-            server.shell().run("status").ok();
+            server.shell().runProgram("status").ok();
             server.stop();
         }
         assertEquals(List.of(good), snapshots(saved));
-    }
-
-    @Test
-    void unusableDirectoryIsReportedAndTriedAgain() throws IOException {
-        Path saved = Files.createFile(folder.resolve("backups"));
-        try (var server = TenonServer.start(folder.resolve("node.etcd"), "--tenon-snapshot-every=1s", "--tenon-snapshot-dir=" + saved)) {
-            server.awaitPrinted("cannot save a scheduled snapshot");
-            Files.delete(saved);
-            server.awaitPrinted(SAVED);
-        }
     }
 }

@@ -24,10 +24,12 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Deleted keys come back on every member of a cluster, of which one is etcd's. */
+@Tag("system")
 class UndeleteIT {
     private static final int KEYS = 300;
     private static final long LEASE = 5;
@@ -108,7 +110,8 @@ class UndeleteIT {
         other.compact(other.putOk("other", ByteString.EMPTY));
         Await.until("the value in the bin", () -> json(server, "purge /app/2").get("notCompacted").getAsInt() == 0);
         assertEquals(1, json(server, "purge /app/2 --yes").get("values").getAsInt());
-        assertEquals(0, json(server, "history /app/2").getAsJsonArray("versions").size());
+        // The compaction removes the rows after the bin has their values.
+        Await.value("no version of the key", () -> json(server, "history /app/2").getAsJsonArray("versions"), versions -> versions.isEmpty());
     }
 
     /** With authentication, with transactions that take few keys, and on a member that has swapped its engine since. */

@@ -86,7 +86,7 @@ class UtilIT {
         return data;
     }
 
-    /** A stopped member is saved, restored, defragmented and converted; etcd starts on the result. */
+    /** A stopped member is saved, restored, defragmented and converted; etcd starts on the result. The restored member is saved with a password. */
     @Test
     void memberWithNativeEngineMigratesToEtcd() {
         migrateToEtcd("rocksdb");
@@ -122,8 +122,9 @@ class UtilIT {
         assertEquals(before, hashAtRest(stopped));
         Path again = folder.resolve("again");
         TenonUtil.ok("snapshot", "restore", stopped, "--data-dir", again, "--engine", engine);
-        try (TenonServer tenon = TenonServer.start(again)) {
+        try (TenonServer tenon = TenonServer.start(again, "--bcrypt-cost=4")) {
             checkFilled(tenon.endpoint(), before);
+            snapshotSaveUsesPasswords(tenon);
         }
         TenonUtil.ok("convert", data, "--to", "3.5");
         try (EtcdServer go = EtcdServer.start(data)) {
@@ -168,6 +169,7 @@ class UtilIT {
         try (EtcdServer go = EtcdServer.start(folder.resolve("data"), "--listen-client-urls", url, "--advertise-client-urls", url, "--client-cert-auth",
                 "--trusted-ca-file", authority.certificate().toString(), "--cert-file", server.certificate().toString(), "--key-file", server.key()
                 .toString())) {
+            Etcdctl.withCertificate(url, authority, client).run("--dial-timeout=30s", "--command-timeout=60s", "put", "key", "value").ok();
             CommandResult stranger = TenonUtil.run("snapshot", "save", file, "--endpoints", url);
             assertEquals(1, stranger.exitCode());
             assertEquals(1, stranger.err().lines().count(), stranger.err());
@@ -175,24 +177,27 @@ class UtilIT {
                     client.key());
             go.stop();
         }
-        compareStatus(file, "simple");
+        assertEquals(2, revisionByEtcdutl(file));
     }
 
-    @Test
-    void snapshotSaveUsesPasswords() {
+    private void snapshotSaveUsesPasswords(TenonServer tenon) {
         Path file = folder.resolve("file.db");
-        try (TenonServer tenon = TenonServer.start(folder.resolve("data"))) {
-            Etcdctl.ok(tenon.endpoint(), "user", "add", "root:secret");
-            Etcdctl.ok(tenon.endpoint(), "user", "grant-role", "root", "root");
-            Etcdctl.ok(tenon.endpoint(), "auth", "enable");
-            assertEquals(1, TenonUtil.run("snapshot", "save", file, "--endpoints", tenon.endpoint()).exitCode());
-            CommandResult wrong = TenonUtil.run("snapshot", "save", file, "--endpoints", tenon.endpoint(), "--user", "root:wrong");
-            assertTrue(wrong.err().contains("etcdserver: authentication failed, invalid user ID or password"), wrong.err());
-            assertFalse(Files.exists(file));
-            TenonUtil.ok("snapshot", "save", file, "--endpoints", tenon.endpoint(), "--user", "root:secret");
-            CommandResult second = TenonUtil.run("snapshot", "save", file, "--endpoints", tenon.endpoint(), "--user", "root:secret");
-            assertTrue(second.err().contains("exists"), second.err());
-        }
-        compareStatus(file, "simple");
+        long revision = Hash.of(tenon.endpoint(), 0).revision();
+        Etcdctl.ok(tenon.endpoint(), "user", "add", "root:secret");
+        Etcdctl.ok(tenon.endpoint(), "user", "grant-role", "root", "root");
+        Etcdctl.ok(tenon.endpoint(), "auth", "enable");
+        assertEquals(1, TenonUtil.run("snapshot", "save", file, "--endpoints", tenon.endpoint()).exitCode());
+        CommandResult wrong = TenonUtil.run("snapshot", "save", file, "--endpoints", tenon.endpoint(), "--user", "root:wrong");
+        assertTrue(wrong.err().contains("etcdserver: authentication failed, invalid user ID or password"), wrong.err());
+        assertFalse(Files.exists(file));
+        TenonUtil.ok("snapshot", "save", file, "--endpoints", tenon.endpoint(), "--user", "root:secret");
+        CommandResult second = TenonUtil.run("snapshot", "save", file, "--endpoints", tenon.endpoint(), "--user", "root:secret");
+        assertTrue(second.err().contains("exists"), second.err());
+        assertEquals(revision, revisionByEtcdutl(file));
+    }
+
+    private static long revisionByEtcdutl(Path snapshot) {
+        return JsonParser.parseString(EtcdPrograms.etcdutl("snapshot", "status", snapshot.toString(), "-w", "json")).getAsJsonObject().get("revision")
+                .getAsLong();
     }
 }

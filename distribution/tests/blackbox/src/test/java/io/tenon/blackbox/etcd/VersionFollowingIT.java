@@ -4,14 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.blackbox.EtcdClient;
+import io.tenon.blackbox.Etcdctl;
 import io.tenon.blackbox.GatewayClient;
 import io.tenon.blackbox.InitialCluster;
 import io.tenon.blackbox.TenonServer;
-import io.tenon.servers.OperatorShell;
+import io.tenon.harness.OperatorShell;
+import io.tenon.servers.Await;
 import io.tenon.wire.etcdserverpb.AuthenticateRequest;
 import io.tenon.wire.etcdserverpb.AuthenticateResponse;
 import io.tenon.wire.etcdserverpb.DowngradeRequest;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -45,37 +46,36 @@ class VersionFollowingIT {
             }
 
             behind.stop();
-            try (TenonServer follower = behind.withFlags(cluster.flags("behind"))) {
+            try (TenonServer follower = behind.withFlags(cluster.flags("behind", "--bcrypt-cost=4"));
+                 TenonServer downgraded = ahead.withFlags(cluster.flags("ahead", "--tenon-compat=3.5"))) {
                 follower.start();
                 awaitClusterVersion(ahead, "3.6.0");
                 assertEquals(List.of("3.5", "3.6"), versionsOfStarts(follower));
 
-                downgrade(ahead, cluster);
+                downgrade(ahead, downgraded);
                 assertEquals(List.of("3.5", "3.6", "3.5"), versionsOfStarts(follower));
+
+                memberThatRequiresAuthStaysAfterAuthDisable(cluster, downgraded, follower);
             }
         }
     }
 
-    @Test
-    void memberThatRequiresAuthStaysAfterAuthDisable() throws Exception {
-        InitialCluster cluster = InitialCluster.of("ahead", "behind");
-        String password = "--tenon-root-password-file=" + Files.writeString(folder.resolve("password"), "sesame");
-        try (TenonServer ahead = TenonServer.launch(folder.resolve("ahead"), cluster.flags("ahead", "--tenon-compat=3.5", "--bcrypt-cost=4", password));
-             TenonServer behind = TenonServer.launch(folder.resolve("behind"), cluster.flags("behind", "--bcrypt-cost=4", password))) {
-            ahead.awaitReady();
-            behind.awaitReady();
-            behind.stop();
-            try (TenonServer strict = behind.withFlags(cluster.flags("behind", "--tenon-require-auth"));
-                 TenonServer upgraded = ahead.withFlags(cluster.flags("ahead", "--tenon-compat=3.6"))) {
-                strict.start();
-                disableAuth(strict);
-                ahead.stop();
-                upgraded.start();
-                strict.awaitPrinted("--tenon-require-auth would end the start");
-                assertEquals(List.of("3.5"), versionsOfStarts(strict));
-                try (EtcdClient client = new EtcdClient(strict)) {
-                    client.putOk("key", EtcdClient.bytes("value"));
-                }
+    /** Both members run as 3.5, and only the one ahead has the flag. */
+    private static void memberThatRequiresAuthStaysAfterAuthDisable(InitialCluster cluster, TenonServer ahead, TenonServer behind) throws Exception {
+        Await.until("the last restart has ended", () -> new Etcdctl(behind).run("get", "key").exitCode() == 0);
+        Etcdctl.ok(behind.endpoint(), "user", "add", "root:sesame");
+        Etcdctl.ok(behind.endpoint(), "auth", "enable");
+        behind.stop();
+        try (TenonServer strict = behind.withFlags(cluster.flags("behind", "--tenon-require-auth"));
+             TenonServer upgraded = ahead.withFlags(cluster.flags("ahead", "--tenon-compat=3.6"))) {
+            strict.start();
+            disableAuth(strict);
+            ahead.stop();
+            upgraded.start();
+            strict.awaitPrinted("--tenon-require-auth would end the start");
+            assertEquals(List.of("3.5"), versionsOfStarts(strict));
+            try (EtcdClient client = new EtcdClient(strict)) {
+                client.putOk("key", EtcdClient.bytes("value"));
             }
         }
     }
@@ -93,15 +93,13 @@ class VersionFollowingIT {
     }
 
     /** Takes only this member back to 3.5, and waits until the downgrade has ended, which needs the other member too. */
-    private static void downgrade(TenonServer ahead, InitialCluster cluster) throws Exception {
+    private static void downgrade(TenonServer ahead, TenonServer downgraded) {
         try (EtcdClient client = new EtcdClient(ahead)) {
             client.ok("Maintenance/Downgrade", DowngradeRequest.newBuilder().setAction(DowngradeRequest.DowngradeAction.ENABLE).setVersion("3.5").build());
         }
         awaitClusterVersion(ahead, "3.5.0");
         ahead.stop();
-        try (TenonServer downgraded = ahead.withFlags(cluster.flags("ahead", "--tenon-compat=3.5"))) {
-            downgraded.start();
-            downgraded.awaitPrinted("\"msg\":\"downgrade\",\"enabled\":false");
-        }
+        downgraded.start();
+        downgraded.awaitPrinted("\"msg\":\"downgrade\",\"enabled\":false");
     }
 }

@@ -33,6 +33,21 @@ final class Accidents {
     private static final int OWNED = 60;
     private static final int PARTS = 10;
 
+    /** How long a restore watches whether controllers delete its objects again. Each accident gets the full time in one test. */
+    enum Watch {
+        /** The default, within which the garbage collector learns of restored kinds. */
+        FULL("", 30),
+        SHORT(" --wait 3", 3);
+
+        private final String option;
+        private final int seconds;
+
+        Watch(String option, int seconds) {
+            this.option = option;
+            this.seconds = seconds;
+        }
+    }
+
     private final ControlPlane plane;
     private final TenonServer tenon;
     private final Map<String, JsonObject> before;
@@ -144,7 +159,7 @@ final class Accidents {
     }
 
     /** Three actions overlap, and compactions come between the marks and the deletions. */
-    void deleteAndRestoreByKubectl() {
+    void deleteAndRestoreByKubectl(Watch watch) {
         String manifest = shell("history /registry/deployments/office/mail --yaml").ok();
         plane.ok("delete", "namespace", "shop", "--wait=false");
         plane.ok("delete", "crd", "mice.example.org");
@@ -168,8 +183,12 @@ final class Accidents {
         assertFalse(tenon.log().contains("could not be recorded"), tenon::log);
         shell("undelete " + number("CRD mice.example.org") + " --yes --no-wait").ok();
         shell("undelete " + number("Deployment office/mail") + " --yes --no-wait").ok();
-        String answer = shell("undelete " + number("namespace shop") + " --yes").ok();
-        assertTrue(answer.endsWith("30 s later all of them are still there"), answer);
+        undeleteAndWatch(number("namespace shop"), watch);
+    }
+
+    private void undeleteAndWatch(long number, Watch watch) {
+        String answer = shell("undelete " + number + " --yes" + watch.option).ok();
+        assertTrue(answer.endsWith(" " + watch.seconds + " s later all of them are still there"), answer);
         assertAllAreBack();
     }
 
@@ -183,12 +202,10 @@ final class Accidents {
     }
 
     /** Every key goes in one request, past kube-apiserver. */
-    void deleteAndRestoreAllKeys(String endpoint) {
+    void deleteAndRestoreAllKeys(String endpoint, Watch watch) {
         Etcdctl.ok(endpoint, "del", "--prefix", "/registry/");
         awaitCompaction();
-        String answer = shell("undelete " + number(deletion -> deletion.get("request").getAsString().equals("range")) + " --yes").ok();
-        assertTrue(answer.endsWith("30 s later all of them are still there"), answer);
-        assertAllAreBack();
+        undeleteAndWatch(number(deletion -> deletion.get("request").getAsString().equals("range")), watch);
     }
 
     /** Returns how long the restore of a namespace with so many objects takes, without the watch. */

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The values of this namespace are more than a restore keeps in the heap. Prints the time that {@code docs/performance.md} has. */
 @Tag("long")
+@Tag("system")
 class LargeNamespaceIT {
     private static final int OBJECTS = 10_000;
 

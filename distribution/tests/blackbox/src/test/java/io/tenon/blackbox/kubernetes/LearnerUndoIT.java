@@ -6,12 +6,14 @@ import io.tenon.blackbox.InitialCluster;
 import io.tenon.blackbox.TenonServer;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Kubernetes runs on Go etcd, and knows nothing of the learner that undoes its accidents. */
+@Tag("system")
 class LearnerUndoIT {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path folder;
@@ -29,8 +31,8 @@ class LearnerUndoIT {
                 Accidents accidents = new Accidents(plane, learner);
                 String snapshot = folder.resolve("snapshot.db").toString();
                 Etcdctl.ok(etcd.endpoint(), "snapshot", "save", snapshot);
-                accidents.deleteAndRestoreByKubectl();
-                accidents.deleteAndRestoreAllKeys(etcd.endpoint());
+                accidents.deleteAndRestoreByKubectl(Accidents.Watch.SHORT);
+                accidents.deleteAndRestoreAllKeys(etcd.endpoint(), Accidents.Watch.FULL);
                 accidents.rollBack(snapshot);
             }
         }

@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>The seeds of a round run at the same time, phase by phase. Only the spans of unfiltered seeds have the cluster to themselves.
  */
+@Tag("system")
 class SeededUndoIT {
     private static final long FIRST = Long.getLong("tenon.undo.first", 1);
     private static final int SEEDS = Integer.getInteger("tenon.undo.seeds", 10);

@@ -147,7 +147,8 @@ final class UndoCluster implements AutoCloseable {
     CommandResult shell(String command) {
         sessions.acquireUninterruptibly();
         try {
-            return tenon.shell().run(command);
+            // A refused session has not run its command.
+            return Await.value("a free session", () -> tenon.shell().run(command), result -> !result.err().contains("too many shell sessions"));
         } finally {
             sessions.release();
         }

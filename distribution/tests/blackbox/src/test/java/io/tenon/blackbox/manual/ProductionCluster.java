@@ -1,6 +1,7 @@
 package io.tenon.blackbox.manual;
 
 import io.tenon.blackbox.manual.ManualPage.Block;
+import io.tenon.harness.OperatorShell;
 import io.tenon.harness.ServerKind;
 import io.tenon.servers.FreePorts;
 import io.tenon.servers.ServerProcess;
@@ -67,6 +68,11 @@ final class ProductionCluster implements AutoCloseable {
 
     ServerProcess member(int number) {
         return members.get(number - 1);
+    }
+
+    /** The shell of a running member, without the start of a program. */
+    OperatorShell shell(int number) {
+        return new OperatorShell(host(number).resolve("var/lib/tenon"));
     }
 
     String etcdctl(String arguments) {

@@ -12,10 +12,12 @@ import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code docs/production.md}, and then {@code docs/troubleshooting.md} on its cluster. */
+@Tag("system")
 class ProductionIT {
     private static final Pattern METRIC = Pattern.compile("\\b(?:etcd|tenon|jvm)_\\w+");
 
@@ -79,7 +81,7 @@ class ProductionIT {
         List<String> names = METRIC.matcher(rules.text()).results().map(MatchResult::group).toList();
         assertTrue(names.size() > 5, rules.text());
         // tenon_member_differs appears with the first comparison.
-        terminal.run(host(1), "tenon shell -c 'compare --now'");
+        cluster.shell(1).run("compare --now").ok();
         String metrics = terminal.run(workstation, "curl -sSf http://10.0.0.1:2381/metrics");
         assertEquals(List.of(), names.stream().filter(name -> !metrics.contains("\n" + name + " ") && !metrics.contains("\n" + name + "{")).toList());
     }

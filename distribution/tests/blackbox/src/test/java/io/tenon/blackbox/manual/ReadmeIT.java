@@ -3,6 +3,7 @@ package io.tenon.blackbox.manual;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.tenon.harness.OperatorShell;
 import io.tenon.harness.ServerKind;
 import io.tenon.servers.Await;
 import io.tenon.servers.ServerAddresses;
@@ -39,7 +40,8 @@ class ReadmeIT {
         try (var node = new ServerProcess(List.of("bash", "-c", "cd \"$0\" && exec " + start.getLast(), folder.toString()), ports, folder.resolve("log"))) {
             node.start();
             // The bundle history starts after clients are served, and a deletion before that may get no time. A person does not type that fast.
-            Await.until("the record of deletions", () -> terminal.attempt(folder, "tenon shell -c deleted").exitCode() == 0);
+            var shell = new OperatorShell(folder.resolve("default.etcd"));
+            Await.until("the record of deletions", () -> shell.run("deleted").exitCode() == 0);
             terminal.run(folder, readme.take("Tenon"));
         }
         // JUnit warns of links that lead out of its folder.

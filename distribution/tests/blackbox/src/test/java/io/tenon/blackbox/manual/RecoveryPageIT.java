@@ -3,22 +3,28 @@ package io.tenon.blackbox.manual;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.tenon.blackbox.backup.BackupView;
 import io.tenon.blackbox.manual.ManualPage.Block;
 import io.tenon.servers.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code docs/recovery.md} on one cluster, which has one accident after the other. */
+@Tag("system")
 class RecoveryPageIT {
     private static final String ONE_MEMBER = "One member is lost";
     private static final String QUORUM = "The quorum is lost";
     private static final long BUMP = 1_000_000_000;
+    /** Each start of etcdctl costs every member a TLS handshake. */
+    private static final long RETRY_PAUSE_MILLIS = 500;
 
     @TempDir
     private Path folder;
@@ -36,7 +42,7 @@ class RecoveryPageIT {
         cluster = new ProductionCluster(folder);
         terminal = cluster.terminal();
         page = new ManualPage("docs/recovery.md");
-        cluster.setUp(new ManualPage("docs/production.md"), "tenon-backup-url: s3://backups/prod");
+        cluster.setUp(new ManualPage("docs/production.md"), "tenon-backup-url: s3://backups/prod\ntenon-backup-delay: 1s");
         undelete();
         replaceMember();
         recoverFromBackupAlone();
@@ -47,7 +53,7 @@ class RecoveryPageIT {
 
     private void undelete() {
         cluster.etcdctl("put /app/config v1; etcdctl put /app/user u; etcdctl del --prefix /app/");
-        Await.value("a record of the deletion", () -> terminal.run(cluster.host(1), "tenon shell -c deleted"), list -> list.contains("/app/"));
+        Await.value("a record of the deletion", () -> cluster.shell(1).run("deleted").output(), list -> list.contains("/app/"));
         terminal.run(cluster.host(1), page.take("The cluster serves"));
         assertEquals("v1\nu", cluster.etcdctl("get --prefix /app/ --print-value-only"));
     }
@@ -65,12 +71,13 @@ class RecoveryPageIT {
         assertEquals("hello", cluster.greetingAt(3));
     }
 
-    private boolean runsUnlessClusterIsUnhealthy(Block block) {
+    private boolean runsUnlessClusterIsUnhealthy(Block block) throws InterruptedException {
         try {
             terminal.run(cluster.workstation(), block);
             return true;
         } catch (AssertionError failure) {
             if (failure.getMessage().contains("etcdserver: unhealthy cluster")) {
+                TimeUnit.MILLISECONDS.sleep(RETRY_PAUSE_MILLIS);
                 return false;
             }
             throw failure;
@@ -138,11 +145,16 @@ class RecoveryPageIT {
 
     private void assertComesBack(String keys, long revision) {
         cluster.startAll();
-        Await.value("three voters", () -> terminal.attempt(cluster.workstation(), "etcdctl member list").output(),
+        Await.value("three voters", this::membersAfterAPause,
                 list -> list.lines().filter(line -> line.contains(", started, ") && line.endsWith("false")).count() == 3);
         assertEquals(keys, keys());
         assertEquals(revision + BUMP, revisionIn(cluster.etcdctl("get greeting -w json")));
         assertTrue(terminal.attempt(cluster.workstation(), "etcdctl get greeting --rev " + revision).output().contains("has been compacted"));
+    }
+
+    private String membersAfterAPause() throws InterruptedException {
+        TimeUnit.MILLISECONDS.sleep(RETRY_PAUSE_MILLIS);
+        return terminal.attempt(cluster.workstation(), "etcdctl member list").output();
     }
 
     /** All keys with their values, revisions and versions. */
@@ -160,7 +172,6 @@ class RecoveryPageIT {
     }
 
     private void awaitBackupOf(long revision) {
-        Await.value("the upload", () -> terminal.attempt(folder, "tenon util backup list s3://backups/prod").output(),
-                list -> list.lines().anyMatch(line -> line.strip().startsWith("recoverable ") && line.contains(" revision " + revision + " (")));
+        Await.until("the upload", () -> IntStream.rangeClosed(1, 3).anyMatch(number -> BackupView.of(cluster.shell(number)).lastRevision() >= revision));
     }
 }

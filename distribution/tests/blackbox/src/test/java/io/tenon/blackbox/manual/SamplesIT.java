@@ -7,6 +7,7 @@ import io.tenon.blackbox.TenonServer;
 import io.tenon.servers.Await;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compares the sample output of the pages that have no test of their own. */
+@Tag("system")
 class SamplesIT {
     @TempDir
     private Path folder;
@@ -24,7 +26,7 @@ class SamplesIT {
         try (var node = TenonServer.start(folder.resolve("default.etcd"), "--tenon-audit", "--tenon-protect=/app/",
                 "--tenon-backup-url=" + folder.resolve("backup"))) {
             openTerminal(node);
-            awaitOutput("tenon shell -c top -c deleted -c backup", "at revision 1");
+            awaitShell(node, "at revision 1", "top", "deleted", "backup");
             terminal.run(folder, "for key in api db web; do etcdctl put /app/$key v1; done; for n in 1 2 3 4 5; do etcdctl get --prefix /jobs/; done");
             check("docs/load.md", "Who causes the load");
             check("docs/operating.md", "Protection against mass deletes");
@@ -32,7 +34,7 @@ class SamplesIT {
             awaitOutput("cat default.etcd/member/tenon/audit/*.jsonl", "\"revision\":6");
             check("docs/audit.md", "Audit log");
             check("docs/shell.md", "`deleted` and `undelete`: keys that come back");
-            awaitOutput("tenon shell -c 'backup verify' -c backup", "to now (revision 6)");
+            awaitShell(node, "to now (revision 6)", "backup verify", "backup");
             check("docs/backup.md", "Turning it on");
             check("docs/deploying.md", "Another storage engine on a running node");
             check("docs/shell.md", "`diag`: what is missing");
@@ -49,7 +51,7 @@ class SamplesIT {
             Etcdctl.ok(etcd.endpoint(), "member", "add", "watch", "--learner", "--peer-urls=" + both.urls().get("watch"));
             try (var learner = TenonServer.start(folder.resolve("watch.etcd"), both.flags("watch", "--initial-cluster-state=existing"))) {
                 openTerminal(learner);
-                awaitOutput("tenon shell -c 'compare --now'", "all members have the same data");
+                awaitShell(learner, "all members have the same data", "compare --now");
                 check("docs/second-opinion.md", "From the first command to the first comparison");
             }
         }
@@ -62,6 +64,10 @@ class SamplesIT {
 
     private void awaitOutput(String command, String text) {
         Await.value(text, () -> terminal.attempt(folder, command).output(), output -> output.contains(text));
+    }
+
+    private static void awaitShell(TenonServer node, String text, String... commands) {
+        Await.value(text, () -> node.shell().runAll(List.of(commands)).output(), output -> output.contains(text));
     }
 
     private void check(String page, String section) throws IOException {

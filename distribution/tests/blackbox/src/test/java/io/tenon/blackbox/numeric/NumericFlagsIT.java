@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>A new flag needs no edit here, unless it tunes a feature that is off by default: {@link Trial#features} turns those on.
  */
+@Tag("system")
 class NumericFlagsIT {
     /** A server behaves as with its defaults in all other cases that it accepts. */
     private static final Map<String, Set<Effect>> EFFECTS = Map.of(
@@ -49,8 +50,10 @@ class NumericFlagsIT {
     /** etcd is not started with these cases: it raises a false alarm CORRUPT in some runs, or never ends a compaction. */
     private static final Set<String> NOT_FOR_ETCD = Set.of("--experimental-corrupt-check-time=1ns", "--experimental-corrupt-check-time=-1ns",
             "--experimental-compaction-batch-limit=-1");
-    /** Together with the shortest interval of pings, this timeout rightly closes connections. */
-    private static final String SHORTEST_PING_TIMEOUT = "--grpc-keepalive-timeout=1ns";
+    /** Together with the shortest interval of pings, the shortest timeout rightly closes connections. So it changes groups with the largest timeout. */
+    private static final Map<String, Extreme> OTHER_GROUPS = Map.of(
+            "--grpc-keepalive-timeout=1ns", Extreme.LARGEST,
+            "--grpc-keepalive-timeout=9223372036854775807ns", Extreme.ONE);
     /** These effects hide those of other flags. */
     private static final Set<Effect> HIDING = Set.of(Effect.REFUSED_START, Effect.REFUSED_WRITES, Effect.FAULT);
 
@@ -62,8 +65,8 @@ class NumericFlagsIT {
     void listedCasesAreGenerated() {
         Set<String> generated = FlagCase.all().stream().map(FlagCase::toString).collect(Collectors.toSet());
         assertTrue(generated.containsAll(EFFECTS.keySet()) && generated.containsAll(EFFECTS_ON_ETCD.keySet()), generated::toString);
-        assertTrue(generated.containsAll(NOT_FOR_ETCD), generated::toString);
-        assertTrue(generated.containsAll(Set.of(SHORTEST_PING_TIMEOUT, "--auto-compaction-retention=0", "--tenon-backup-keep=-1ns")), generated::toString);
+        assertTrue(generated.containsAll(NOT_FOR_ETCD) && generated.containsAll(OTHER_GROUPS.keySet()), generated::toString);
+        assertTrue(generated.containsAll(Set.of("--auto-compaction-retention=0", "--tenon-backup-keep=-1ns")), generated::toString);
         assertTrue(generated.containsAll(Set.of("--tenon-recycle-bin-age=0", "--tenon-delete-limit=1")), generated::toString);
     }
 
@@ -135,10 +138,10 @@ class NumericFlagsIT {
     private void checkInGroups(Trial trial, List<FlagCase> cases) throws IOException, InterruptedException {
         Map<Extreme, List<FlagCase>> groups = new EnumMap<>(Extreme.class);
         for (FlagCase one : cases) {
-            if (one.toString().equals(SHORTEST_PING_TIMEOUT) || expected(trial, one).stream().anyMatch(HIDING::contains)) {
+            if (expected(trial, one).stream().anyMatch(HIDING::contains)) {
                 check(trial, List.of(one));
             } else {
-                groups.computeIfAbsent(one.extreme(), _ -> new ArrayList<>()).add(one);
+                groups.computeIfAbsent(OTHER_GROUPS.getOrDefault(one.toString(), one.extreme()), _ -> new ArrayList<>()).add(one);
             }
         }
         for (List<FlagCase> group : groups.values()) {

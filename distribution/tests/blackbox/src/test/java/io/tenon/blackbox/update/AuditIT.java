@@ -25,10 +25,12 @@ import java.util.Map;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The audit log of a real node. */
+@Tag("system")
 class AuditIT {
     private static final String SECRET = "sesame";
 
@@ -78,9 +80,7 @@ class AuditIT {
 
     @Test
     void strictLogMissesNoWriteInAnUpdateOrAFailure() throws Exception {
-        ImageCopy image = ImageCopy.in(folder);
-        // A good version must not be rejected because the machine is busy.
-        image.allowSlowStarts();
+        ImageCopy image = ImageCopy.withShortPoll(folder);
         Path disk = Files.createDirectory(folder.resolve("disk"));
         Path log = Files.createSymbolicLink(folder.resolve("link"), disk).resolve("audit");
         try (TenonServer server = TenonServer.startFrom(image.home(), folder.resolve("data"), "--tenon-audit-strict", "--tenon-audit-dir=" + log);

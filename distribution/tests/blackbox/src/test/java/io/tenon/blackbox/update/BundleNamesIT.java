@@ -73,7 +73,8 @@ class BundleNamesIT {
 
     @Test
     void unknownNameGetsSuggestion() {
-        assertEquals("tenon:update: there is no bundle raft-prevoet; the nearest: raft-prevote, raft; help update tells more", refused("update raft-prevoet"));
+        assertEquals("tenon:update: there is no bundle raft-prevoet; the nearest: raft-prevote, raft-priority, raft; help update tells more",
+                refused("update raft-prevoet"));
     }
 
     @Test
@@ -82,7 +83,7 @@ class BundleNamesIT {
         List<String> words = Files.readAllLines(ServerKind.image().resolve("conf/profiles.conf")).stream().map(line -> line.replaceFirst("#.*|\\[.*", ""))
                 .flatMap(line -> Stream.of(line.split("\\s+"))).filter(word -> !word.isEmpty() && !word.startsWith("@")).toList();
         // These are left out by this node's own profile.
-        assertEquals(List.of("api-json", "metrics", "corruption", "top", "fairness", "console", "kubernetes"),
+        assertEquals(List.of("api-json", "metrics", "corruption", "top", "fairness", "console", "kubernetes", "warm-up"),
                 words.stream().filter(word -> names.stream().noneMatch(pattern(word))).toList());
     }
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.blackbox.EtcdClient;
+import io.tenon.harness.OperatorShell;
 import io.tenon.wire.etcdserverpb.LeaseTimeToLiveRequest;
 import io.tenon.wire.etcdserverpb.LeaseTimeToLiveResponse;
 import java.nio.file.Path;
@@ -12,8 +13,6 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Bundles are updated repeatedly while clients work: no request fails, no stream breaks, no answer is stale, no write is lost or duplicated, and no old
@@ -24,6 +23,7 @@ class BundleUpdateIT {
             "io.tenon.mvcc,io.tenon.lease,io.tenon.auth,io.tenon.watch,io.tenon.cluster,io.tenon.v2store,io.tenon.corruption,io.tenon.discovery,"
                     + "io.tenon.storage.mvstore,io.tenon.raft,io.tenon.wal,io.tenon.raft.prevote,io.tenon.raft.checkquorum,io.tenon.transport.http,"
                     + "io.tenon.shell,io.tenon.history,io.tenon.console").split(","));
+    private static final List<String> ENGINES = List.of("memory", "rocksdb", "bolt");
 
     @TempDir
     private Path directory;
@@ -52,15 +52,22 @@ class BundleUpdateIT {
     }
 
     /** The bundle of an engine is updated while it holds the state. */
-    @ParameterizedTest
-    @ValueSource(strings = {"memory", "rocksdb", "bolt"})
-    void engineUpdatesDoNotAffectClients(String engine) throws Exception {
-        try (EmbeddedNode node = EmbeddedNode.launch(directory.resolve("cache"), directory.resolve("node.etcd"),
-                Map.of("tenon.flag.tenon-storage-engine", engine))) {
+    @Test
+    void engineUpdatesDoNotAffectClients() throws Exception {
+        Path data = directory.resolve("node.etcd");
+        try (EmbeddedNode node = EmbeddedNode.launch(directory.resolve("cache"), data, Map.of("tenon.flag.tenon-storage-engine", ENGINES.getFirst()))) {
             node.awaitPort();
+            node.addTools();
+            OperatorShell shell = new OperatorShell(data);
             try (UpdateLoad load = new UpdateLoad(node.endpoint())) {
-                load.findings.awaitProgress();
-                new UpdateRounds(node, load.findings).update("io.tenon.storage." + engine);
+                for (String engine : ENGINES) {
+                    if (!engine.equals(ENGINES.getFirst())) {
+                        shell.run("storage swap", engine, "--wait").ok();
+                    }
+                    assertEquals(engine, OperatorShell.line(shell.run("storage").ok(), "engine"));
+                    load.findings.awaitProgress();
+                    new UpdateRounds(node, load.findings).update("io.tenon.storage." + engine);
+                }
                 load.finish();
                 assertEquals(List.of(), load.findings.wrong());
             }

@@ -47,9 +47,7 @@ class CallFilterIT {
 
     @BeforeEach
     void install() throws IOException {
-        image = ImageCopy.in(folder);
-        // A good version must not be rejected because the machine is busy.
-        image.allowSlowStarts();
+        image = ImageCopy.withShortPoll(folder);
     }
 
     @AfterEach
@@ -70,8 +68,13 @@ class CallFilterIT {
     }
 
     @Test
-    void filterSeesEachEdgeAndEachPieceOfLongAnswers() throws Exception {
+    void filterSeesAndDelaysCallsAlsoAcrossUpdates() throws Exception {
         start();
+        filterSeesEachEdgeAndEachPieceOfLongAnswers();
+        delayedCallsOutlastUpdatesOfEdgeAndFilter();
+    }
+
+    private void filterSeesEachEdgeAndEachPieceOfLongAnswers() throws Exception {
         // The key is "json", and the name of the lock is "lock".
         try (GatewayClient json = new GatewayClient(server, "X-Forwarded-For", "192.0.2.1", "Grpc-Metadata-X-Forwarded-For", "192.0.2.1",
                 "Grpc-Timeout", "99999999H")) {
@@ -107,9 +110,7 @@ class CallFilterIT {
         server.awaitPrinted("saw Range denied by GRPC alice at local with deadline: etcdserver: permission denied");
     }
 
-    @Test
-    void delayedCallsOutlastUpdatesOfEdgeAndFilter() throws Exception {
-        start();
+    private void delayedCallsOutlastUpdatesOfEdgeAndFilter() throws Exception {
         try (EtcdClient client = new EtcdClient(server); RawCalls patient = new RawCalls(server.endpoint(), Duration.ofMinutes(2))) {
             putLargeKeys(client, "large");
             // The jar of a deployed version is deleted when it is replaced, and this version has not loaded its classes for long answers.

@@ -14,10 +14,15 @@ import io.tenon.wire.etcdserverpb.TxnRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Gatherers;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The limit on deletes, turned on by flags and by the folder {@code deploy}. */
+@Tag("system")
 class DeleteLimitIT {
     private static final DeleteRangeRequest ALL = DeleteRangeRequest.newBuilder().setKey(EtcdClient.ZERO).setRangeEnd(EtcdClient.ZERO).build();
     private static final TxnRequest TXN = TxnRequest.newBuilder().addFailure(RequestOp.newBuilder().setRequestDeleteRange(ALL)).build();
@@ -58,14 +63,16 @@ class DeleteLimitIT {
 
     @Test
     void deployedBundleLimitsDeletesWhileItIsThere() throws Exception {
-        ImageCopy image = ImageCopy.in(folder);
+        ImageCopy image = ImageCopy.withShortPoll(folder);
         try (TenonServer server = TenonServer.startFrom(image.home(), folder.resolve("b.etcd")); EtcdClient client = new EtcdClient(server)) {
             assertTrue(shell(server, "allow").get("mostKeys").isJsonNull());
             image.deploy("limit.jar", ImageCopy.jar("delete-limit"));
             server.awaitPrinted("\"file\":\"limit.jar\",\"state\":\"deployed\"");
             assertEquals(1_000, shell(server, "allow").get("mostKeys").getAsLong());
-            for (int key = 0; key <= 1_000; key++) {
-                client.putOk("key" + key, EtcdClient.bytes(""));
+            for (List<Integer> keys : IntStream.rangeClosed(0, 1_000).boxed().gather(Gatherers.windowFixed(100)).toList()) {
+                TxnRequest.Builder puts = TxnRequest.newBuilder();
+                keys.forEach(key -> puts.addSuccess(RequestOp.newBuilder().setRequestPut(EtcdClient.putOf("key" + key, EtcdClient.bytes("")))));
+                client.ok("KV/Txn", puts.build());
             }
             refuses(client, "1,001 keys, the limit of this member is 1,000");
             remove(image, server);

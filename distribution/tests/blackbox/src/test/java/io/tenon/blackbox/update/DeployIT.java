@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.blackbox.TenonServer;
+import io.tenon.harness.OperatorShell;
 import io.tenon.servers.CommandResult;
-import io.tenon.servers.OperatorShell;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -30,6 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Jars that an operator copies into the folder {@code deploy} of a running node, and their effect. Each test leaves the folder empty. */
 class DeployIT {
     private static final int OPERATIONS_PER_SECOND = 500;
+    /** Operations that show that the node serves between two changes. */
+    private static final int OPERATIONS = 50;
     private static final Pattern TAKEN_BACK = Pattern.compile("\"msg\":\"bundle rolled back\",\"bundle\":\"([^\"]*)\".*\"took-ms\":([0-9]+)");
 
     @TempDir
@@ -39,9 +41,7 @@ class DeployIT {
 
     @BeforeAll
     static void start() throws IOException {
-        image = ImageCopy.in(folder);
-        // A good version must not be rejected because the machine is busy; the broken ones here fail at once.
-        image.allowSlowStarts();
+        image = ImageCopy.withShortPoll(folder);
         server = TenonServer.startFrom(image.home(), folder.resolve("node.etcd"));
     }
 
@@ -96,25 +96,25 @@ class DeployIT {
         byte[] mvcc = ImageCopy.without(ImageCopy.version(ImageCopy.jar("mvcc"), "0.1.1"), "io/tenon/mvcc/Mvcc.class");
         byte[] engine = ImageCopy.without(ImageCopy.version(ImageCopy.jar("storage-mvstore"), "0.1.1"), "mvstore/MvStoreSession.class");
         try (PacedLoad load = new PacedLoad(server, OPERATIONS_PER_SECOND)) {
-            load.awaitOperations(OPERATIONS_PER_SECOND);
+            load.awaitOperations(OPERATIONS);
             System.err.println("before: " + load.figures());
             image.deploy("load-mvcc.jar", mvcc);
             server.awaitPrinted(fate("load-mvcc.jar", "failed"));
-            load.awaitOperations(OPERATIONS_PER_SECOND / 2);
+            load.awaitOperations(OPERATIONS);
             System.err.println("broken keyspace from the folder: " + load.figures());
             image.deploy("load-engine.jar", engine);
             server.awaitPrinted(fate("load-engine.jar", "failed"));
-            load.awaitOperations(OPERATIONS_PER_SECOND / 2);
+            load.awaitOperations(OPERATIONS);
             System.err.println("broken engine from the folder: " + load.figures());
             Path elsewhere = Files.write(folder.resolve("broken.jar"), mvcc);
             CommandResult answer = server.shell().run("tenon:update io.tenon.mvcc " + elsewhere);
             assertEquals(1, answer.exitCode(), answer.output());
             assertTrue(answer.output().contains("mvcc 0.1.1 failed: ") && answer.output().contains(VERSION + " runs again after "), answer.output());
-            load.awaitOperations(OPERATIONS_PER_SECOND / 2);
+            load.awaitOperations(OPERATIONS);
             System.err.println("broken keyspace by the shell: " + load.figures());
             CommandResult good = server.shell().run("tenon:update io.tenon.mvcc");
             assertEquals(0, good.exitCode(), good.output());
-            load.awaitOperations(OPERATIONS_PER_SECOND / 2);
+            load.awaitOperations(OPERATIONS);
             System.err.println("good keyspace by the shell: " + load.figures() + ", " + good.output().strip());
             assertEquals(List.of(), load.wrong());
         }
@@ -127,12 +127,27 @@ class DeployIT {
         try (Stream<Path> stores = Files.list(server.dataDirectory().resolve("member/tenon"))) {
             Path rows = stores.filter(store -> store.toString().endsWith("-example")).findFirst().orElseThrow().resolve("rows");
             assertEquals("members: 1",
-                    CommandResult.of(image.home().resolve("bin/tenon").toString(), "util", "example-rows", rows.toString(), "--bucket", "members").ok().strip());
+                    CommandResult.of(image.home().resolve("bin/tenon").toString(), "util", "example-rows", rows.toString(), "--bucket", "members")
+                            .ok().strip());
         }
     }
 
     @Test
-    void templateEngineIsDeployedAndSurvivesRestart() throws IOException {
+    void newBundleAndNewVersionSurviveRestartUntilRemoved() throws IOException {
+        deployTemplateEngine();
+        image.deploy("lease.jar", ImageCopy.version(ImageCopy.jar("lease"), "9.0.0"));
+        server.awaitPrinted(fate("lease.jar", "deployed"));
+        assertEquals("9.0.0", versionOf("io.tenon.lease"));
+
+        restart();
+        server.awaitPrinted("\"text\":\"lease 9.0.0 runs\"");
+        assertEquals("9.0.0", versionOf("io.tenon.lease"));
+        remove("lease.jar", "io.tenon.lease");
+        assertEquals(VERSION, versionOf("io.tenon.lease"));
+        templateEngineRunsUntilRemoved();
+    }
+
+    private static void deployTemplateEngine() throws IOException {
         byte[] whole = ImageCopy.template();
         // Like a slow copy: for a while, half of the file is there.
         Path file = Files.write(image.deployed("example.jar"), Arrays.copyOf(whole, whole.length / 2));
@@ -149,10 +164,12 @@ class DeployIT {
             assertTrue(new String(metrics.readAllBytes(), StandardCharsets.UTF_8).contains("\nexample_info{label=\"example\"} 1\n"));
         }
         try (PacedLoad load = new PacedLoad(server, OPERATIONS_PER_SECOND)) {
-            load.awaitOperations(OPERATIONS_PER_SECOND);
+            load.awaitOperations(OPERATIONS);
             assertEquals(List.of(), load.wrong());
         }
-        restart();
+    }
+
+    private void templateEngineRunsUntilRemoved() throws IOException {
         assertTrue(server.shell().run("example:engine").output().startsWith("example keeps "));
         assertTemplateCommandCountsRows();
         server.shell().run("tenon:storage swap mvstore --wait");
@@ -162,23 +179,10 @@ class DeployIT {
         assertFalse(server.shell().run("lb -s").output().contains("com.example.storage"));
     }
 
-    @Test
-    void deployedVersionSurvivesRestartUntilRemoved() throws IOException {
-        image.deploy("lease.jar", ImageCopy.version(ImageCopy.jar("lease"), "9.0.0"));
-        server.awaitPrinted(fate("lease.jar", "deployed"));
-        assertEquals("9.0.0", versionOf("io.tenon.lease"));
-        restart();
-        server.awaitPrinted("\"text\":\"lease 9.0.0 runs\"");
-        assertEquals("9.0.0", versionOf("io.tenon.lease"));
-        remove("lease.jar", "io.tenon.lease");
-        assertEquals(VERSION, versionOf("io.tenon.lease"));
-    }
-
     /** By name, {@code api-grpc} comes before the listener, whose service it needs, and the transport before the log, without which there is no member. */
     @Test
     void jarsThatNeedEachOtherAllRunAfterAStart(@TempDir Path own) throws IOException {
         ImageCopy copy = ImageCopy.in(own);
-        Files.writeString(copy.conf("deploy.conf"), Files.readString(image.conf("deploy.conf")));
         List<String> bundles = List.of("api-grpc", "cluster", "corruption", "listener", "mvcc", "transport-http", "v2store", "wal");
         for (String bundle : bundles) {
             copy.deploy(bundle + ".jar", ImageCopy.version(ImageCopy.jar(bundle), "9.0.0"));
@@ -196,10 +200,10 @@ class DeployIT {
         image.deploy("start-lease.jar", ImageCopy.without(ImageCopy.version(ImageCopy.jar("lease"), "0.1.1"), "lease/LeaseMachine.class"));
         image.deploy("start-wal.jar", ImageCopy.without(ImageCopy.version(ImageCopy.jar("wal"), "0.1.1"), "wal/WalSession.class"));
         server.start();
+        server.awaitPrinted(fate("start-lease.jar", "failed"));
+        server.awaitPrinted(fate("start-wal.jar", "failed"));
         assertEquals(VERSION, versionOf("io.tenon.lease"));
         assertEquals(VERSION, versionOf("io.tenon.wal"));
-        assertTrue(server.log().contains(fate("start-lease.jar", "failed")), server.log());
-        assertTrue(server.log().contains(fate("start-wal.jar", "failed")), server.log());
     }
 
     @Test
@@ -225,9 +229,9 @@ class DeployIT {
 
     @Test
     void untrustedJarIsIgnored() throws IOException {
-        Path open = image.deployed("open.jar");
-        Files.write(open, ImageCopy.template());
-        Files.setPosixFilePermissions(open, PosixFilePermissions.fromString("rw-rw-r--"));
+        Path arriving = Files.write(image.home().resolve("open.jar"), ImageCopy.template());
+        Files.setPosixFilePermissions(arriving, PosixFilePermissions.fromString("rw-rw-r--"));
+        Path open = Files.move(arriving, image.deployed("open.jar"));
         server.awaitPrinted(fate("open.jar", "refused"));
         assertEquals("is not trusted: others may write to it; chmod go-w helps", reason("open.jar"));
         Files.delete(open);

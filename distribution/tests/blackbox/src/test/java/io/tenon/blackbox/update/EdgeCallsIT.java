@@ -23,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -110,9 +111,10 @@ class EdgeCallsIT {
         Await.until(beginning, () -> journal().lines().anyMatch(line -> line.startsWith(beginning)));
     }
 
-    /** Each of these calls has ended once, before its answer was sent. */
+    /** Each of these calls ends once. The filter may learn of that after the client has its answer, or the headers of a watch. */
     private static void assertEnded(String... beginnings) {
-        String journal = journal();
+        String journal = Await.value("the lines " + List.of(beginnings), EdgeCallsIT::journal,
+                text -> Stream.of(beginnings).allMatch(beginning -> text.lines().anyMatch(line -> line.startsWith(beginning))));
         for (String beginning : beginnings) {
             assertEquals(1, journal.lines().filter(line -> line.startsWith(beginning)).count(), beginning + " in\n" + journal);
         }

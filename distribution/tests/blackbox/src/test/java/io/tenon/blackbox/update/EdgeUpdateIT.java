@@ -39,6 +39,7 @@ class EdgeUpdateIT {
                 rounds.update(bundle);
             }
             http.finish();
+            go.stopCommands();
             jetcd.finish();
             go.finish(jetcd.acknowledged);
             assertEquals(List.of(), findings.wrong());

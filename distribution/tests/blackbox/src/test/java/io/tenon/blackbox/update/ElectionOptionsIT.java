@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.blackbox.TenonServer;
+import io.tenon.harness.OperatorShell;
 import io.tenon.servers.CommandResult;
-import io.tenon.servers.OperatorShell;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -43,10 +43,13 @@ class ElectionOptionsIT {
             assertEquals(WITHOUT_CHECKQUORUM, OperatorShell.line(status, "option prevote"), status);
             stopAndStart(shell, load, "prevote", WITHOUT_PREVOTE);
             stopAndStart(shell, load, "checkquorum", WITHOUT_CHECKQUORUM);
-            shell.run("stop", "io.tenon.raft.prevote");
-            shell.run("stop", "io.tenon.raft.checkquorum");
-            inForce(shell, "none");
-            load.findings.awaitProgress();
+            load.findings.during(() -> {
+                shell.run("stop", "io.tenon.raft.prevote");
+                // The driver takes two changes that follow each other closely as one.
+                inForce(shell, WITHOUT_PREVOTE);
+                shell.run("stop", "io.tenon.raft.checkquorum");
+                inForce(shell, "none");
+            });
             load.finish();
             assertEquals(List.of(), load.findings.wrong());
             List<String> lines = recorded(server);
@@ -56,14 +59,16 @@ class ElectionOptionsIT {
 
     private static void stopAndStart(OperatorShell shell, UpdateLoad load, String option, String rest) throws Exception {
         String bundle = "raft-" + option;
-        assertEquals(new CommandResult(0, bundle + " stopped\n", ""), shell.run("stop", bundle));
-        String without = inForce(shell, rest);
-        assertEquals("", OperatorShell.line(without, "option " + option), without);
-        load.findings.awaitProgress();
-        assertEquals(new CommandResult(0, bundle + " active\n", ""), shell.run("start", bundle));
-        String with = inForce(shell, ALL);
-        assertNotEquals("", OperatorShell.line(with, "option " + option), with);
-        load.findings.awaitProgress();
+        load.findings.during(() -> {
+            assertEquals(new CommandResult(0, bundle + " stopped\n", ""), shell.run("stop", bundle));
+            String without = inForce(shell, rest);
+            assertEquals("", OperatorShell.line(without, "option " + option), without);
+        });
+        load.findings.during(() -> {
+            assertEquals(new CommandResult(0, bundle + " active\n", ""), shell.run("start", bundle));
+            String with = inForce(shell, ALL);
+            assertNotEquals("", OperatorShell.line(with, "option " + option), with);
+        });
     }
 
     @Test

@@ -17,10 +17,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three nodes in this process, each in a framework of its own, form one cluster, over {@code transport-local} or over HTTP. */
+@Tag("system")
 class EmbeddedClusterIT {
     private static final int ROUNDS = Integer.getInteger("tenon.swap.rounds", TestEffort.of(2, 10));
     /** Its members cannot reach each other over HTTP. */
@@ -36,9 +38,11 @@ class EmbeddedClusterIT {
     private void launch(String name, InitialCluster cluster) throws Exception {
         String url = cluster.urls().get(name);
         Map<String, String> properties = new HashMap<>(Map.of("tenon.flag.name", name, "tenon.flag.initial-advertise-peer-urls", url,
-                "tenon.flag.initial-cluster", cluster.members(), "tenon.flag.election-timeout", EmbeddedNode.PATIENT_ELECTION_MILLIS));
+                "tenon.flag.initial-cluster", cluster.members()));
         if (cluster.equals(LOCAL)) {
             properties.put("tenon.transport.local.network", directory.toString());
+            // The test of this cluster allows no election while PreVote is stopped, and a collection in this JVM pauses all three members and the clients.
+            properties.put("tenon.flag.election-timeout", "3000");
         } else {
             properties.put("tenon.flag.listen-peer-urls", url);
         }
@@ -85,8 +89,15 @@ class EmbeddedClusterIT {
     }
 
     @Test
-    void writesAreReplicatedAndSurviveLossOfAnyMember() throws Exception {
+    void localClusterSurvivesChangesAndLeavesNothingBehind() throws Exception {
         launchAll(LOCAL);
+        writesAreReplicatedAndSurviveLossOfLeader();
+        optionsAndTransportsAreReplacedWhileServing();
+        laggingMemberGetsLargeEntriesFromLog();
+        closedMemberLeavesNothingBehind();
+    }
+
+    private void writesAreReplicatedAndSurviveLossOfLeader() throws Exception {
         for (String name : nodes.keySet()) {
             assertTrue(nodes.get(name).status().contains("transports=[local, http]"), nodes.get(name).status());
             assertTrue(put(name, "by-" + name, name), name);
@@ -110,15 +121,13 @@ class EmbeddedClusterIT {
         assertEquals(lost, get(leader(), "back"));
     }
 
-    /** More than the leader keeps in memory, in entries that fill a message each. */
-    @Test
-    void laggingMemberGetsLargeEntriesFromLog() throws Exception {
-        launchAll(LOCAL);
+    /** More than the leader keeps in memory (16 MiB), in entries that fill a message each. */
+    private void laggingMemberGetsLargeEntriesFromLog() throws Exception {
         String leader = leader();
         String behind = follower();
         nodes.remove(behind).close();
         String value = "v".repeat(1 << 20);
-        for (int at = 0; at < 40; at++) {
+        for (int at = 0; at < 24; at++) {
             assertTrue(put(leader, "large-" + at % 10, value), "put " + at);
         }
         assertTrue(put(leader, "last", "one"));
@@ -128,26 +137,25 @@ class EmbeddedClusterIT {
         assertEquals(value, get(behind, "large-9"));
     }
 
-    @Test
-    void optionsAndTransportsAreReplacedWhileServing() throws Exception {
-        launchAll(LOCAL);
+    private void optionsAndTransportsAreReplacedWhileServing() throws Exception {
         String leader = leader();
         String follower = follower();
         try (UpdateLoad load = new UpdateLoad(nodes.get(leader).endpoint())) {
             for (String name : List.of(follower, leader)) {
                 for (String option : List.of("prevote", "checkquorum")) {
                     String rule = option.equals("prevote") ? "POLL_BEFORE_CAMPAIGN" : "RESIGN_WITHOUT_QUORUM";
-                    nodes.get(name).bundle("io.tenon.raft." + option).stop();
-                    Await.until("no " + rule, () -> !nodes.get(name).status().contains(rule));
-                    load.findings.awaitProgress();
-                    nodes.get(name).bundle("io.tenon.raft." + option).start();
-                    Await.until(rule, () -> nodes.get(name).status().contains(rule));
-                    load.findings.awaitProgress();
+                    load.findings.during(() -> {
+                        nodes.get(name).bundle("io.tenon.raft." + option).stop();
+                        Await.until("no " + rule, () -> !nodes.get(name).status().contains(rule));
+                    });
+                    load.findings.during(() -> {
+                        nodes.get(name).bundle("io.tenon.raft." + option).start();
+                        Await.until(rule, () -> nodes.get(name).status().contains(rule));
+                    });
                 }
             }
             for (int round = 0; round < 5; round++) {
-                nodes.get(follower).update("io.tenon.transport.local");
-                load.findings.awaitProgress();
+                load.findings.during(() -> nodes.get(follower).update("io.tenon.transport.local"));
             }
             load.finish();
             assertEquals(List.of(), load.findings.wrong());
@@ -159,9 +167,7 @@ class EmbeddedClusterIT {
         }
     }
 
-    @Test
-    void closedMemberLeavesNothingBehind() throws Exception {
-        launchAll(LOCAL);
+    private void closedMemberLeavesNothingBehind() throws Exception {
         List<WeakReference<ClassLoader>> loaders = new ArrayList<>();
         for (EmbeddedNode node : nodes.values()) {
             loaders.add(new WeakReference<>(node.loader("io.tenon.transport.local")));
@@ -175,7 +181,7 @@ class EmbeddedClusterIT {
         });
     }
 
-    /** Each member has clients of its own, which never pause. A leader hands leadership over before it loses one of these bundles. */
+    /** Each member has clients of its own, which never pause in an update. A leader hands leadership over before it loses one of these bundles. */
     @Test
     void updatesOfEachMemberDoNotAffectClients() throws Exception {
         launchAll(InitialCluster.of("a", "b", "c"));
@@ -185,7 +191,8 @@ class EmbeddedClusterIT {
             for (String name : nodes.keySet()) {
                 loads.add(new UpdateLoad(nodes.get(name).endpoint(), new UpdateLoad.Clients(name + "/", 1, 1), findings));
             }
-            awaitProgress(findings, "the start");
+            findings.awaitProgress();
+            assertEquals(List.of(), findings.wrong(), "the start");
             for (String bundle : List.of("io.tenon.transport.http", "io.tenon.raft", "io.tenon.wal")) {
                 updateFollowerAndLeader(bundle, findings);
             }
@@ -203,19 +210,17 @@ class EmbeddedClusterIT {
         long followers = 0;
         long leaders = 0;
         for (int round = 1; round <= ROUNDS; round++) {
-            nodes.get(follower()).update(bundle);
-            awaitProgress(findings, "the update of " + bundle + " on a follower in round " + round);
+            update(follower(), bundle, findings, "a follower in round " + round);
             followers = Math.max(followers, findings.longestMillis());
-            nodes.get(leader()).update(bundle);
-            awaitProgress(findings, "the update of " + bundle + " on the leader in round " + round);
+            update(leader(), bundle, findings, "the leader in round " + round);
             leaders = Math.max(leaders, findings.longestMillis());
         }
         System.err.printf("%s: %d updates of a follower, longest stall %d ms; %d of the leader, longest stall %d ms; %,d requests so far%n", bundle, ROUNDS,
                 followers, ROUNDS, leaders, findings.answered());
     }
 
-    private static void awaitProgress(LoadFindings findings, String after) {
-        findings.awaitProgress();
-        assertEquals(List.of(), findings.wrong(), after);
+    private void update(String name, String bundle, LoadFindings findings, String roleAndRound) throws Exception {
+        findings.during(() -> nodes.get(name).update(bundle));
+        assertEquals(List.of(), findings.wrong(), "the update of " + bundle + " on " + roleAndRound);
     }
 }

@@ -31,8 +31,6 @@ public final class EmbeddedNode implements AutoCloseable {
     private static final long STOP_MILLIS = 60_000;
     /** The node's bundles have start levels up to this one. */
     public static final int NODE_LEVEL = 4;
-    /** For clusters whose requests must not suffer from an election because a busy disk once synced slowly. */
-    static final String PATIENT_ELECTION_MILLIS = "3000";
     /** The logging packages that the framework exports. */
     public static final String SLF4J = List.of("org.slf4j", "org.slf4j.event", "org.slf4j.helpers", "org.slf4j.spi").stream()
             .map(name -> name + ";version=2.0.20").reduce((some, more) -> some + "," + more).orElseThrow();

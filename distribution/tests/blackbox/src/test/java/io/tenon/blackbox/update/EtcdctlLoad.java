@@ -29,6 +29,7 @@ final class EtcdctlLoad implements AutoCloseable {
     private final Process keepAlive;
     private final Thread caller;
     private volatile boolean stopping;
+    private long renewalsAtStop;
 
     /** @param folder for the client's output */
     EtcdctlLoad(Etcdctl etcdctl, Path folder, LoadFindings findings) throws IOException {
@@ -60,12 +61,16 @@ final class EtcdctlLoad implements AutoCloseable {
         }
     }
 
-    /** Ends the commands; the lease must still be renewed, and the watch must have reported all acknowledged puts. */
-    void finish(Map<String, Long> acknowledged) throws InterruptedException {
-        long renewals = renewals();
-        Await.value("renewals of etcdctl's lease after " + renewals, this::renewals, now -> now >= renewals + 2);
+    /** Ends the commands; the watch and the renewals go on. */
+    void stopCommands() throws InterruptedException {
+        renewalsAtStop = renewals();
         stopping = true;
         caller.join();
+    }
+
+    /** After {@link #stopCommands}, the lease must still be renewed, and the watch must have reported all acknowledged puts. */
+    void finish(Map<String, Long> acknowledged) {
+        Await.value("renewals of etcdctl's lease after " + renewalsAtStop, this::renewals, now -> now >= renewalsAtStop + 2);
         Await.value("events of etcdctl's watch for " + acknowledged.size() + " puts", () -> lines(watched).stream().mapToInt(line -> events(line).size()).sum(),
                 seen -> seen >= acknowledged.size());
         if (!watch.isAlive() || !keepAlive.isAlive()) {

@@ -21,10 +21,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The fair queues in a real member, beside a client that keeps many writes and long lists open. */
+@Tag("system")
 class FairnessIT {
     private static final Duration QUEUE_TIMEOUT = Duration.ofSeconds(60);
     private static final List<String> LANES = List.of("write", "list", "piece");
@@ -38,8 +40,7 @@ class FairnessIT {
 
     @Test
     void noRequestFailsWhileBundleIsUpdatedAndRemoved() throws Exception {
-        ImageCopy image = ImageCopy.in(folder);
-        image.allowSlowStarts();
+        ImageCopy image = ImageCopy.withShortPoll(folder);
         image.leaveOut("fairness");
         image.deploy("fair.jar", ImageCopy.jar("fairness"));
         try (TenonServer server = TenonServer.startFrom(image.home(), folder.resolve("a.etcd"));

@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import java.util.zip.Deflater;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
@@ -39,25 +40,28 @@ record ImageCopy(Path home) {
         return new ImageCopy(home);
     }
 
-    Path conf(String name) {
-        return home.resolve("conf").resolve(name);
+    /** As {@link #in}, for a node that takes a new jar sooner than by default. */
+    static ImageCopy withShortPoll(Path folder) throws IOException {
+        ImageCopy image = in(folder);
+        Path settings = image.conf("deploy.conf");
+        Files.writeString(settings, Files.readString(settings).replaceFirst("(?m)^poll = .*", "poll = 100ms"));
+        return image;
     }
 
-    /** On a busy machine, a bundle may need more than the default time to start. */
-    void allowSlowStarts() throws IOException {
-        Files.writeString(conf("deploy.conf"), Files.readString(conf("deploy.conf")).replace("self-check = 3s", "self-check = 20s"));
+    Path conf(String name) {
+        return home.resolve("conf").resolve(name);
     }
 
     Path deployed(String name) {
         return home.resolve("deploy").resolve(name);
     }
 
-    /** Removes a bundle, by its source folder or its own name; the image under test keeps it. */
-    void leaveOut(String name) throws IOException {
+    /** Removes bundles, each by its source folder or its own name; the image under test keeps them. */
+    void leaveOut(String... names) throws IOException {
         Path bundles = home.resolve("bundles");
         Files.delete(bundles);
         try (Stream<Path> files = Files.walk(ServerKind.image().resolve("bundles"))) {
-            for (Path jar : files.filter(file -> file.toString().endsWith(".jar") && !isOf(file, name)).toList()) {
+            for (Path jar : files.filter(file -> file.toString().endsWith(".jar") && Stream.of(names).noneMatch(name -> isOf(file, name))).toList()) {
                 Path floor = Files.createDirectories(bundles.resolve(jar.getParent().getFileName()));
                 Files.createSymbolicLink(floor.resolve(jar.getFileName()), jar);
             }
@@ -135,6 +139,7 @@ record ImageCopy(Path home) {
         try {
             Path file = Files.write(Files.createTempFile("tenon", ".jar"), jar);
             try (ZipFile from = new ZipFile(file.toFile()); ZipOutputStream to = new ZipOutputStream(bytes)) {
+                to.setLevel(Deflater.NO_COMPRESSION);
                 for (ZipEntry entry : from.stream().toList()) {
                     byte[] content = change.apply(entry.getName(), from.getInputStream(entry).readAllBytes());
                     if (content.length > 0 || entry.isDirectory()) {

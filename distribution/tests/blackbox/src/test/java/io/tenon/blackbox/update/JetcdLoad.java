@@ -43,6 +43,7 @@ public final class JetcdLoad implements AutoCloseable {
     private final Client client;
     private final long gapNanos;
     private final Thread caller;
+    private volatile boolean calling = true;
     private volatile boolean stopping;
     private long lastRevision;
 
@@ -95,7 +96,7 @@ public final class JetcdLoad implements AutoCloseable {
     /** Starts each request when it is due, however long the earlier ones take. */
     private void call() {
         long dueNanos = System.nanoTime();
-        for (long at = 0; !stopping; at++) {
+        for (long at = 0; calling; at++) {
             room.acquireUninterruptibly();
             if (at % 2 == 0) {
                 put(PREFIX + at / 2);
@@ -165,6 +166,7 @@ public final class JetcdLoad implements AutoCloseable {
 
     /** Ends the requests and waits until the watch has reported each put; the lease must have been renewed after the last update. */
     public void finish() throws InterruptedException {
+        calling = false;
         findings.awaitProgress(List.of(RENEWALS));
         stopping = true;
         caller.join();
@@ -177,6 +179,7 @@ public final class JetcdLoad implements AutoCloseable {
 
     @Override
     public void close() {
+        calling = false;
         stopping = true;
         client.close();
     }

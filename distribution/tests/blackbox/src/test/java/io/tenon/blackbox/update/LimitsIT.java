@@ -30,8 +30,7 @@ class LimitsIT {
 
     @Test
     void limitsHoldAcrossRestartChangeAndUpdate() throws Exception {
-        ImageCopy image = ImageCopy.in(folder);
-        image.allowSlowStarts();
+        ImageCopy image = ImageCopy.withShortPoll(folder);
         Path data = folder.resolve("a.etcd");
         try (TenonServer server = TenonServer.startFrom(image.home(), data, QUOTA); EtcdClient client = new EtcdClient(server)) {
             fillConcurrently(client);
@@ -47,6 +46,7 @@ class LimitsIT {
             set(server, "tenon-quotas", "/b/=0keys");
             client.putOk("/a/even-more", EtcdClient.bytes(""));
             updateReleasesDelayedCallsAndKeepsTheLimits(image, server, client);
+            configSetNamesTheBundleThatDoesNotRun(server);
         }
     }
 
@@ -90,14 +90,11 @@ class LimitsIT {
         assertExceeds(client, "/b/1");
     }
 
-    @Test
-    void configSetNamesTheBundleThatDoesNotRun() throws Exception {
-        try (TenonServer server = TenonServer.start(folder.resolve("c.etcd"))) {
-            assertSetIsRefused(server, "tenon-fairness false", "is read only at start");
-            assertSetIsRefused(server, "tenon-audit true", "the bundle audit, which the node's profile and flags leave out");
-            server.shell().run("stop fairness").ok();
-            assertSetIsRefused(server, "tenon-quotas /a/=1keys", "the bundle fairness, which is stopped; 'start fairness' starts it");
-        }
+    private static void configSetNamesTheBundleThatDoesNotRun(TenonServer server) throws Exception {
+        assertSetIsRefused(server, "tenon-fairness false", "is read only at start");
+        assertSetIsRefused(server, "tenon-audit true", "the bundle audit, which the node's profile and flags leave out");
+        server.shell().run("stop fairness").ok();
+        assertSetIsRefused(server, "tenon-quotas /a/=1keys", "the bundle fairness, which is stopped; 'start fairness' starts it");
     }
 
     private static void assertSetIsRefused(TenonServer server, String flagAndValue, String cause) throws Exception {

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAccumulator;
@@ -15,6 +16,8 @@ import java.util.concurrent.atomic.LongAccumulator;
 /** The results of the clients of a load: errors, progress and waiting times. Thread-safe. */
 public final class LoadFindings {
     private static final int MOST_WRONG = 20;
+    private static final long PAUSE_MILLIS = 50;
+    private static final int MAX_FAST_POLLS = 1_000;
 
     private final ConcurrentLinkedQueue<String> wrong = new ConcurrentLinkedQueue<>();
     private final LongAccumulator longestNanos = new LongAccumulator(Math::max, 0);
@@ -22,6 +25,48 @@ public final class LoadFindings {
     private final Set<String> clients = ConcurrentHashMap.newKeySet();
     /** Completed requests by client. */
     private final Map<String, AtomicLong> progress = new ConcurrentHashMap<>();
+    /** The clients that call {@link #pause}. */
+    private final Set<String> pausing = ConcurrentHashMap.newKeySet();
+    /** Open while the clients must not pause. */
+    private volatile CountDownLatch fullSpeed = new CountDownLatch(1);
+
+    /** A change of the node that clients must not notice. */
+    interface Change {
+        void run() throws Exception;
+    }
+
+    /** Adds a client that calls {@link #pause} between its requests. */
+    void addPausing(String client) {
+        add(client);
+        pausing.add(client);
+    }
+
+    /** Waits a moment, except {@link #during} a change. */
+    void pause() throws InterruptedException {
+        fullSpeed.await(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /** Makes a change, and waits for the progress of all clients. No client pauses from before the change until it is served again. One caller at a time. */
+    void during(Change change) throws Exception {
+        fullSpeed.countDown();
+        try {
+            awaitPausingClients();
+            change.run();
+            awaitPausingClients();
+        } finally {
+            fullSpeed = new CountDownLatch(1);
+        }
+        awaitProgress(clients.stream().filter(client -> !pausing.contains(client)).toList());
+    }
+
+    /** Polls more often than {@link Await} at first, because the clients run at full speed meanwhile. */
+    private void awaitPausingClients() throws InterruptedException {
+        Map<String, Long> enough = nextProgress(pausing);
+        for (int poll = 0; poll < MAX_FAST_POLLS && !hasReached(enough); poll++) {
+            TimeUnit.MILLISECONDS.sleep(1);
+        }
+        await(enough);
+    }
 
     /** Adds clients for {@link #awaitProgress()}. */
     void add(String... more) {
@@ -80,9 +125,20 @@ public final class LoadFindings {
     }
 
     void awaitProgress(Collection<String> some) {
+        await(nextProgress(some));
+    }
+
+    private Map<String, Long> nextProgress(Collection<String> some) {
         Map<String, Long> enough = new TreeMap<>();
         some.forEach(client -> enough.put(client, count(client).get() + 2));
-        Await.value("progress of each client to " + enough, () -> progress, now -> !wrong.isEmpty()
-                || enough.entrySet().stream().allMatch(client -> now.get(client.getKey()).get() >= client.getValue()));
+        return enough;
+    }
+
+    private void await(Map<String, Long> enough) {
+        Await.value("progress of each client to " + enough, () -> progress, _ -> hasReached(enough));
+    }
+
+    private boolean hasReached(Map<String, Long> enough) {
+        return !wrong.isEmpty() || enough.entrySet().stream().allMatch(client -> count(client.getKey()).get() >= client.getValue());
     }
 }

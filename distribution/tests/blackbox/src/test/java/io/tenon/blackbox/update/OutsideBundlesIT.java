@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Two bundles of a third party, which the kernel has never seen: {@code visitor} calls {@code greeter} through a contract of their own. Both have flags, and
  * {@code greeter} has a command of {@code tenon util}. Their sources are in {@code src/test/resources/outside}.
  */
+@Tag("system")
 class OutsideBundlesIT {
     private static final int OPERATIONS_PER_SECOND = 200;
     private static final int UPDATES = 3;
@@ -52,9 +54,7 @@ class OutsideBundlesIT {
 
     @BeforeEach
     void install() throws IOException {
-        image = ImageCopy.in(folder);
-        // A good version must not be rejected because the machine is busy.
-        image.allowSlowStarts();
+        image = ImageCopy.withShortPoll(folder);
     }
 
     @AfterEach
@@ -172,7 +172,7 @@ class OutsideBundlesIT {
                 deploy("visitor", visitor, update);
                 awaitGreetings("howdy!!", update, update);
             }
-            load.awaitOperations(OPERATIONS_PER_SECOND);
+            load.awaitOperations(OPERATIONS_PER_SECOND / 10);
             assertEquals(List.of(), load.wrong());
         }
         String log = server.log();

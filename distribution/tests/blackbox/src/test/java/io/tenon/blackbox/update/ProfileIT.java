@@ -79,20 +79,11 @@ class ProfileIT {
     }
 
     @Test
-    void missingJarMayBeDeployed() throws Exception {
+    void missingJarMayBeDeployedAndToolsMayBeMissing() throws Exception {
         ImageCopy image = ImageCopy.in(folder);
-        image.leaveOut("lib-rocksdb");
+        image.leaveOut("lib-rocksdb", "org.apache.felix.gogo.runtime");
         image.deploy("lib-rocksdb.jar", ImageCopy.jar("lib-rocksdb"));
         try (TenonServer server = TenonServer.startFrom(image.home(), folder.resolve("node.etcd"), "--tenon-storage-engine=rocksdb")) {
-            assertServes(server);
-        }
-    }
-
-    @Test
-    void nodeServesWithoutToolBundles() throws Exception {
-        ImageCopy image = ImageCopy.in(folder);
-        image.leaveOut("org.apache.felix.gogo.runtime");
-        try (TenonServer server = TenonServer.startFrom(image.home(), folder.resolve("node.etcd"))) {
             assertServes(server);
         }
     }

@@ -33,9 +33,7 @@ class SupervisedUpdateIT {
 
     @Test
     void brokenUpdatesAreRolledBackWithoutLeaks() throws Exception {
-        // A good version must not be rejected because the machine is busy; the broken ones here fail at once.
-        Path settings = Files.writeString(folder.resolve("deploy.conf"), "self-check = 5s");
-        try (EmbeddedNode node = EmbeddedNode.launch(folder.resolve("cache"), folder.resolve("node.etcd"), Map.of("tenon.deploy.conf", settings.toString()))) {
+        try (EmbeddedNode node = EmbeddedNode.launch(folder.resolve("cache"), folder.resolve("node.etcd"), Map.of())) {
             node.awaitPort();
             for (String bundle : BROKEN.keySet().stream().sorted().toList()) {
                 String name = BROKEN.get(bundle).getFirst();
@@ -45,7 +43,8 @@ class SupervisedUpdateIT {
                 List<WeakReference<ClassLoader>> loaders = new ArrayList<>();
                 for (int round = 0; round < ROUNDS; round++) {
                     loaders.add(new WeakReference<>(node.loader(bundle)));
-                    assertTrue(node.updateSupervised(bundle, good).startsWith("Done[text=" + name + " 9.0.0 runs"), bundle);
+                    String done = node.updateSupervised(bundle, good);
+                    assertTrue(done.startsWith("Done[text=" + name + " 9.0.0 runs"), done);
                     loaders.add(new WeakReference<>(node.loader(bundle)));
                     String failed = node.updateSupervised(bundle, broken);
                     assertTrue(failed.startsWith("RolledBack[text=" + name + " 9.1.0 failed: ") && failed.contains("; 9.0.0 runs again"), failed);

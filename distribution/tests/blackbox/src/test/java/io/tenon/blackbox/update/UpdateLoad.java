@@ -32,8 +32,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Clients that never pause: writers that use each key once, a writer that reads back the values that it overwrites, linearizable readers of the last
- * acknowledged write, one watch, and one stream of keep-alives. Every error counts.
+ * Clients that never pause {@link LoadFindings#during during a change}: writers that use each key once, a writer that reads back the values that it
+ * overwrites, linearizable readers of the last acknowledged write, one watch, and one stream of keep-alives. Every error counts.
  */
 final class UpdateLoad implements AutoCloseable {
     private static final Clients USUAL = new Clients("swap/", 4, 2);
@@ -86,12 +86,13 @@ final class UpdateLoad implements AutoCloseable {
 
     private void repeat(String name, Turn turn) {
         String client = clients.prefix + name;
-        findings.add(client);
+        findings.addPausing(client);
         threads.add(Thread.ofPlatform().daemon().name(name).start(() -> {
             while (!stopping && !findings.isFull()) {
                 try {
                     turn.run();
                     findings.progressed(client);
+                    findings.pause();
                 } catch (Exception | AssertionError failure) {
                     findings.wrong(client + ": " + failure);
                 }

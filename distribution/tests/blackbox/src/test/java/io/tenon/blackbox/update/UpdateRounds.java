@@ -48,8 +48,7 @@ final class UpdateRounds {
         long startNanos = System.nanoTime();
         for (int round = 1; round <= ROUNDS; round++) {
             bundleLeaks.remember(node, bundle);
-            node.update(bundle);
-            load.awaitProgress();
+            load.during(() -> node.update(bundle));
             assertEquals(List.of(), load.wrong(), bundle + " in round " + round);
             assertTrue(node.isActive(), bundle + " in round " + round);
             stalls.add(load.longestMillis());

@@ -14,6 +14,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.FutureTask;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
@@ -85,8 +86,11 @@ class V2DifferenceIT {
     void authRequestsMatchEtcd() throws Exception {
         List<String> differences = new ArrayList<>();
         for (Call call : authCalls()) {
-            Answer expected = theirs.send(call).comparable(false);
+            // At the same time, because both servers take long for a password and for a wait that sees no change.
+            var ofEtcd = new FutureTask<>(() -> theirs.send(call).comparable(false));
+            Thread.startVirtualThread(ofEtcd);
             Answer actual = OURS.send(call).comparable(false);
+            Answer expected = ofEtcd.get();
             if (!expected.equals(actual)) {
                 differences.add(call + "\n  etcd  " + expected + "\n  tenon " + actual);
             }

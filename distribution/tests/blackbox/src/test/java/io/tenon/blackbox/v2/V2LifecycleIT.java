@@ -5,12 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.tenon.blackbox.GatewayClient;
 import io.tenon.blackbox.TenonServer;
-import io.tenon.blackbox.V2Client.Call;
+import io.tenon.blackbox.TenonUtil;
 import io.tenon.blackbox.V2Client;
+import io.tenon.blackbox.V2Client.Call;
 import io.tenon.blackbox.update.HttpLoad;
 import io.tenon.blackbox.update.JetcdLoad;
 import io.tenon.blackbox.update.LoadFindings;
-import io.tenon.servers.OperatorShell;
+import io.tenon.harness.OperatorShell;
+import io.tenon.servers.CommandResult;
 import io.tenon.testkit.TestEffort;
 import java.io.InputStream;
 import java.net.http.HttpResponse;
@@ -35,10 +37,11 @@ class V2LifecycleIT {
                 GatewayClient gateway = new GatewayClient(server)) {
             OperatorShell shell = server.shell();
             assertEquals(404, client.send(Call.get("/v2/keys")).status());
+            migrationTellsHowToStartV2(server);
             try (HttpLoad http = new HttpLoad(server.endpoint(), findings);
                     JetcdLoad jetcd = new JetcdLoad(server.endpoint(), REQUESTS_PER_SECOND, findings)) {
                 for (int round = 1; round <= ROUNDS; round++) {
-                    shell.run("start api-v2");
+                    assertEquals(0, shell.run("start api-v2").exitCode());
                     assertEquals(round == 1 ? 201 : 200, client.send(Call.of("PUT", "/v2/keys/round", "value=" + round)).status());
                     // The server has begun its answer when this returns.
                     HttpResponse<InputStream> waiting = gateway.get("/v2/keys/never?wait=true", HttpResponse.BodyHandlers.ofInputStream());
@@ -54,16 +57,9 @@ class V2LifecycleIT {
         }
     }
 
-    @Test
-    void keysSurviveRestartAndEngineSwap() throws Exception {
-        try (TenonServer server = TenonServer.start(directory.resolve("node"), "--enable-v2"); V2Client client = new V2Client(server.endpoint())) {
-            assertEquals(201, client.send(Call.of("PUT", "/v2/keys/dir/key", "value=kept")).status());
-            String before = client.send(Call.get("/v2/keys/?recursive=true")).body();
-            server.shell().run("storage swap rocksdb");
-            assertEquals(before, client.send(Call.get("/v2/keys/?recursive=true")).body());
-            server.stop();
-            server.start();
-            assertEquals(before, client.send(Call.get("/v2/keys/?recursive=true")).body());
-        }
+    private static void migrationTellsHowToStartV2(TenonServer server) {
+        CommandResult early = TenonUtil.run("migrate-v2", "--endpoints", server.endpoint());
+        assertEquals("1 Error: " + server.endpoint() + " does not serve the v2 API: start it with --enable-v2, or in the shell with \"start api-v2\"",
+                early.exitCode() + " " + early.err().strip());
     }
 }

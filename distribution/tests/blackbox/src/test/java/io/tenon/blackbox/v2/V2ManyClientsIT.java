@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.blackbox.SharedServer;
 import io.tenon.blackbox.TenonServer;
-import io.tenon.blackbox.V2Client.Call;
 import io.tenon.blackbox.V2Client;
+import io.tenon.blackbox.V2Client.Call;
 import io.tenon.servers.Await;
 import io.tenon.testkit.TestEffort;
 import java.io.IOException;
@@ -18,13 +18,18 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Many clients of the v2 API at once, and one that does not read. */
+@Tag("system")
 class V2ManyClientsIT {
     private static final int CLIENTS = TestEffort.of(2_000, 10_000);
     private static final int CHILDREN = TestEffort.of(2_500, 10_000);
+    /** Concurrent puts share a sync of the log. */
+    private static final int WRITERS = 25;
+    private static final Call ALL = Call.get("/v2/keys/?recursive=true");
 
     @RegisterExtension
     private static final SharedServer SHARED = new SharedServer("--enable-v2");
@@ -36,9 +41,17 @@ class V2ManyClientsIT {
         CLIENT.close();
     }
 
+    private static SocketChannel connect() throws IOException {
+        return SocketChannel.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), SERVER.port()));
+    }
+
+    private static void send(SocketChannel channel, String method, String path) throws IOException {
+        channel.write(ByteBuffer.wrap((method + " " + path + " HTTP/1.1\r\nHost: x\r\n\r\n").getBytes(StandardCharsets.US_ASCII)));
+    }
+
     private static SocketChannel ask(String path) throws IOException {
-        SocketChannel channel = SocketChannel.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), SERVER.port()));
-        channel.write(ByteBuffer.wrap(("GET " + path + " HTTP/1.1\r\nHost: x\r\n\r\n").getBytes(StandardCharsets.US_ASCII)));
+        SocketChannel channel = connect();
+        send(channel, "GET", path);
         return channel;
     }
 
@@ -88,7 +101,7 @@ class V2ManyClientsIT {
             String value = "value=" + "x".repeat(100_000);
             String first = CLIENT.send(Call.of("PUT", "/v2/keys/big", value)).body();
             long index = Long.parseLong(first.replaceFirst("(?s).*\"modifiedIndex\":(\\d+).*", "$1"));
-            for (int i = 1; i < 200; i++) {
+            for (int i = 1; i < 200 && watchers() > 0; i++) {
                 CLIENT.send(Call.of("PUT", "/v2/keys/big", value));
             }
             Await.value("no watchers", V2ManyClientsIT::watchers, watchers -> watchers == 0);
@@ -98,7 +111,19 @@ class V2ManyClientsIT {
     }
 
     @Test
-    void unusualKeysAreStoredOrRefused() throws Exception {
+    void keysSurviveEngineSwapAndRestart() throws Exception {
+        unusualKeysAreStoredOrRefused();
+        assertEquals(201, CLIENT.send(Call.of("PUT", "/v2/keys/dir/key", "value=kept")).status());
+        String before = CLIENT.send(ALL).body();
+        SERVER.shell().run("storage swap rocksdb --wait").ok();
+        assertEquals(before, CLIENT.send(ALL).body());
+        SERVER.stop();
+        SERVER.start();
+        assertEquals(before, CLIENT.send(ALL).body());
+        assertEquals(200, CLIENT.send(Call.get("/v2/keys/foo")).status());
+    }
+
+    private static void unusualKeysAreStoredOrRefused() throws Exception {
         // etcd treats such a path as a member's attributes, wherever it is.
         assertEquals(500, CLIENT.send(Call.of("PUT", "/v2/keys/0/members/1/attributes", "value=%7B%7D")).status());
         assertEquals(201, CLIENT.send(Call.of("PUT", "/v2/keys/foo", "value=1")).status());
@@ -109,9 +134,6 @@ class V2ManyClientsIT {
         assertEquals(200, CLIENT.send(Call.get("/v2/keys/?recursive=true&quorum=true")).status());
         String longName = "x".repeat(70_000);
         assertEquals(400, CLIENT.send(Call.of("PUT", "/v2/auth/users/al", "{\"user\":\"" + longName + "\"}")).status());
-        SERVER.stop();
-        SERVER.start();
-        assertEquals(200, CLIENT.send(Call.get("/v2/keys/foo")).status());
     }
 
     @Test
@@ -130,8 +152,20 @@ class V2ManyClientsIT {
 
     @Test
     void largeDirectoryIsListed() throws Exception {
-        for (int i = 0; i < CHILDREN; i++) {
-            CLIENT.send(Call.of("PUT", "/v2/keys/many/key" + i, "value=" + i));
+        List<SocketChannel> writers = new ArrayList<>();
+        for (int i = 0; i < WRITERS; i++) {
+            writers.add(connect());
+        }
+        for (int first = 0; first < CHILDREN; first += WRITERS) {
+            for (int i = 0; i < WRITERS; i++) {
+                send(writers.get(i), "PUT", "/v2/keys/many/key" + (first + i) + "?value=" + (first + i));
+            }
+            for (SocketChannel writer : writers) {
+                readUntil(writer, "}\n");
+            }
+        }
+        for (SocketChannel writer : writers) {
+            writer.close();
         }
         String all = CLIENT.send(Call.get("/v2/keys/many")).body();
         assertEquals(CHILDREN, all.split("\"key\":\"/many/key", -1).length - 1);

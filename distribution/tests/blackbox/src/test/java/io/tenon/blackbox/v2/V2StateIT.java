@@ -10,7 +10,6 @@ import io.tenon.blackbox.TenonUtil;
 import io.tenon.blackbox.V2Client.Answer;
 import io.tenon.blackbox.V2Client.Call;
 import io.tenon.blackbox.V2Client;
-import io.tenon.servers.CommandResult;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,7 +38,7 @@ class V2StateIT {
     }
 
     @Test
-    void keysWrittenByEtcdAreServed() throws Exception {
+    void keysWrittenByEtcdAreServedAndCopiedToV3() throws Exception {
         Path data = directory.resolve("data");
         Answer before;
         // Some of them are in a snapshot, the others in the log after it.
@@ -51,26 +50,19 @@ class V2StateIT {
         assertTrue(before.body().contains("dir2"), before.body());
         try (TenonServer tenon = TenonServer.start(data, "--enable-v2")) {
             assertEquals(before.body(), all(tenon.endpoint()).body());
+            keysAreCopiedToV3(tenon);
         }
     }
 
-    @Test
-    void keysAreCopiedToV3() throws Exception {
-        try (TenonServer tenon = TenonServer.start(directory.resolve("node"))) {
-            CommandResult early = TenonUtil.run("migrate-v2", "--endpoints", tenon.endpoint());
-            assertEquals("1 Error: " + tenon.endpoint() + " does not serve the v2 API: start it with --enable-v2, or in the shell with \"start api-v2\"",
-                    early.exitCode() + " " + early.err().strip());
-            assertEquals(0, tenon.shell().run("start api-v2").exitCode());
-            fill(tenon.endpoint());
-            Etcdctl v3 = new Etcdctl(tenon);
-            assertTrue(TenonUtil.ok("migrate-v2", "--endpoints", tenon.endpoint(), "--prefix", "/dir1", "--dry-run").endsWith("11 keys would be copied"));
-            assertEquals("", v3.run("get", "/", "--prefix").ok());
-            v3.run("put", "/dir1/key1", "newer").ok();
-            assertEquals("10 keys copied, 1 existed already", TenonUtil.ok("migrate-v2", "--endpoints", tenon.endpoint(), "--prefix", "/dir1"));
-            assertEquals("32 keys copied", TenonUtil.ok("migrate-v2", "--endpoints", tenon.endpoint(), "--to", "/old"));
-            assertEquals("/dir1/key1\nnewer", v3.run("get", "/dir1/key1").ok());
-            assertEquals("/old/dir1/ü b\n€", v3.run("get", "/old/dir1/ü b").ok());
-            assertEquals("2", v3.run("lease", "list").ok().lines().count() + "");
-        }
+    private static void keysAreCopiedToV3(TenonServer tenon) {
+        Etcdctl v3 = new Etcdctl(tenon);
+        assertTrue(TenonUtil.ok("migrate-v2", "--endpoints", tenon.endpoint(), "--prefix", "/dir1", "--dry-run").endsWith("11 keys would be copied"));
+        assertEquals("", v3.run("get", "/", "--prefix").ok());
+        v3.run("put", "/dir1/key1", "newer").ok();
+        assertEquals("10 keys copied, 1 existed already", TenonUtil.ok("migrate-v2", "--endpoints", tenon.endpoint(), "--prefix", "/dir1"));
+        assertEquals("32 keys copied", TenonUtil.ok("migrate-v2", "--endpoints", tenon.endpoint(), "--to", "/old"));
+        assertEquals("/dir1/key1\nnewer", v3.run("get", "/dir1/key1").ok());
+        assertEquals("/old/dir1/ü b\n€", v3.run("get", "/old/dir1/ü b").ok());
+        assertEquals("2", v3.run("lease", "list").ok().lines().count() + "");
     }
 }

@@ -1,5 +1,6 @@
 package io.tenon.chaos.comparison;
 
+import io.tenon.harness.EtcdVersion;
 import io.tenon.wire.etcdserverpb.AlarmRequest;
 import io.tenon.wire.etcdserverpb.AlarmType;
 import io.tenon.wire.etcdserverpb.DefragmentRequest;
@@ -18,7 +19,8 @@ import java.util.List;
 /** Requests of the services Cluster and Maintenance. Running members are neither removed nor given other URLs. */
 final class ClusterRequests {
     private static final List<String> WRONG_URLS = List.of("", "foo", "http://", "http://127.0.0.1", "http://127.0.0.1:1/path", "ftp://127.0.0.1:1");
-    private static final List<String> VERSIONS = List.of("3.4", "3.4", "3.4.0", "3.5", "3.6.0", "", "v", "3");
+    private static final String TARGET = EtcdVersion.tested().previous();
+    private static final List<String> VERSIONS = List.of(TARGET, TARGET, TARGET + ".0", EtcdVersion.tested().toString(), "3.9.0", "", "v", "3");
 
     private final RequestValues random;
 
@@ -74,7 +76,11 @@ final class ClusterRequests {
     }
 
     RequestTemplate<MethodCall> downgrade() {
-        DowngradeRequest request = DowngradeRequest.newBuilder().setActionValue(random.below(3)).setVersion(random.one(VERSIONS)).build();
+        DowngradeRequest drawn = DowngradeRequest.newBuilder().setActionValue(random.below(3)).setVersion(random.one(VERSIONS)).build();
+        // KnownDifference.DOWNGRADE_AFTER_UNKNOWN_PERMISSION
+        boolean lowersStorage = EtcdVersion.tested().atLeast(EtcdVersion.V3_6) && drawn.getAction() == DowngradeRequest.DowngradeAction.ENABLE
+                && drawn.getVersion().startsWith(TARGET);
+        DowngradeRequest request = lowersStorage ? drawn.toBuilder().setAction(DowngradeRequest.DowngradeAction.VALIDATE).build() : drawn;
         return clusterValues -> new MethodCall("Maintenance/Downgrade", request);
     }
 

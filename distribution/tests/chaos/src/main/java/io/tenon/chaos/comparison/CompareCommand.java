@@ -1,5 +1,6 @@
 package io.tenon.chaos.comparison;
 
+import io.tenon.harness.EtcdVersion;
 import io.tenon.harness.ServerKind;
 import io.tenon.servers.FileTree;
 import java.io.IOException;
@@ -68,7 +69,7 @@ public final class CompareCommand implements Callable<Integer> {
                 show ? ComparisonRun.Plan.Verbosity.REQUESTS : ComparisonRun.Plan.Verbosity.PROGRESS);
         ComparisonRun.Report report = new ComparisonRun(plan, number -> script(number, wanted), folder, System.out).run();
         report.print(System.out);
-        report.finding().ifPresent(found -> System.out.println("again: distribution/tests/chaos/chaos compare " + again(found)));
+        report.finding().ifPresent(found -> System.out.println("again: " + again(found)));
         if (report.finding().isEmpty() && !keep) {
             FileTree.remove(folder);
         }
@@ -85,6 +86,7 @@ public final class CompareCommand implements Callable<Integer> {
     }
 
     private String again(ComparisonRun.Report.Finding found) {
-        return String.format("--members %s --seed %d --scripts 1 --only %s", String.join(",", members), found.seed(), found.numbers());
+        return String.format("%sdistribution/tests/chaos/chaos compare --members %s --seed %d --scripts 1 --only %s", EtcdVersion.tested().commandPrefix(),
+                String.join(",", members), found.seed(), found.numbers());
     }
 }

@@ -1,6 +1,6 @@
 package io.tenon.chaos.comparison;
 
-/** Failures of etcd 3.5, and differences between its patch releases. The newest one is the reference. */
+/** Failures of etcd, and differences between its patch releases. The newest one is the reference. */
 public enum KnownDifference {
     /** A process crashes when it sorts by an unknown target. */
     UNKNOWN_SORT_TARGET(Treatment.TENON_REFUSES),
@@ -37,7 +37,9 @@ public enum KnownDifference {
     /** A transaction that writes, and has a range that its user may not read: the member that got the request refuses it, and the others apply it. */
     DENIED_RANGE_BESIDE_WRITES(Treatment.AVOIDED),
     /** While an alarm is raised, members apply requests without checking permissions, except those that have started since. */
-    ALARM_SINCE_START(Treatment.AVOIDED);
+    ALARM_SINCE_START(Treatment.AVOIDED),
+    /** From 3.6 on, a downgrade crashes every process whose log has a permission of an unknown type after its last snapshot. */
+    DOWNGRADE_AFTER_UNKNOWN_PERMISSION(Treatment.AVOIDED);
 
     private final Treatment treatment;
 

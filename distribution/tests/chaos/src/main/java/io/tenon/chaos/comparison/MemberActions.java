@@ -7,6 +7,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.tenon.chaos.member.MemberProcess;
 import io.tenon.chaos.member.ProcessCluster;
+import io.tenon.harness.EtcdVersion;
 import io.tenon.harness.RawCalls;
 import io.tenon.harness.ServerKind;
 import io.tenon.wire.etcdserverpb.AlarmMember;
@@ -81,11 +82,14 @@ final class MemberActions {
         return ask("Maintenance/Alarm", AlarmRequest.getDefaultInstance(), AlarmResponse.parser()).getAlarmsList();
     }
 
-    /** Cancels a downgrade, during which a member of etcd refuses to start. etcd 3.5 applies the request and does not answer it, so it is sent twice. */
+    /**
+     * Cancels a downgrade, during which a member of etcd refuses to start. etcd 3.5 applies the request and does not answer it, so it is repeated until it
+     * is refused. Later versions accept it without a downgrade, too.
+     */
     private void endDowngrade() {
         MethodCall cancel = new MethodCall("Maintenance/Downgrade", DowngradeRequest.newBuilder().setAction(DowngradeRequest.DowngradeAction.CANCEL).build());
-        ProcessCluster.await("the end of a downgrade",
-                () -> scriptedCluster.say(asked, RequestUser.ROOT, cancel).code() == Status.Code.FAILED_PRECONDITION);
+        Status.Code ended = EtcdVersion.tested().atLeast(EtcdVersion.V3_6) ? Status.Code.OK : Status.Code.FAILED_PRECONDITION;
+        ProcessCluster.await("the end of a downgrade", () -> scriptedCluster.say(asked, RequestUser.ROOT, cancel).code() == ended);
     }
 
     /** Waits until it answers linearizable reads, refuses them for other reasons, or has ended. */

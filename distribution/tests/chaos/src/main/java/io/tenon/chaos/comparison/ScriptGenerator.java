@@ -267,7 +267,8 @@ final class ScriptGenerator {
                 case PUT_BESIDE_DELETION_FROM_KEY -> twice();
                 case UNREADABLE_RANGE_BESIDE_WRITES -> random.percent(50) ? unreadable() : keys.transactionAtAnyMoment();
                 case UPDATED_LEARNER, NESTED_PUT_WITHOUT_SPACE, DELETION_AFTER_NESTED_PUT, LIMIT_WITHOUT_SORT_ORDER, UNCHECKED_PARTS_OF_TRANSACTION,
-                        DENIED_RANGE_BESIDE_WRITES, ALARM_SINCE_START -> throw new IllegalStateException(why + " is harmless");
+                        DENIED_RANGE_BESIDE_WRITES, ALARM_SINCE_START, DOWNGRADE_AFTER_UNKNOWN_PERMISSION ->
+                    throw new IllegalStateException(why + " is harmless");
             }, Optional.of(why));
         }
 

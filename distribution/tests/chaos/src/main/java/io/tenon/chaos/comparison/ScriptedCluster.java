@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
 import io.grpc.Status;
+import io.tenon.chaos.member.EtcdFix;
 import io.tenon.chaos.member.MemberProcess;
 import io.tenon.chaos.member.ProcessCluster;
 import io.tenon.chaos.member.StoredRows;
@@ -43,13 +44,9 @@ final class ScriptedCluster implements ClusterValues, AutoCloseable {
     private static final int EMPTY_PORTS = 4;
     private static final long NOBODY = 5;
     private static final Set<String> COMPARED_BUCKETS = Set.of("auth", "authUsers", "authRoles", "lease", "alarm", "cluster");
-    /** {@link io.tenon.chaos.comparison.KnownDifference#UPDATED_LEARNER}. */
-    private static final int LEARNERS_STAY = 31;
-    /** {@link io.tenon.chaos.comparison.KnownDifference#UNCHECKED_PARTS_OF_TRANSACTION}. */
-    private static final int WHOLE_TRANSACTIONS_CHECKED = 30;
 
     /** A running member. */
-    private record MemberLink(RawCalls client, RawCalls patient, long id, int patch) {
+    private record MemberLink(RawCalls client, RawCalls patient, long id, Set<EtcdFix> missingFixes) {
 
         void close() {
             client.close();
@@ -80,19 +77,12 @@ final class ScriptedCluster implements ClusterValues, AutoCloseable {
     /** Allows requests to this member, which serves. */
     void meet(MemberProcess member) {
         actors.put(member, new MemberLink(new RawCalls(member.endpoint(), PATIENCE), new RawCalls(member.endpoint(), LONG_PATIENCE),
-                cluster.id(member), patch(member)));
+                cluster.id(member), EtcdFix.missingIn(cluster, member)));
     }
 
     /** Stops requests to this member. */
     void leave(MemberProcess member) {
         actors.remove(member).close();
-    }
-
-    /** The last number of its version. */
-    private int patch(MemberProcess member) {
-        String version = cluster.status(member)
-                .orElseThrow(() -> new ProcessCluster.StuckException(member.name() + " does not answer with its version")).getVersion();
-        return Integer.parseInt(version.substring(version.lastIndexOf('.') + 1));
     }
 
     ProcessCluster cluster() {
@@ -218,11 +208,11 @@ final class ScriptedCluster implements ClusterValues, AutoCloseable {
 
     /** True if one member lists another as a learner, or would in the newest version of its kind. */
     boolean isLearner(io.tenon.wire.etcdserverpb.Member listed, MemberProcess by) {
-        return listed.getIsLearner() || isBefore(LEARNERS_STAY, by) && strangers.contains(listed.getID()) && learners.contains(listed.getID());
+        return listed.getIsLearner() || lacks(EtcdFix.LEARNERS_STAY, by) && strangers.contains(listed.getID()) && learners.contains(listed.getID());
     }
 
-    private boolean isBefore(int patch, MemberProcess member) {
-        return member.kind() == ServerKind.ETCD && actors.get(member).patch < patch;
+    private boolean lacks(EtcdFix fix, MemberProcess member) {
+        return actors.get(member).missingFixes.contains(fix);
     }
 
     /** True if a member has used half of its quota. Its database does not shrink by itself. */
@@ -263,12 +253,12 @@ final class ScriptedCluster implements ClusterValues, AutoCloseable {
 
     @Override
     public boolean agreesOnLearners() {
-        return strangers.stream().noneMatch(updated::contains) || members().stream().noneMatch(member -> isBefore(LEARNERS_STAY, member));
+        return strangers.stream().noneMatch(updated::contains) || members().stream().noneMatch(member -> lacks(EtcdFix.LEARNERS_STAY, member));
     }
 
     @Override
     public boolean checksWholeTransactions() {
-        return members().stream().noneMatch(member -> isBefore(WHOLE_TRANSACTIONS_CHECKED, member));
+        return members().stream().noneMatch(member -> lacks(EtcdFix.WHOLE_TRANSACTIONS_CHECKED, member));
     }
 
     @Override

@@ -166,6 +166,11 @@ public final class ClusterLoad implements AutoCloseable {
         }
     }
 
+    /** The revision of the store, by a linearizable read. */
+    public long revision() {
+        return read().revision;
+    }
+
     /** Operations that have ended, over all rounds. */
     public long operations() {
         return operationLog.size();

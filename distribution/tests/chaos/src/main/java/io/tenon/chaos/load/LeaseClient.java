@@ -15,6 +15,7 @@ import java.util.function.Consumer;
 final class LeaseClient implements Runnable {
     private static final long CALL_MILLIS = 1_500;
     private static final long RENEW_MILLIS = 1_000;
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final int MOST_RENEWALS = 20;
 
     private final String name;
@@ -39,10 +40,18 @@ final class LeaseClient implements Runnable {
         try {
             while (goesOn.getAsBoolean()) {
                 oneLife();
-                TimeUnit.MILLISECONDS.sleep(random.nextInt((int) RENEW_MILLIS));
+                pause(random.nextInt((int) RENEW_MILLIS));
             }
         } catch (InterruptedException stop) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Ends early with the round, whose owner waits for this client. A renewal that is due afterwards is still sent, so a short round has renewals, too. */
+    private void pause(long millis) throws InterruptedException {
+        long untilNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+        while (goesOn.getAsBoolean() && System.nanoTime() - untilNanos < 0) {
+            TimeUnit.NANOSECONDS.sleep(Math.min(POLL_NANOS, untilNanos - System.nanoTime()));
         }
     }
 
@@ -59,7 +68,7 @@ final class LeaseClient implements Runnable {
         Outcome outcome = KvCalls.putWithLease(cluster.anyClient(random), put, id);
         operationLog.add(new Operation(name, from, System.nanoTime(), put, outcome));
         for (int left = random.nextInt(MOST_RENEWALS); left > 0 && goesOn.getAsBoolean() && !lease.isLost(); left--) {
-            TimeUnit.MILLISECONDS.sleep(RENEW_MILLIS / 2 + random.nextInt((int) RENEW_MILLIS));
+            pause(RENEW_MILLIS / 2 + random.nextInt((int) RENEW_MILLIS));
             lease.renew(cluster.anyClient(random));
         }
         lives.accept(lease.history(put.key()));

@@ -1,5 +1,6 @@
 package io.tenon.chaos.member;
 
+import io.tenon.harness.EtcdVersion;
 import io.tenon.harness.ServerKind;
 import io.tenon.servers.ServerAddresses;
 import io.tenon.servers.ServerProcess;
@@ -39,10 +40,11 @@ public final class MemberProcess extends ServerProcess {
      * @param client  closed with the member
      */
     public record Setup(List<String> command, Map<String, String> environment, String peerUrl, MemberClient client) {
-        /** The program of this kind, without TLS. */
+        /** The program of this kind with the tested version, without TLS. */
         static Setup plain(ServerKind kind, ServerAddresses addresses) {
-            return new Setup(Stream.concat(Stream.of(kind.requireProgram().toString()), addresses.flags().stream()).toList(), Map.of(), addresses.peerUrl(),
-                    new MemberClient(addresses.endpoint()));
+            List<String> version = kind == ServerKind.TENON ? EtcdVersion.tested().tenonFlags() : List.of();
+            return new Setup(Stream.of(List.of(kind.requireProgram().toString()), addresses.flags(), version).flatMap(List::stream).toList(), Map.of(),
+                    addresses.peerUrl(), new MemberClient(addresses.endpoint()));
         }
     }
 

@@ -1,11 +1,13 @@
 package io.tenon.chaos.swap;
 
 import io.tenon.chaos.load.LoadSettings;
+import io.tenon.chaos.network.ProxyNetwork;
 import io.tenon.harness.ServerKind;
 import io.tenon.servers.FileTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -19,6 +21,8 @@ import picocli.CommandLine.Option;
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:no request failed and no error was found", "1:a request failed or an error was found", "2:bad arguments"})
 public final class SwapCommand implements Callable<Integer> {
+    private static final Duration AROUND_SWAP = Duration.ofSeconds(2);
+
     @Option(names = "--members", paramLabel = "N", description = "1, 3 or 5 (default: ${DEFAULT-VALUE})")
     private int members = 3;
 
@@ -61,8 +65,9 @@ public final class SwapCommand implements Callable<Integer> {
         LoadSettings settings = new LoadSettings(members, members * perSecond, 1_000, 3, 4, 4,
                 seed.orElseGet(() -> ThreadLocalRandom.current().nextLong(1L << 40)));
         Path folder = Files.createTempDirectory("tenon-swap");
+        SwapUnderLoad.Times times = new SwapUnderLoad.Times(Duration.ofSeconds(warmUpSeconds), Duration.ofSeconds(beforeSeconds), AROUND_SWAP);
         SwapUnderLoad.Report report = new SwapUnderLoad(new SwapUnderLoad.Plan(members, flags, engines, settings, new ConstantKeys(keys, valueBytes), perSecond,
-                mibPerSecond, warmUpSeconds, beforeSeconds), folder, System.out).run();
+                mibPerSecond, times), folder, System.out).run(new ProxyNetwork());
         report.print(System.out);
         if (report.isClean() && !keep) {
             FileTree.remove(folder);

@@ -7,14 +7,17 @@ import io.tenon.chaos.history.RoundHistory;
 import io.tenon.chaos.load.ClientFactory;
 import io.tenon.chaos.load.ClusterLoad;
 import io.tenon.chaos.load.LoadSettings;
+import io.tenon.chaos.machine.PlainDisks;
 import io.tenon.chaos.member.HashComparison;
 import io.tenon.chaos.member.MemberClient;
 import io.tenon.chaos.member.MemberProcess;
 import io.tenon.chaos.member.ProcessCluster;
+import io.tenon.chaos.network.ClusterNetwork;
+import io.tenon.harness.OperatorShell;
 import io.tenon.harness.ServerKind;
-import io.tenon.servers.OperatorShell;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -29,12 +32,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Swaps the storage engine of one member after the other while clients read, write, watch and hold leases, and checks after each swap what they
- * saw, and whether all members have the same data on any engine.
+ * Swaps the storage engine of one member after the other while clients read, write, watch and hold leases, and checks what they saw. After
+ * each swap it checks whether all members have the same data on any engine.
  */
 final class SwapUnderLoad {
-    /** Time of load before and after each swap. */
-    private static final long AROUND_MILLIS = 2_000;
+    /** A check of the history waits until all leases have expired, so short stretches are checked together. */
+    private static final long MIN_CHECKED_OPERATIONS = 5_000;
     private static final int SHOWN = 20;
     private static final int SAID_EVERY = 100_000;
 
@@ -47,6 +50,7 @@ final class SwapUnderLoad {
     private final PauseDetector pauseDetector = new PauseDetector();
     private volatile RequestTimings timing = new RequestTimings();
     private List<Operation> undecided = List.of();
+    private long checkedOperations;
 
     SwapUnderLoad(Plan plan, Path folder, PrintStream out) {
         this.plan = plan;
@@ -54,14 +58,18 @@ final class SwapUnderLoad {
         this.out = out;
     }
 
-    Report run() throws InterruptedException {
-        try (pauseDetector; ProcessCluster cluster = new ProcessCluster(folder, plan.flags())) {
+    /** @param network of the members; closed at the end */
+    Report run(ClusterNetwork network) throws InterruptedException {
+        try (pauseDetector; ProcessCluster cluster = new ProcessCluster(folder, plan.flags(), new PlainDisks(PlainDisks.FirstDisk.LIKE_OTHERS), network)) {
             cluster.start(Collections.nCopies(plan.members(), ServerKind.TENON));
             out.printf("%d members serve; seed %d; data and logs in %s%n", plan.members(), plan.settings().seed(), folder);
             fill(cluster);
             List<MemberClient> clients = cluster.members().stream().map(member -> MemberClient.withoutRetries(member.endpoint())).toList();
             try (ClusterLoad load = new ClusterLoad(cluster, plan.settings(), round -> factory(clients, round))) {
                 measure(cluster, load);
+                if (load.operations() > checkedOperations) {
+                    checkHistory(cluster, load);
+                }
             } finally {
                 clients.forEach(MemberClient::close);
             }
@@ -89,19 +97,19 @@ final class SwapUnderLoad {
     }
 
     private void measure(ProcessCluster cluster, ClusterLoad load) throws InterruptedException {
-        stretch("warm-up", cluster, load, () -> TimeUnit.SECONDS.sleep(plan.warmUpSeconds()));
+        stretch("warm-up", cluster, load, () -> Thread.sleep(plan.times().warmUp()));
         // The answers of cold members are checked, but not timed: no engine was swapped yet.
         lines.clear();
         failures.clear();
-        stretch("before", cluster, load, () -> TimeUnit.SECONDS.sleep(plan.beforeSeconds()));
+        stretch("before", cluster, load, () -> Thread.sleep(plan.times().before()));
         for (String engine : plan.engines()) {
             for (MemberProcess member : cluster.members()) {
                 boolean leads = cluster.leader().filter(member::equals).isPresent();
                 stretch(member.name() + (leads ? ", the leader," : "") + " to " + engine, cluster, load, () -> {
-                    Thread.sleep(AROUND_MILLIS);
+                    Thread.sleep(plan.times().around());
                     String printed = new OperatorShell(member.data()).run("tenon:storage swap " + engine + " --wait --rate " + plan.mibPerSecond()).ok();
                     out.println(member.name() + ": " + printed.lines().reduce("", (_, last) -> last));
-                    Thread.sleep(AROUND_MILLIS);
+                    Thread.sleep(plan.times().around());
                 });
                 if (!anomalies.isEmpty()) {
                     return;
@@ -135,7 +143,11 @@ final class SwapUnderLoad {
             failures.merge(reason, times, Long::sum);
         });
         timing.wrong().forEach(wrong -> report(new Anomaly(Anomaly.Kind.WRONG_READ, wrong)));
-        check(cluster, load);
+        if (load.operations() - checkedOperations >= MIN_CHECKED_OPERATIONS) {
+            checkHistory(cluster, load);
+        } else {
+            HashComparison.differ(cluster, load.revision()).ifPresent(this::report);
+        }
     }
 
     /** Prints the time of a silence, to find it in the members' logs. */
@@ -149,7 +161,8 @@ final class SwapUnderLoad {
         return lines.stream().findFirst().map(Report.Line::summary);
     }
 
-    private void check(ProcessCluster cluster, ClusterLoad load) throws InterruptedException {
+    private void checkHistory(ProcessCluster cluster, ClusterLoad load) throws InterruptedException {
+        checkedOperations = load.operations();
         RoundHistory roundHistory = load.history(undecided, List.of());
         HistoryChecker.Result result = HistoryChecker.check(roundHistory);
         result.anomalies().stream().limit(SHOWN).forEach(this::report);
@@ -209,11 +222,19 @@ final class SwapUnderLoad {
      * @param engines       to which all members are swapped, one member after the other; the last should be the one they begin with
      * @param perSecond     requests a member
      * @param mibPerSecond  that a swap copies
-     * @param warmUpSeconds of load that is checked, and not timed
-     * @param beforeSeconds of load to compare with
      */
     record Plan(int members, List<String> flags, List<String> engines, LoadSettings settings, ConstantKeys constantKeys, int perSecond, int mibPerSecond,
-                    int warmUpSeconds, int beforeSeconds) {
+                    Times times) {
+    }
+
+    /**
+     * The times of load without a swap.
+     *
+     * @param warmUp is checked, and not timed
+     * @param before is the load to compare with
+     * @param around comes before and after each swap
+     */
+    record Times(Duration warmUp, Duration before, Duration around) {
     }
 
     /**

@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.chaos.RequiredPrograms;
 import io.tenon.chaos.load.LoadSettings;
+import io.tenon.chaos.network.DirectNetwork;
 import io.tenon.harness.ServerKind;
 import io.tenon.testkit.TestEffort;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -16,8 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The short form of {@code distribution/tests/chaos/chaos swap}: fewer keys and requests, and one engine. */
 class SwapUnderLoadIT {
     private static final List<String> ENGINES = List.of("rocksdb");
-    /** A sync that takes long on a busy disk is no reason for an election, of which requests would notice. */
-    private static final List<String> FLAGS = List.of("--election-timeout", "3000");
+    private static final SwapUnderLoad.Times TIMES = new SwapUnderLoad.Times(Duration.ofSeconds(3), Duration.ofSeconds(3), Duration.ofSeconds(1));
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path folder;
@@ -27,8 +28,8 @@ class SwapUnderLoadIT {
         RequiredPrograms.require(List.of(ServerKind.TENON));
         LoadSettings settings = new LoadSettings(3, 180, 100, 3, 4, 4, 1);
         ConstantKeys keys = new ConstantKeys(TestEffort.of(10_000, 100_000), 256);
-        SwapUnderLoad.Plan plan = new SwapUnderLoad.Plan(3, FLAGS, ENGINES, settings, keys, 60, 16, 2, 3);
-        SwapUnderLoad.Report report = new SwapUnderLoad(plan, folder, System.err).run();
+        SwapUnderLoad.Plan plan = new SwapUnderLoad.Plan(3, List.of(), ENGINES, settings, keys, 60, 16, TIMES);
+        SwapUnderLoad.Report report = new SwapUnderLoad(plan, folder, System.err).run(new DirectNetwork());
         report.print(System.err);
         assertEquals(List.of(), report.anomalies());
         assertTrue(report.isClean(), () -> report.failures().toString());

@@ -76,7 +76,7 @@ final class SimulatedBundles implements DeployedProviders {
             case TRANSPORT -> new SimulatedTransport(context.network(), host, member.id(), member.release());
             case CLUSTER -> JointMembership.of(cluster());
             case V2STORE -> machines.v2store(() -> context.schedule().nowNanos());
-            case LEASE -> machines.leases(new SimulatedCalls(context.network(), host, book, member.id()), book);
+            case LEASE -> machines.leases(peerCalls(), book);
             case AUTH -> machines.auth();
             case MVCC -> machines.keys(control);
             case WATCH -> new WatchComponent(host, host.workers(), new SimulatedKeyHistory(() -> first(Mvcc.class)), machines.proposals(), member.config());
@@ -113,6 +113,10 @@ final class SimulatedBundles implements DeployedProviders {
         public void finish(String message) {
             context.trace().note(0, () -> member.name() + ": " + message);
         }
+    }
+
+    PeerCalls peerCalls() {
+        return new SimulatedCalls(context.network(), host, book, member.id());
     }
 
     boolean isRunning(ReplaceableBundle bundle) {

@@ -10,8 +10,10 @@ import io.tenon.api.consensus.Message;
 import io.tenon.api.consensus.SnapshotOutcome;
 import io.tenon.api.kv.KeyValues;
 import io.tenon.api.lease.Leases;
+import io.tenon.api.loop.LoopRole;
 import io.tenon.api.watch.Watches;
 import io.tenon.lease.LeaseMachine;
+import io.tenon.raft.priority.PriorityLoop;
 import io.tenon.runtime.host.slot.Slots;
 import io.tenon.runtime.member.Node;
 import io.tenon.runtime.member.NodeParts;
@@ -51,6 +53,7 @@ import java.util.function.Consumer;
 public final class SimulatedProcess implements SimulatedNetwork.Receiver {
     static final String MEMBERS_PATH = "/members";
     private static final int OK = 200;
+    private static final int NOT_FOUND = 404;
     private static final int UNAVAILABLE = 503;
     private static final long RETRY_NANOS = 10_000_000;
 
@@ -71,6 +74,7 @@ public final class SimulatedProcess implements SimulatedNetwork.Receiver {
     private LeadershipHandover leadership;
     private boolean takesCalls = true;
     private AllElectionRules rules = new AllElectionRules(Set.of());
+    private Optional<PriorityLoop> priorities = Optional.empty();
     private boolean alive = true;
 
     SimulatedProcess(SimulatedMember member, SimulationContext context, RandomStream random) {
@@ -215,6 +219,14 @@ public final class SimulatedProcess implements SimulatedNetwork.Receiver {
         seats.arrive(provider);
     }
 
+    /** Starts the option {@code raft-priority}. Without it, the process answers surveys as a member of etcd does. */
+    public void runPriorities(long priority, PriorityLoop.Node node) {
+        PriorityLoop loop = new PriorityLoop(priority, member.config().timing().election(), node,
+                new PriorityLoop.Peers(book, transports, bundles.peerCalls(), proposals, proposals));
+        priorities = Optional.of(loop);
+        host.attach(LoopRole.WATCH, "leader-priority", loop).wake();
+    }
+
     /** Puts other election rules in force, now and for the next consensus. */
     void goBy(Set<ElectionRule> next) {
         options.remove(rules);
@@ -289,6 +301,11 @@ public final class SimulatedProcess implements SimulatedNetwork.Receiver {
         if (request.path().equals(MEMBERS_PATH)) {
             // Its callers ask only whether this process runs, so a paused one does not answer.
             call(() -> answer.accept(PeerAnswer.text(OK, "[]")));
+            return;
+        }
+        if (request.path().equals(PriorityLoop.PATH)) {
+            call(() -> priorities.ifPresentOrElse(loop -> loop.handle(request, Reply.of(answer, refusal -> answer.accept(PeerAnswer.text(UNAVAILABLE, "")))),
+                    () -> answer.accept(PeerAnswer.text(NOT_FOUND, "404 page not found"))));
             return;
         }
         if (request.path().equals("/version")) {

@@ -16,6 +16,7 @@ import io.tenon.wire.etcdserverpb.DowngradeRequest.DowngradeAction;
 import io.tenon.wire.etcdserverpb.InternalRaftRequest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 
@@ -27,7 +28,7 @@ public final class VersionOperator {
     private static final long SECOND = 1_000_000_000L;
     private static final int OLDEST = 4;
     private static final int OLDEST_OF_TENON = 5;
-    private static final int NEWEST = 7;
+    private static final int NEWEST = 8;
 
     private final VersionedCluster cluster;
     private final RandomStream random;
@@ -107,8 +108,22 @@ public final class VersionOperator {
         }
         level = target;
         roll(moving, target);
+        if (target == OLDEST_OF_TENON && cluster.of(Kind.ETCD).stream().anyMatch(server -> cluster.members().leader().equals(Optional.of(server.member())))) {
+            endDowngradeEarly();
+        }
         cluster.await("the downgrade has ended", () -> isAligned() && cluster.servers().stream().noneMatch(server -> server.machine().downgradeInfo().getEnabled()));
         cluster.context().trace().count("downgrade ended");
+    }
+
+    /** A real leader of etcd 3.5 ends a downgrade without waiting for the members that are still newer. It logs the same entry as a cancellation. */
+    private void endDowngradeEarly() {
+        // A real member that restarts during a downgrade takes its target from VERSIONS, which is not simulated. So each one has to notice the downgrade.
+        cluster.await("the members of Tenon have noticed the downgrade", () -> cluster.of(Kind.TENON).stream()
+                .allMatch(server -> server.minor() == level || server.machine().versionHold().isPresent()));
+        if (cluster.of(Kind.TENON).stream().anyMatch(server -> server.minor() != level)) {
+            callDowngrade(DowngradeAction.CANCEL, level);
+            cluster.context().trace().count("downgrade ended early");
+        }
     }
 
     /** Repeats the call until it has had its effect: it may meet the restart of a member. */

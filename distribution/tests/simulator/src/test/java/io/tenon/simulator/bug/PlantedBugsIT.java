@@ -7,13 +7,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the simulator itself: it has to find planted bugs. */
+@Tag("system")
 class PlantedBugsIT {
     private static final Path HOUSE = Path.of("../../..").toAbsolutePath().normalize();
     /** Bugs that take longer than all others together, because few seeds reach them. {@code bugs/run} includes them. */
-    private static final Set<String> RARE = Set.of("03", "04", "07", "08", "09", "28", "37", "44", "64");
+    private static final Set<String> RARE = Set.of("03", "04", "07", "08", "09", "28", "44", "64");
 
     @Test
     void everyCommonBugIsFound() throws IOException, InterruptedException {

@@ -1,0 +1,188 @@
+package io.tenon.blackbox;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
+import io.tenon.servers.Await;
+import io.tenon.servers.FreePorts;
+import io.tenon.wire.etcdserverpb.AlarmRequest;
+import io.tenon.wire.etcdserverpb.RangeResponse;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.ConnectException;
+import java.net.HttpURLConnection;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A member of Tenon restarts beside two members of etcd. */
+@Tag("system")
+class WarmUpIT {
+    private static final String BEGINS = "the client ports open after a warm-up";
+    private static final String ENDS = "the warm-up has ended";
+    /** So that a busy machine does not end the warm-up before its evidence does. */
+    private static final String LONG_TIMEOUT = "--tenon-warm-up-timeout=2m";
+    private static final int LARGE_BYTES = 1_000_000;
+
+    @TempDir
+    private Path folder;
+    private final InitialCluster cluster = InitialCluster.of("e1", "e2", "tenon");
+    private final String probes = "http://127.0.0.1:" + FreePorts.next();
+    private final List<EtcdServer> others = new ArrayList<>();
+    private final AtomicBoolean writing = new AtomicBoolean();
+    private final AtomicLong written = new AtomicLong();
+    private CompletableFuture<?> writer = CompletableFuture.completedFuture(null);
+    private TenonServer member;
+
+    @BeforeEach
+    void startCluster() {
+        // A slow sync would make the cluster look idle.
+        Stream.of("e1", "e2").map(name -> CompletableFuture.supplyAsync(() -> EtcdServer.start(folder.resolve(name),
+                cluster.flags(name, "--bcrypt-cost=4", "--unsafe-no-fsync")), Thread::startVirtualThread)).toList().forEach(started -> others.add(started.join()));
+        member = TenonServer.start(folder.resolve("tenon"), cluster.flags("tenon", "--listen-metrics-urls=" + probes, LONG_TIMEOUT));
+        assertFalse(member.log().contains(BEGINS), "a first start has a warm-up");
+        member.stop();
+    }
+
+    @AfterEach
+    void stopCluster() {
+        try {
+            stopWriting();
+        } finally {
+            others.forEach(EtcdServer::close);
+            Optional.ofNullable(member).ifPresent(TenonServer::close);
+        }
+    }
+
+    /** Writes through etcd, and returns when the member has missed many entries. Each call is logged, also if its authentication is refused. */
+    private void beginWriting(String method, MessageLite request) {
+        writing.set(true);
+        long before = written.get();
+        writer = CompletableFuture.runAsync(() -> {
+            try (EtcdClient client = new EtcdClient(others.getFirst().endpoint())) {
+                while (writing.get()) {
+                    client.call(method, request);
+                    written.incrementAndGet();
+                    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(2));
+                }
+            }
+        }, Thread::startVirtualThread);
+        Await.until("100 writes", () -> written.get() > before + 100);
+    }
+
+    private void beginPuts() {
+        beginWriting("KV/Put", EtcdClient.putOf("a", ByteString.copyFrom(new byte[500])));
+    }
+
+    private void stopWriting() {
+        writing.set(false);
+        writer.join();
+    }
+
+    private String probe(String path) throws IOException {
+        HttpURLConnection connection = (HttpURLConnection) URI.create(probes + path).toURL().openConnection();
+        int status;
+        try {
+            status = connection.getResponseCode();
+        } catch (ConnectException closed) {
+            return "closed";
+        }
+        try (InputStream body = status == HttpURLConnection.HTTP_OK ? connection.getInputStream() : connection.getErrorStream()) {
+            return status + " " + new String(body.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    private boolean takesConnection() throws IOException {
+        try (Socket _ = new Socket(InetAddress.getLoopbackAddress(), member.port())) {
+            return true;
+        } catch (ConnectException refused) {
+            return false;
+        }
+    }
+
+    private void assertEndedByEvidence() {
+        member.awaitReady();
+        String log = member.log();
+        assertTrue(log.contains("the compiler has little left to do"), log);
+        assertTrue(log.indexOf(ENDS) < log.indexOf("ready to serve client requests"), log);
+        assertFalse(log.contains("rejected connection") || log.contains("warm-up has failed"), log);
+    }
+
+    @Test
+    void memberOfABusyClusterWarmsUpAndChangesNoData() throws Exception {
+        try (EtcdClient client = new EtcdClient(others.getFirst().endpoint())) {
+            client.putOk("large", ByteString.copyFrom(new byte[LARGE_BYTES]));
+        }
+        beginPuts();
+        member.launch();
+        member.awaitPrinted(BEGINS);
+        Await.until("/readyz names the warm-up", () -> probe("/readyz").matches("(?s)503 .*warms up for at most 120 s.*"));
+        assertEquals("200 ok\n", probe("/livez"));
+        assertEndedByEvidence();
+        stopWriting();
+        double sentBytes = probe("/metrics").lines().filter(line -> line.startsWith("etcd_network_client_grpc_sent_bytes_total "))
+                .mapToDouble(line -> Double.parseDouble(line.split(" ")[1])).findFirst().orElseThrow();
+        assertTrue(sentBytes < 200.0 * LARGE_BYTES, "the large value is read again and again: " + sentBytes);
+        try (EtcdClient client = new EtcdClient(member)) {
+            RangeResponse all = client.all();
+            assertEquals(2, all.getCount());
+            assertEquals(all.getKvs(0).getVersion() + 2, all.getHeader().getRevision(), "only the puts have made revisions");
+        }
+        Await.until("the watcher of the warm-up is gone", () -> probe("/metrics").contains("\netcd_debugging_mvcc_watcher_total 0"));
+    }
+
+    @Test
+    void warmUpNeedsNoLoginAndLetsConnectionsWait() {
+        Etcdctl etcdctl = new Etcdctl(others.getFirst().endpoint());
+        etcdctl.run("user", "add", "root:secret").ok();
+        etcdctl.run("auth", "enable").ok();
+        beginWriting("Maintenance/Alarm", AlarmRequest.getDefaultInstance());
+        member.launch();
+        member.awaitPrinted(BEGINS);
+        Await.until("the client port takes a connection", this::takesConnection);
+        assertFalse(member.log().contains(ENDS), "connections are refused during the warm-up");
+        assertEndedByEvidence();
+    }
+
+    @Test
+    void portsOpenAtOnceIfAWarmUpCannotHelp() {
+        beginPuts();
+        stopWriting();
+        member.start();
+        assertFalse(member.log().contains(BEGINS), "an idle cluster");
+        member.stop();
+        beginPuts();
+        member.launch(List.of("--tenon-warm-up-timeout=0"));
+        member.awaitReady();
+        assertFalse(member.log().contains(BEGINS), "the flag is ignored");
+    }
+
+    @Test
+    void signalEndsTheWarmUp() {
+        beginPuts();
+        member.launch();
+        member.awaitPrinted(BEGINS);
+        member.stop();
+        String log = member.log();
+        assertTrue(log.contains("are stopping") && !log.contains("ready to serve client requests"), log);
+    }
+}

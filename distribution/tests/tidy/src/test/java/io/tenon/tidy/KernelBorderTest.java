@@ -1,0 +1,61 @@
+package io.tenon.tidy;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+
+/** The compiler keeps the borders between modules as long as their POMs do, and the code that no bundle can replace does not grow. */
+class KernelBorderTest {
+    private static final Pattern DEPENDENCY = Pattern.compile("(?s)<dependency>.*?<groupId>(.*?)</groupId>.*?<artifactId>(.*?)</artifactId>");
+    /** The main code that runs in every server and stays as long as its process. */
+    private static final List<String> PERMANENT = List.of("kernel/api", "kernel/launcher", "kernel/member", "kernel/runtime", "distribution/cli",
+            "distribution/classpath");
+    /** The size in release 0.2.0. This limit may only be lowered. */
+    private static final long MAX_PERMANENT_LINES = 46_223;
+
+    @Test
+    void memberDependsOnNeitherOsgiNorTheRuntime() throws IOException {
+        assertEquals(Set.of("io.tenon:tenon-api", "io.tenon:tenon-wire", "io.tenon:tenon-testkit", "com.google.protobuf:protobuf-java", "org.slf4j:slf4j-api"),
+                dependencies("kernel/member"));
+    }
+
+    @Test
+    void kernelDependsOnNoModuleOutsideOfIt() throws IOException {
+        List<String> modules = SourceTree.here().modules().stream().filter(module -> module.startsWith("kernel/")).toList();
+        Set<String> used = new TreeSet<>(dependencies("kernel"));
+        for (String module : modules) {
+            used.addAll(dependencies(module));
+        }
+        assertTrue(used.contains("io.tenon:tenon-api"), used.toString());
+        modules.forEach(module -> used.remove(module.replace("kernel/", "io.tenon:tenon-")));
+        assertEquals(List.of(), used.stream().filter(artifact -> artifact.startsWith("io.tenon:")).toList());
+    }
+
+    @Test
+    void permanentCodeDoesNotGrow() throws IOException {
+        SourceTree tree = SourceTree.here();
+        long lines = 0;
+        for (Path source : tree.sources()) {
+            if (PERMANENT.stream().anyMatch(module -> source.startsWith(tree.root().resolve(module).resolve("src/main")))) {
+                lines += Files.readAllLines(source).size();
+            }
+        }
+        assertTrue(lines > MAX_PERMANENT_LINES / 2, "only " + lines + " lines found");
+        assertTrue(lines <= MAX_PERMANENT_LINES, PERMANENT + " have " + lines + " lines, and may have " + MAX_PERMANENT_LINES
+                + ". A feature belongs in a bundle, and shared code in a library bundle.");
+    }
+
+    private static Set<String> dependencies(String module) throws IOException {
+        return DEPENDENCY.matcher(Files.readString(SourceTree.here().root().resolve(module).resolve("pom.xml"))).results()
+                .map(match -> match.group(1) + ":" + match.group(2)).collect(Collectors.toSet());
+    }
+}
