@@ -1,6 +1,7 @@
 package io.tenon.cluster;
 
 import io.tenon.api.config.Compat;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -9,6 +10,8 @@ import java.util.regex.Pattern;
 record ClusterVersion(int major, int minor, int patch) implements Comparable<ClusterVersion> {
 
     private static final Pattern FORM = Pattern.compile("(\\d{1,9})\\.(\\d{1,9})\\.(\\d{1,9})([-+].*)?");
+    private static final List<Compat> RELEASES = List.of(Compat.values());
+    private static final List<ClusterVersion> RELEASE_VERSIONS = RELEASES.stream().map(release -> of(release.clusterVersion())).toList();
 
     /**
      * A server's own version may name a pre-release, which makes no difference here.
@@ -26,9 +29,14 @@ record ClusterVersion(int major, int minor, int patch) implements Comparable<Clu
                 Integer.parseInt(parts.group(3)))) : Optional.empty();
     }
 
-    /** The release by whose rules a cluster of this version applies its log. */
+    /** The release by whose rules a cluster of this version applies its log, as {@link Compat#ofCluster}. Each proposal asks, so this parses no text. */
     Compat release() {
-        return Compat.ofCluster(toString()).orElse(Compat.V3_8);
+        for (int index = 0; index < RELEASES.size(); index++) {
+            if (!RELEASE_VERSIONS.get(index).isOlderThan(this)) {
+                return RELEASES.get(index);
+            }
+        }
+        return RELEASES.getLast();
     }
 
     /** The version of a cluster whose oldest server has this one. */

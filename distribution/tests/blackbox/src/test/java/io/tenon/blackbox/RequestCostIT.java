@@ -127,6 +127,7 @@ class RequestCostIT {
         for (int round = 1; !least.above(budget).isEmpty() && (round < ROUNDS || System.nanoTime() - until < 0); round++) {
             least = least.least(measure(target, method, request));
         }
+        System.out.println(name + " costs " + least.work + ", and its budget is " + budget.work);
         List<String> above = least.above(budget);
         assertTrue(above.isEmpty(), () -> "a " + name + " costs more than it did: " + String.join(", ", above) + ". If the change is worth that, raise the "
                 + "figures in request-costs.txt. If not, look for what it added: a flight recording of the node (jcmd PID JFR.start settings=profile) "

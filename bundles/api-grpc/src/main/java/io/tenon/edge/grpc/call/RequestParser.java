@@ -23,7 +23,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Reads requests from the socket's buffers. Each field is copied once, to its final place. Before a message is parsed, there has to be memory for its objects,
+ * Reads requests from the socket's buffers. Before a message is parsed, there has to be memory for its objects,
  * which may take fifty times as much as their bytes on the wire.
  */
 public final class RequestParser {
@@ -53,7 +53,7 @@ public final class RequestParser {
     }
 
     /**
-     * Parses a message that is completely in the stream. A message in one buffer is parsed in place; one in several is joined first.
+     * Parses a message that is completely in the stream. A message in one array is parsed in place; any other is copied into one first.
      *
      * @param compat from 3.7 on, strings have to be UTF-8
      * @return the message without unknown fields, so that an entry has only fields that all members read alike
@@ -110,7 +110,8 @@ public final class RequestParser {
         int size = stream.available();
         if (size > 0 && stream instanceof HasByteBuffer buffers && buffers.byteBufferSupported()) {
             ByteBuffer first = buffers.getByteBuffer();
-            if (first.remaining() == size) {
+            // Each reader of protobuf would make its own copy of a direct buffer.
+            if (first.remaining() == size && first.hasArray()) {
                 return first;
             }
         }
