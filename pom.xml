@@ -92,7 +92,9 @@
     <!-- etcd and its tools, which the build fetches: tests that need them are skipped where they cannot be had, or the build fails if they are "required". -->
     <test.programs>optional</test.programs>
     <!-- Felix reads Unsafe, Netty loads native code: both are known, neither should fill the log. -->
-    <test.jvm>--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED -Xmx1g -XX:+UseSerialGC -Dtest.log=${test.log} ${test.compiler}</test.jvm>
+    <test.jvm>--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED -Xmx1g -XX:+UseSerialGC ${test.pages} -Dtest.log=${test.log} ${test.compiler}</test.jvm>
+    <!-- On a virtual machine, huge pages save a quarter of the processor time of unit tests. A system without them would print a warning. -->
+    <test.pages>-XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=error</test.pages>
     <!-- Most tests and their servers end before the optimizing compiler pays, which would take a third of the processor time. The long profile has it. -->
     <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
     <!-- A seventh less processor time for each start of a server: it compiles methods later, none ahead of their use, and maps its AOT cache at a fixed address. -->

@@ -51,7 +51,8 @@ record PatchedSources(Path folder) implements AutoCloseable {
     Process simulate(List<String> arguments, ProcessBuilder.Redirect output) throws IOException {
         String classPath = folder + File.pathSeparator + System.getProperty("java.class.path");
         List<String> command = Stream.concat(Stream.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx512m", "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1", "-cp", classPath, "io.tenon.simulator.SimulateCommand"), arguments.stream()).toList();
+                "-XX:TieredStopAtLevel=1", "-XX:+UseTransparentHugePages", "-Xlog:pagesize=error",
+                "-cp", classPath, "io.tenon.simulator.SimulateCommand"), arguments.stream()).toList();
         return ChildProcess.builder(command).redirectErrorStream(true).redirectOutput(output).start();
     }
 
