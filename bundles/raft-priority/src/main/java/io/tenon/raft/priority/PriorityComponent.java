@@ -6,6 +6,7 @@ import io.tenon.api.Reply;
 import io.tenon.api.Slot;
 import io.tenon.api.cluster.Cluster;
 import io.tenon.api.cluster.Reconfiguration;
+import io.tenon.api.comparison.MemberComparison;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.consensus.ConsensusStatus;
 import io.tenon.api.loop.LoopHandle;
@@ -32,7 +33,9 @@ import java.util.Hashtable;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
@@ -46,11 +49,17 @@ import org.osgi.service.component.annotations.ReferencePolicy;
 @Component(service = {}, immediate = true)
 public final class PriorityComponent implements PriorityLoop.Node {
     private static final CallContext ITSELF = new CallContext(Runnable::run, "");
+    /** With 0, the operator wants no comparison that is not asked for. */
+    private static final String COMPARE_INTERVAL = "tenon-compare-interval";
 
     private final StatusBoard board;
     private final LocalHealth health;
     private final Cluster cluster;
     private final EngineSwaps swaps;
+    private final MemberComparison comparison;
+    private final boolean mayCompare;
+    private final LoopHost loops;
+    private final TakeoverFile takeoverFile;
     private final LoopHandle handle;
     private final List<ServiceRegistration<?>> services = new ArrayList<>();
     private final Set<Lack> delays = ConcurrentHashMap.newKeySet();
@@ -72,8 +81,13 @@ public final class PriorityComponent implements PriorityLoop.Node {
     @Activate
     public PriorityComponent(BundleContext bundles, @Reference NodeConfig config, @Reference PeerSlots slots, @Reference(target = Slot.TARGET) StatusBoard board,
                              @Reference(target = Slot.TARGET) LocalHealth health, @Reference(target = Slot.TARGET) Cluster cluster,
-                             @Reference(target = Slot.TARGET) EngineSwaps swaps, @Reference(target = Slot.TARGET) LoopHost loops) {
+                             @Reference(target = Slot.TARGET) EngineSwaps swaps, @Reference(target = Slot.TARGET) LoopHost loops,
+                             @Reference(target = Slot.TARGET) MemberComparison comparison) {
         this.swaps = swaps;
+        this.loops = loops;
+        this.comparison = comparison;
+        mayCompare = config.flags().containsKey(COMPARE_INTERVAL) && config.duration(COMPARE_INTERVAL).isPositive();
+        takeoverFile = new TakeoverFile(config.dataDirectory().resolve("member").resolve("tenon").resolve("TAKEOVERS"));
         this.board = board;
         this.health = health;
         this.cluster = cluster;
@@ -144,11 +158,40 @@ public final class PriorityComponent implements PriorityLoop.Node {
 
     @Override
     public boolean isHealthy() {
-        long id = consensus().map(ConsensusStatus::id).orElse(0L);
         // A member may have handed leadership over for a swap of its engine.
         return serving && swaps.progress().filter(swap -> swap.phase().isUnderWay()).isEmpty()
-                && board.lacks().isEmpty() && !health.isLogStalled() && health.stalls().isEmpty()
-                && health.activeAlarms().stream().noneMatch(alarm -> alarm.getAlarm() == AlarmType.CORRUPT && alarm.getMemberID() == id);
+                && board.lacks().isEmpty() && !health.isLogStalled() && health.stalls().isEmpty();
+    }
+
+    @Override
+    public boolean hasCorruptAlarm() {
+        return health.activeAlarms().stream().anyMatch(alarm -> alarm.getAlarm() == AlarmType.CORRUPT);
+    }
+
+    /** A refusal means that no difference is known: the bundle {@code corruption} is absent, or the keyspace is too large to compare unasked. */
+    @Override
+    public CompletableFuture<Boolean> differs() {
+        if (!mayCompare) {
+            return CompletableFuture.completedFuture(false);
+        }
+        CompletableFuture<Boolean> differs = new CompletableFuture<>();
+        comparison.latest(Reply.of(result -> differs.complete(result.members().stream()
+                .anyMatch(one -> one.member().id() == result.self() && one.verdict().isDifference())), _ -> differs.complete(false)));
+        return differs;
+    }
+
+    @Override
+    public int savedTakeovers() {
+        return takeoverFile.read();
+    }
+
+    @Override
+    public void saveTakeovers(int takeovers) {
+        try {
+            loops.runBlocking("takeovers", () -> takeoverFile.write(takeovers));
+        } catch (RejectedExecutionException stopping) {
+            takeoverFile.write(takeovers);
+        }
     }
 
     @Deactivate

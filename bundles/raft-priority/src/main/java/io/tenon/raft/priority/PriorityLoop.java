@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
@@ -56,9 +57,12 @@ public final class PriorityLoop implements Loop, PeerEndpoint, MetricSource {
     private final Node node;
     private final Peers peers;
     private final PriorityRules rules;
+    private final TakeoverBackoff backoff;
     private final LongAdder transfers = new LongAdder();
     private Optional<OpenSurvey> open = Optional.empty();
     private OptionalLong nextStepNanos = OptionalLong.empty();
+    /** Present while this follower is a candidate. */
+    private Optional<CompletableFuture<Boolean>> differs = Optional.empty();
 
     /** The state of this member. Thread-safe. */
     public interface Node {
@@ -70,8 +74,20 @@ public final class PriorityLoop implements Loop, PeerEndpoint, MetricSource {
 
         boolean isWarmingUp();
 
-        /** It serves clients, and nothing of it is stalled or reported as corrupt. */
+        /** It serves clients, and nothing of it is stalled. */
         boolean isHealthy();
+
+        /** The alarm of etcd 3.5 names no member, so no member is a safe target meanwhile. */
+        boolean hasCorruptAlarm();
+
+        /** Whether the last comparison of members has found other data in this one. It may have to compare first. Never fails. */
+        CompletableFuture<Boolean> differs();
+
+        /** The number that an earlier process has saved, or 0. */
+        int savedTakeovers();
+
+        /** Returns at once. */
+        void saveTakeovers(int takeovers);
     }
 
     /** The slots through which it deals with other members. */
@@ -101,6 +117,11 @@ public final class PriorityLoop implements Loop, PeerEndpoint, MetricSource {
         this.node = node;
         this.peers = peers;
         rules = new PriorityRules(electionTimeout);
+        backoff = new TakeoverBackoff(priority > PriorityReport.DEFAULT ? node.savedTakeovers() : 0, node::saveTakeovers);
+        if (backoff.isWaiting()) {
+            LOG.warn("this member has ended several times soon after taking leadership, so it waits before it asks again; etcdctl move-leader moves "
+                    + "leadership at once wait-minutes={}", backoff.delay().toMinutes());
+        }
     }
 
     private long presentPriority() {
@@ -117,6 +138,10 @@ public final class PriorityLoop implements Loop, PeerEndpoint, MetricSource {
     public int step(long nowNanos) {
         if (nextStepNanos.isPresent() && nowNanos - nextStepNanos.getAsLong() < 0) {
             return 0;
+        }
+        if (priority > PriorityReport.DEFAULT) {
+            node.consensus().filter(ConsensusStatus::isLeader).ifPresent(now -> backoff.onLeading(now.term(), nowNanos));
+            backoff.advance(nowNanos);
         }
         if (open.isEmpty() && priority == PriorityReport.DEFAULT && !node.isWarmingUp()) {
             rules.skip();
@@ -188,8 +213,12 @@ public final class PriorityLoop implements Loop, PeerEndpoint, MetricSource {
     private void decide(OpenSurvey survey, long nowNanos) {
         ConsensusStatus begun = survey.begun;
         List<Long> voters = survey.voters;
-        if (!voters.contains(begun.id()) || node.consensus().filter(now -> now.term() == begun.term() && now.leader() == begun.leader()).isEmpty()) {
+        if (!voters.contains(begun.id()) || node.hasCorruptAlarm()
+                || node.consensus().filter(now -> now.term() == begun.term() && now.leader() == begun.leader()).isEmpty()) {
             rules.skip();
+            return;
+        }
+        if (!begun.isLeader() && !prepareTakeover(nowNanos)) {
             return;
         }
         Voter self = new Voter(begun.id(), Optional.of(ownReport()), OptionalLong.empty(), survey.caughtUp.contains(begun.id()));
@@ -203,8 +232,28 @@ public final class PriorityLoop implements Loop, PeerEndpoint, MetricSource {
         });
     }
 
+    /** Returns whether the survey of this follower counts. A leader sends snapshots, so a member with other data would spread them. */
+    private boolean prepareTakeover(long nowNanos) {
+        if (!rules.isConfirming()) {
+            differs = Optional.empty();
+            return true;
+        }
+        differs = differs.or(() -> Optional.of(node.differs()));
+        if (!differs.get().isDone()) {
+            return false;
+        }
+        if (differs.get().resultNow()) {
+            rules.skip();
+            return false;
+        }
+        // A survey before the move, so that the number is durable when this member leads.
+        backoff.onTakeover(nowNanos);
+        return true;
+    }
+
     private PriorityReport ownReport() {
-        return new PriorityReport(presentPriority(), node.isHealthy() && node.consensus().isPresent(), Optional.of(peers.book.page().members().stream()
+        boolean healthy = node.isHealthy() && !node.hasCorruptAlarm() && node.consensus().isPresent() && !backoff.isWaiting();
+        return new PriorityReport(presentPriority(), healthy, Optional.of(peers.book.page().members().stream()
                 .map(PeerAddress::id).filter(id -> peers.links.connectedForNanos(id).isPresent()).collect(Collectors.toUnmodifiableSet())));
     }
 

@@ -4,10 +4,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.harness.OperatorShell;
 import io.tenon.servers.Await;
+import io.tenon.wire.etcdserverpb.AlarmRequest;
+import io.tenon.wire.etcdserverpb.AlarmType;
 import io.tenon.wire.etcdserverpb.StatusRequest;
 import io.tenon.wire.etcdserverpb.StatusResponse;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
@@ -19,8 +26,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("system")
 class LeaderPriorityIT {
     private static final String MOVES = "moving leadership to a member with a higher priority";
-    /** The hold-down time is 30 election timeouts, so these are short. A sync that is slow for a moment would start that time again. */
-    private static final String[] FLAGS = {"--heartbeat-interval=60", "--election-timeout=600", "--unsafe-no-fsync"};
+    /** A sync that is slow for a moment would start the hold-down time again. */
+    private static final String[] FLAGS = {"--unsafe-no-fsync"};
 
     @TempDir
     private Path folder;
@@ -39,6 +46,12 @@ class LeaderPriorityIT {
         return status.getLeader() == status.getHeader().getMemberId();
     }
 
+    private static String read(String url) throws IOException {
+        try (InputStream body = URI.create(url).toURL().openStream()) {
+            return new String(body.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
     @ParameterizedTest
     @CsvSource({"200, true", "0, false"})
     void leadershipMovesBetweenTenonAndEtcdByPriority(int priority, boolean leadsInTheEnd) throws Exception {
@@ -47,15 +60,27 @@ class LeaderPriorityIT {
                 TenonServer member = TenonServer.startWith(Map.of("ETCD_TENON_LEADER_PRIORITY", Integer.toString(priority)), folder.resolve("tenon"),
                         cluster.flags("tenon", FLAGS));
                 EtcdClient client = new EtcdClient(member)) {
-            if (!leadsInTheEnd) {
-                String id = Long.toHexString(status(client).getHeader().getMemberId());
-                new Etcdctl(first.endpoint() + "," + second.endpoint() + "," + member.endpoint()).run("move-leader", id).ok();
+            String id;
+            try (EtcdClient from = new EtcdClient(leadsInTheEnd ? first.endpoint() : member.endpoint())) {
+                id = Long.toHexString(status(from).getHeader().getMemberId());
             }
-            member.awaitPrinted(MOVES);
+            Etcdctl all = new Etcdctl(first.endpoint() + "," + second.endpoint() + "," + member.endpoint());
+            Await.value(Duration.ofMinutes(5), "a move by priority", () -> {
+                // An election may give the same result. A move is logged before it is made.
+                if (leads(client) == leadsInTheEnd && !member.log().contains(MOVES)) {
+                    all.run("move-leader", id);
+                }
+                return member.log();
+            }, log -> log.contains(MOVES));
             Await.until("the transfer", () -> leads(client) == leadsInTheEnd && status(client).getLeader() != 0);
             client.assertServed();
             String status = member.shell().awaitStatus(shown -> !OperatorShell.line(shown, "option priority").isEmpty());
             assertTrue(status.contains("has the priority " + priority), status);
+            Await.until("the record of a takeover", () -> Files.exists(member.dataDirectory().resolve("member/tenon/TAKEOVERS")) == leadsInTheEnd);
+            String report = cluster.urls().get("tenon") + "/tenon/priority";
+            Await.until("a healthy member", () -> read(report).contains("healthy=true"));
+            client.ok("Maintenance/Alarm", AlarmRequest.newBuilder().setAction(AlarmRequest.AlarmAction.ACTIVATE).setAlarm(AlarmType.CORRUPT).build());
+            Await.until("an alarm that names no member counts", () -> read(report).contains("healthy=false"));
         }
     }
 }

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * The end of a run in which the members get priorities for leading. Some stay without the option, as members of etcd. Leadership has to reach the best member
@@ -34,6 +35,7 @@ final class LeaderPriorities {
     private static final List<Long> CHOICES = List.of(-1L, 0L, 0L, 50L, DEFAULT, 200L, 200L, 300L);
     /** In election timeouts: the hold-down time of 30, the confirmations of five members, and a second move after a first one. */
     private static final int SETTLE_ELECTIONS = 80;
+    private static final int WARM_UP_ELECTIONS = 10;
     private static final int REST_BEFORE_ELECTIONS = 3;
     private static final int REST_ELECTIONS = 35;
     /** The checks of the keyspace make each put expensive. */
@@ -83,8 +85,10 @@ final class LeaderPriorities {
         members.all().forEach(this::givePriority);
         context.trace().count("priorities with trouble " + trouble);
         long firstTerm = term();
-        pass(SETTLE_ELECTIONS, () -> { });
         long best = members.all().stream().filter(this::isFit).mapToLong(priorities::get).max().orElseThrow();
+        pass(WARM_UP_ELECTIONS, () -> { });
+        require(trouble != Trouble.WARMING_UP || best == 0 || members.leader().filter(leader -> !isFit(leader)).isEmpty(), "a member leads all its warm-up");
+        pass(SETTLE_ELECTIONS - WARM_UP_ELECTIONS, () -> { });
         // A member that warms up has the lowest priority, which is as good as any if all others have it, too.
         require(isFit(leader()) ? priorities.get(leader()) == best : trouble == Trouble.WARMING_UP && best == 0, "the leader is not the best member");
         require(term() - firstTerm < members.all().size(), "leadership has moved " + (term() - firstTerm) + " times");
@@ -195,6 +199,27 @@ final class LeaderPriorities {
         @Override
         public boolean isHealthy() {
             return isFit(member) || trouble == Trouble.SLOW_DISK;
+        }
+
+        @Override
+        public boolean hasCorruptAlarm() {
+            return false;
+        }
+
+        @Override
+        public CompletableFuture<Boolean> differs() {
+            return CompletableFuture.completedFuture(false);
+        }
+
+        /** No member restarts in this step. */
+        @Override
+        public int savedTakeovers() {
+            return 0;
+        }
+
+        @Override
+        public void saveTakeovers(int takeovers) {
+            context.trace().count("takeover by priority saved");
         }
     }
 }
