@@ -18,6 +18,7 @@ import io.netty.util.ReferenceCountUtil;
 import io.tenon.grpc.call.CallOrigin;
 import io.tenon.grpc.call.CertificateName;
 import io.tenon.listener.grpc.CallStreamFinder;
+import io.tenon.listener.grpc.IdleResetFilter;
 import io.tenon.listener.grpc.MessageSizeGuard;
 import io.tenon.listener.grpc.MetadataGuard;
 import io.tenon.listener.grpc.MetadataGuard.MetadataBudget;
@@ -143,7 +144,7 @@ final class SharedPortNegotiator implements InternalProtocolNegotiator.ProtocolN
             calls.install(grpc, RequestThrottle.install(grpc, MessageSizeGuard.install(grpc, messages), messages.shares()));
             Http2RequestRouter.install(grpc, http, ctx.channel().attr(ListenAddress.KEY).get().services());
             ReadShare reads = ctx.channel().config().getRecvByteBufAllocator();
-            return List.of(new MetadataGuard(metadata, reads::countFrame), plaintext.newHandler(grpc));
+            return List.of(new MetadataGuard(metadata, reads::countFrame), new IdleResetFilter(), plaintext.newHandler(grpc));
         }
 
         private List<ChannelHandler> http1(ChannelHandlerContext ctx) {
