@@ -13,6 +13,7 @@ import io.tenon.api.loop.WakeUps;
 import io.tenon.api.metrics.MetricSink;
 import io.tenon.api.request.RequestMemory;
 import io.tenon.grpc.call.NodeCalls;
+import io.tenon.grpc.port.KeptPort;
 import io.tenon.grpc.port.KeptPorts;
 import io.tenon.listener.grpc.MessageSizeGuard;
 import io.tenon.listener.grpc.MetadataGuard.MetadataBudget;
@@ -71,6 +72,7 @@ public final class ClientPorts implements AutoCloseable {
     /** Present if an address needs it. */
     private final Optional<ClientTls> tls;
     private final List<KeptPortChannel> served = new CopyOnWriteArrayList<>();
+    private final List<KeptPort> reserved = new CopyOnWriteArrayList<>();
     private final Server server;
     /** The server of {@code --listen-metrics-urls}, if there are any. It is separate because it may start before the other one. */
     private final Optional<Server> probeServer;
@@ -187,11 +189,30 @@ public final class ClientPorts implements AutoCloseable {
         }
     }
 
+    /**
+     * Lets connections of gRPC's clients wait in the system's queue until {@link #open()}, as etcd does while it starts. These clients use no connection before
+     * its handshake. After a refused connection they would wait for several seconds more than a warm-up takes (ADR 81).
+     */
+    void reserve() throws ClientPortException {
+        for (ListenAddress one : settings.listen().stream().filter(address -> address.services().hasGrpc()).toList()) {
+            try {
+                reserved.add(KeptPortChannel.open(sockets, one.address()));
+            } catch (IOException e) {
+                throw ClientPortException.of(e, List.of(one.address()));
+            }
+        }
+    }
+
+    private void closeSockets() {
+        served.forEach(KeptPortChannel::closeSocket);
+        reserved.forEach(KeptPort::close);
+    }
+
     private void start(Server one) throws ClientPortException {
         try {
             one.start();
         } catch (IOException e) {
-            served.forEach(KeptPortChannel::closeSocket);
+            closeSockets();
             throw ClientPortException.of(e, settings.addresses());
         }
     }
@@ -234,14 +255,14 @@ public final class ClientPorts implements AutoCloseable {
     /** Closes the sockets and stops serving; open calls get a second to end. Idempotent. */
     @Override
     public void close() {
-        served.forEach(KeptPortChannel::closeSocket);
+        closeSockets();
         end(() -> false);
         ownSockets.ifPresent(KeptPorts::close);
     }
 
     /** As {@link #close()}, but waits for the answers of calls that have begun, as long as the condition holds. */
     void drain(BooleanSupplier keepWaiting) {
-        served.forEach(KeptPortChannel::closeSocket);
+        closeSockets();
         awaitDecided();
         end(keepWaiting);
         ownSockets.ifPresent(KeptPorts::close);
@@ -255,6 +276,7 @@ public final class ClientPorts implements AutoCloseable {
     public void leave() {
         long deadlineNanos = System.nanoTime() + WaitingCalls.DRAIN_TIMEOUT.toNanos();
         served.forEach(KeptPortChannel::rest);
+        reserved.forEach(KeptPort::rest);
         awaitDecided();
         end(() -> System.nanoTime() - deadlineNanos < 0);
     }

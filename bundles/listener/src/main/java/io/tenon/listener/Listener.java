@@ -14,7 +14,6 @@ import io.tenon.api.metrics.MetricSink;
 import io.tenon.api.metrics.MetricSource;
 import io.tenon.api.request.RequestMemory;
 import io.tenon.grpc.call.NodeCalls;
-import io.tenon.grpc.port.KeptPort;
 import io.tenon.grpc.port.KeptPorts;
 import io.tenon.grpc.port.WarmUp;
 import io.tenon.listener.grpc.CallCounts;
@@ -30,9 +29,6 @@ import io.tenon.spi.node.ClientDrain;
 import io.tenon.tls.Tls;
 import io.tenon.tls.TlsFlags;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.SocketAddress;
-import java.util.ArrayList;
 import java.util.Hashtable;
 import java.util.List;
 import java.util.Map;
@@ -124,11 +120,8 @@ public final class Listener {
                 ports.openProbes();
                 served.await();
             }
-            List<KeptPort> unserved = new ArrayList<>();
-            warmUp.ifPresent(present -> warmUp(present, settings, unserved));
-            if (stopping) {
-                unserved.forEach(KeptPort::close);
-            } else {
+            warmUp.ifPresent(present -> warmUp(present, settings));
+            if (!stopping) {
                 ports.open();
                 serving = Optional.of(context.registerService(ClientAddresses.class, new ClientAddresses(ports.addresses()), new Hashtable<>()));
                 LOG.info("ready to serve client requests");
@@ -145,9 +138,9 @@ public final class Listener {
     }
 
     /** A failure only makes the first requests slow, so the ports open after it, too. */
-    private void warmUp(WarmUp present, PortSettings settings, List<KeptPort> unserved) {
+    private void warmUp(WarmUp present, PortSettings settings) {
         try (var port = new PrivatePort(new PrivatePort.Shared(settings, services, requests), context.getDataFile("").toPath(), () -> stopping,
-                () -> beginWarmUp(settings, unserved))) {
+                this::beginWarmUp)) {
             present.run(port);
         } catch (IOException | RuntimeException | LinkageError failure) {
             LOG.warn("the warm-up has failed, so the first requests may be slow error=\"{}\"", failure.toString());
@@ -156,28 +149,12 @@ public final class Listener {
         }
     }
 
-    /**
-     * Answers probes from now on, and lets connections of clients wait in the system's queue, as etcd does while it starts. gRPC's clients use no connection
-     * before its handshake. After a refused connection they would wait for several seconds more than the warm-up takes (ADR 81).
-     */
-    private void beginWarmUp(PortSettings settings, List<KeptPort> unserved) {
+    private void beginWarmUp() {
         try {
             ports.openProbes();
-            for (ListenAddress one : settings.listen()) {
-                if (one.services().hasGrpc() && one.address() instanceof InetSocketAddress) {
-                    unserved.add(bind(one.address()));
-                }
-            }
+            ports.reserve();
         } catch (ClientPortException e) {
             node.fail(e.getMessage());
-        }
-    }
-
-    private KeptPort bind(SocketAddress address) throws ClientPortException {
-        try {
-            return sockets.open(address);
-        } catch (IOException e) {
-            throw ClientPortException.of(e, List.of(address));
         }
     }
 

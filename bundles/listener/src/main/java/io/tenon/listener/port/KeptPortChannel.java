@@ -39,12 +39,22 @@ public final class KeptPortChannel extends AbstractServerChannel {
     @Override
     protected void doBind(SocketAddress address) throws IOException {
         asked = address;
-        KeptPort port = ports.open(asked);
-        kept = Optional.of(port);
+        kept = Optional.of(open(ports, address));
+    }
+
+    /** Returns the listening socket of an address, which is opened if there is none. */
+    public static KeptPort open(KeptPorts ports, SocketAddress address) throws IOException {
+        KeptPort port = ports.open(address);
         // The user may have changed the mode since, or removed the file.
-        if (port.isNew() && asked instanceof UnixDomainSocketAddress file) {
-            SharedFiles.share(file.getPath(), PosixFilePermissions.fromString("rwxrwxrwx"));
+        if (port.isNew() && address instanceof UnixDomainSocketAddress file) {
+            try {
+                SharedFiles.share(file.getPath(), PosixFilePermissions.fromString("rwxrwxrwx"));
+            } catch (IOException failure) {
+                port.close();
+                throw failure;
+            }
         }
+        return port;
     }
 
     @Override

@@ -63,7 +63,7 @@ public final class WarmUpComponent implements WarmUp {
     /** What the member had applied before it joined its cluster; 0 at a first start. */
     private final long indexAtStart;
     private final AtomicReference<Optional<ServiceRegistration<Lack>>> shown = new AtomicReference<>(Optional.empty());
-    /** True once this process has served, or this bundle stops. */
+    /** True once this process has served or warmed up, or this bundle stops. */
     private volatile boolean obsolete;
 
     /** @param member is registered after the store has been opened, and before consensus starts */
@@ -122,6 +122,7 @@ public final class WarmUpComponent implements WarmUp {
                         TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beginNanos));
             }
         } finally {
+            obsolete = true;
             withdraw();
         }
     }
