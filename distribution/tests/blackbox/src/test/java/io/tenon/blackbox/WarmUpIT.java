@@ -32,6 +32,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A member of Tenon restarts beside two members of etcd. */
@@ -42,6 +43,9 @@ class WarmUpIT {
     /** So that a busy machine does not end the warm-up before its evidence does. */
     private static final String LONG_TIMEOUT = "--tenon-warm-up-timeout=2m";
     private static final int LARGE_BYTES = 1_000_000;
+    private static final int MAX_STARTS = 3;
+    /** Writes that take this long are too few for a warm-up. */
+    private static final long SLOW_WRITE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     @TempDir
     private Path folder;
@@ -49,6 +53,7 @@ class WarmUpIT {
     private final String probes = "http://127.0.0.1:" + FreePorts.next();
     private final List<EtcdServer> others = new ArrayList<>();
     private final AtomicBoolean writing = new AtomicBoolean();
+    private final AtomicBoolean hadSlowWrite = new AtomicBoolean();
     private final AtomicLong written = new AtomicLong();
     private CompletableFuture<?> writer = CompletableFuture.completedFuture(null);
     private TenonServer member;
@@ -58,7 +63,7 @@ class WarmUpIT {
         // A slow sync would make the cluster look idle.
         Stream.of("e1", "e2").map(name -> CompletableFuture.supplyAsync(() -> EtcdServer.start(folder.resolve(name),
                 cluster.flags(name, "--bcrypt-cost=4", "--unsafe-no-fsync")), Thread::startVirtualThread)).toList().forEach(started -> others.add(started.join()));
-        member = TenonServer.start(folder.resolve("tenon"), cluster.flags("tenon", "--listen-metrics-urls=" + probes, LONG_TIMEOUT));
+        member = TenonServer.start(folder.resolve("tenon"), cluster.flags("tenon", "--listen-metrics-urls=" + probes, LONG_TIMEOUT, "--unsafe-no-fsync"));
         assertFalse(member.log().contains(BEGINS), "a first start has a warm-up");
         member.stop();
     }
@@ -80,9 +85,11 @@ class WarmUpIT {
         writer = CompletableFuture.runAsync(() -> {
             try (EtcdClient client = new EtcdClient(others.getFirst().endpoint())) {
                 while (writing.get()) {
+                    long beginNanos = System.nanoTime();
                     client.call(method, request);
                     written.incrementAndGet();
                     LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(2));
+                    hadSlowWrite.compareAndSet(false, System.nanoTime() - beginNanos >= SLOW_WRITE_NANOS);
                 }
             }
         }, Thread::startVirtualThread);
@@ -119,6 +126,27 @@ class WarmUpIT {
         }
     }
 
+    /** A pause of the machine makes the cluster look idle, and the member then rightly opens its ports. Only such a start is repeated. */
+    private void restartWithWarmUp(Executable checks) throws Throwable {
+        for (int starts = 1; true; starts++) {
+            hadSlowWrite.set(false);
+            member.launch();
+            String log = Await.value("the start", member::log, text -> text.contains(BEGINS) || text.contains("ready to serve client requests"));
+            try {
+                assertTrue(log.contains(BEGINS), log);
+                checks.execute();
+                return;
+            } catch (AssertionError failure) {
+                if (starts == MAX_STARTS || !hadSlowWrite.get() || (log.contains(BEGINS) && !member.log().contains("no longer busy"))) {
+                    throw failure;
+                }
+            }
+            member.stop();
+            long before = written.get();
+            Await.until("100 writes", () -> written.get() > before + 100);
+        }
+    }
+
     private void assertEndedByEvidence() {
         member.awaitReady();
         String log = member.log();
@@ -128,16 +156,16 @@ class WarmUpIT {
     }
 
     @Test
-    void memberOfABusyClusterWarmsUpAndChangesNoData() throws Exception {
+    void memberOfABusyClusterWarmsUpAndChangesNoData() throws Throwable {
         try (EtcdClient client = new EtcdClient(others.getFirst().endpoint())) {
             client.putOk("large", ByteString.copyFrom(new byte[LARGE_BYTES]));
         }
         beginPuts();
-        member.launch();
-        member.awaitPrinted(BEGINS);
-        Await.until("/readyz names the warm-up", () -> probe("/readyz").matches("(?s)503 .*warms up for at most 120 s.*"));
-        assertEquals("200 ok\n", probe("/livez"));
-        assertEndedByEvidence();
+        restartWithWarmUp(() -> {
+            Await.until("/readyz names the warm-up", () -> probe("/readyz").matches("(?s)503 .*warms up for at most 120 s.*"));
+            assertEquals("200 ok\n", probe("/livez"));
+            assertEndedByEvidence();
+        });
         stopWriting();
         double sentBytes = probe("/metrics").lines().filter(line -> line.startsWith("etcd_network_client_grpc_sent_bytes_total "))
                 .mapToDouble(line -> Double.parseDouble(line.split(" ")[1])).findFirst().orElseThrow();
@@ -151,16 +179,16 @@ class WarmUpIT {
     }
 
     @Test
-    void warmUpNeedsNoLoginAndLetsConnectionsWait() {
+    void warmUpNeedsNoLoginAndLetsConnectionsWait() throws Throwable {
         Etcdctl etcdctl = new Etcdctl(others.getFirst().endpoint());
         etcdctl.run("user", "add", "root:secret").ok();
         etcdctl.run("auth", "enable").ok();
         beginWriting("Maintenance/Alarm", AlarmRequest.getDefaultInstance());
-        member.launch();
-        member.awaitPrinted(BEGINS);
-        Await.until("the client port takes a connection", this::takesConnection);
-        assertFalse(member.log().contains(ENDS), "connections are refused during the warm-up");
-        assertEndedByEvidence();
+        restartWithWarmUp(() -> {
+            Await.until("the client port takes a connection", this::takesConnection);
+            assertFalse(member.log().contains(ENDS), "connections are refused during the warm-up");
+            assertEndedByEvidence();
+        });
     }
 
     @Test
@@ -177,12 +205,12 @@ class WarmUpIT {
     }
 
     @Test
-    void signalEndsTheWarmUp() {
+    void signalEndsTheWarmUp() throws Throwable {
         beginPuts();
-        member.launch();
-        member.awaitPrinted(BEGINS);
-        member.stop();
-        String log = member.log();
-        assertTrue(log.contains("are stopping") && !log.contains("ready to serve client requests"), log);
+        restartWithWarmUp(() -> {
+            member.stop();
+            String log = member.log();
+            assertTrue(log.contains("are stopping") && !log.contains("ready to serve client requests"), log);
+        });
     }
 }

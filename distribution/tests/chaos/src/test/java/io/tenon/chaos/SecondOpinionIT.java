@@ -101,7 +101,14 @@ class SecondOpinionIT {
                             .setRangeEnd(FROM_FIRST_TO_LAST)))
                     .addSuccess(RequestOp.newBuilder().setRequestPut(put("second"))).build()));
             assertContains(compare(learner), "\"finding\":\"agreement\"");
-            sure(etcd, "KV/Compact", CompactionRequest.newBuilder().setRevision(rewritten.getHeader().getRevision()).setPhysical(true).build());
+            CompactionRequest compaction = CompactionRequest.newBuilder().setRevision(rewritten.getHeader().getRevision()).setPhysical(true).build();
+            sure(etcd, "KV/Compact", compaction);
+            for (int index = 1; index <= 2; index++) {
+                try (RawCalls other = mixed.calls(index)) {
+                    // etcd refuses the repeated request only when its own compaction has ended.
+                    other.call("KV/Compact", compaction, "");
+                }
+            }
             awaitCompaction(learner, rewritten.getHeader().getRevision());
             String found = compare(learner);
             assertContains(found, "\"finding\":\"lost keys\"");

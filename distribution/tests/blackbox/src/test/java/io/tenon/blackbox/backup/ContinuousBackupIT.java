@@ -59,7 +59,7 @@ class ContinuousBackupIT {
 
     private void assertEmptiedTargetIsReported(TenonServer server, EtcdClient client) throws Exception {
         String first = BackupView.await(server, 1).timeline();
-        FileTree.remove(target());
+        Files.move(target(), folder.resolve("removed"));
         long revision = client.putOk("/one", EtcdClient.bytes("1"));
         // Soon after a listing, the member uploads first and lists afterwards. It reports the old timeline between the two.
         Await.until("the member leaves " + first, () -> !BackupView.await(server, revision).timeline().equals(first));

@@ -25,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Fills a cluster, deletes its objects as operators do by mistake, and checks what comes back. */
 final class Accidents {
@@ -103,7 +104,9 @@ final class Accidents {
 
     /** Compares uids, finalizers and content with those of the start. */
     void assertAllAreBack() {
-        Map<String, JsonObject> now = inventory();
+        plane.await("the custom kinds", "get", "widgets,mice");
+        Map<String, JsonObject> now = Await.value("a bound claim", this::inventory, all -> Stream.of("PersistentVolumeClaim shop/data",
+                "PersistentVolume shop-data").allMatch(name -> String.valueOf(all.get(name)).contains("\"Bound\"")));
         assertSameObjects(before, now);
         awaitPods();
         String ip = now.get("Service shop/web").getAsJsonObject("spec").get("clusterIP").getAsString();

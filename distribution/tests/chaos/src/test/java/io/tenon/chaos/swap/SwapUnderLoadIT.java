@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The short form of {@code distribution/tests/chaos/chaos swap}: fewer keys and requests, and one engine. */
 class SwapUnderLoadIT {
     private static final List<String> ENGINES = List.of("rocksdb");
-    private static final SwapUnderLoad.Times TIMES = new SwapUnderLoad.Times(Duration.ofSeconds(3), Duration.ofSeconds(3), Duration.ofSeconds(1));
+    private static final SwapUnderLoad.Times TIMES = new SwapUnderLoad.Times(Duration.ofSeconds(3), Duration.ofSeconds(3), Duration.ofSeconds(2));
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path folder;
