@@ -71,11 +71,16 @@ final class OutboxWriter {
     private final ArrayDeque<Store> inFlight = new ArrayDeque<>();
     private final ArrayDeque<Store> refused = new ArrayDeque<>();
     private Optional<HardState> heldBack = Optional.empty();
+    /** The newest state that was given to this writer, and the newest that the log has finished. */
+    private HardState acceptedState;
+    private HardState finishedState;
 
     OutboxWriter(LogSession log, RaftCore core, MessageSink peers) {
         this.log = log;
         this.core = core;
         this.peers = peers;
+        acceptedState = core.hardState();
+        finishedState = acceptedState;
     }
 
     void onDurable(Runnable wake) {
@@ -91,6 +96,7 @@ final class OutboxWriter {
     void store(Outbox outbox) {
         if (outbox.hardState().isPresent()) {
             heldBack = outbox.hardState();
+            acceptedState = heldBack.get();
         }
         if (outbox.mustSync()) {
             begin(new Store(outbox, takeHeldBack()));
@@ -136,6 +142,7 @@ final class OutboxWriter {
         if (oldest != store) {
             throw new IllegalStateException("a store became durable before " + oldest.append.entries().size() + " entries that came earlier");
         }
+        finishedState = store.append.hardState().orElse(finishedState);
         if (!store.messages.isEmpty()) {
             release(store.messages);
         }
@@ -168,6 +175,11 @@ final class OutboxWriter {
     /** The store that the disk has to finish next: the same object until it is durable. Empty if none is in flight. */
     Optional<Object> oldestInFlight() {
         return Optional.ofNullable(inFlight.isEmpty() ? refused.peek() : inFlight.peek());
+    }
+
+    /** True while a new term or vote is not durable. */
+    boolean isSavingVote() {
+        return acceptedState.mustSyncAfter(finishedState);
     }
 
     /** True when a commit index waits to be written. */

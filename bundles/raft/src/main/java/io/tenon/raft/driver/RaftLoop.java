@@ -7,6 +7,7 @@ import io.tenon.api.consensus.Entry;
 import io.tenon.api.consensus.EntryType;
 import io.tenon.api.consensus.HardState;
 import io.tenon.api.consensus.Message;
+import io.tenon.api.consensus.MessageType;
 import io.tenon.api.consensus.PeerProgress;
 import io.tenon.api.consensus.ReadIndexReply;
 import io.tenon.api.consensus.Snapshot;
@@ -71,6 +72,7 @@ final class RaftLoop implements Loop {
     private final LongAdder lateHeartbeats = new LongAdder();
     private final int electionTicks;
     final StallMonitor stall;
+    private final ElectionPause electionPause;
     private final TraceLog trace;
     private final SoleVoter soleVoter;
     private Runnable wake = () -> { };
@@ -116,7 +118,9 @@ final class RaftLoop implements Loop {
         loops = start.loops();
         forwarded = new ForwardedProposals(core, start.electionTicks());
         proposals = new ProposalBatcher(core, inboxes, peers);
-        reads = new ReadIndexRounds(core, id, start.random().nextLong(), start.electionTicks());
+        long seed = start.random().nextLong();
+        reads = new ReadIndexRounds(core, id, seed, start.electionTicks());
+        electionPause = new ElectionPause(start.electionTicks(), seed);
         receiveMessage = this::receive;
         gatherRead = reads::gather;
         ticker = new Ticker(start.loops(), start.heartbeatMillis());
@@ -209,8 +213,10 @@ final class RaftLoop implements Loop {
     private int tick(int due) {
         for (int i = 0; i < due; i++) {
             newRules.getAndSet(Optional.empty()).ifPresent(this::changeRulesNow);
-            core.step(new Input.Tick());
-            ticks++;
+            if (!electionPause.skipTick(core.status(), writer)) {
+                core.step(new Input.Tick());
+                ticks++;
+            }
             stall.tick();
             reads.tick();
             forwarded.tick();
@@ -234,6 +240,9 @@ final class RaftLoop implements Loop {
     }
 
     private void receive(Message message) {
+        if (message.type() == MessageType.VOTE_RESPONSE && !message.reject()) {
+            electionPause.onVote(message.term(), core.status());
+        }
         forwarded.receive(message);
         reads.heard(message.from());
     }

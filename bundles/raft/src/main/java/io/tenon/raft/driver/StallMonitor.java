@@ -16,8 +16,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps leadership away from a member whose log or whose apply side makes no progress: its heartbeats would keep the others following, although it
- * renews and expires no lease. A stalled follower refuses leadership. A stalled leader offers it to one voter after the other, and goes on leading if all
- * refuse, so members that are all slow keep their leader (ADR 55).
+ * renews and expires no lease. A stalled follower refuses leadership. A stalled leader offers it to one healthier voter after the other, and goes on leading
+ * if all refuse, so members that are all slow keep their leader (ADR 55).
  *
  * <p>Stalls are counted in ticks, which are lost while the process is paused, so a pause is no stall. Called on the raft loop, at every tick.
  */
@@ -33,6 +33,10 @@ final class StallMonitor {
     private static final int RETRY_ELECTIONS = 2;
     /** The same for a leader that still serves, because proposals wait during each attempt. */
     private static final int SERVING_RETRY_ELECTIONS = 60;
+    /** A successor is clearly healthier if the leader's log has waited this many times as long as for any of its recent acknowledgements. */
+    private static final int MIN_SPEED_RATIO = 4;
+    /** A log that has waited so long is hung, and any successor is better. */
+    private static final int HUNG_ELECTIONS = 8;
 
     private final RaftCore core;
     private final OutboxWriter writer;
@@ -41,6 +45,7 @@ final class StallMonitor {
     private final Duration tickInterval;
     private final StallTimer log;
     private final StallTimer apply;
+    private final AcknowledgementDelays delays;
     private final LongAdder transfers = new LongAdder();
     private Optional<Object> awaitedStore = Optional.empty();
     private boolean yields;
@@ -55,9 +60,14 @@ final class StallMonitor {
         tickInterval = Duration.ofMillis(start.heartbeatMillis());
         log = new StallTimer(electionTicks, electionTicks);
         apply = new StallTimer((long) APPLY_TIMEOUT_ELECTIONS * electionTicks, electionTicks);
+        delays = new AcknowledgementDelays(core, electionTicks);
     }
 
     void tick() {
+        ConsensusStatus status = core.status();
+        if (status.isLeader() && !writer.isBehind()) {
+            delays.tick(status.term());
+        }
         Optional<Object> oldest = writer.oldestInFlight();
         // A different store than at the last tick: the disk works.
         log.tick(oldest.isPresent() && oldest.equals(awaitedStore) ? Long.MAX_VALUE : 0);
@@ -166,11 +176,16 @@ final class StallMonitor {
                     : core.progress().find(id).filter(progress -> progress.isRecentlyActive()).isPresent());
         }
 
-        /** The voter that has acknowledged most, of those that were heard lately and not tried; 0 if there is none. */
+        /** Disks on shared storage become slow together, and an election would then cost more than the slow sync. */
+        private boolean isHealthier(long follower) {
+            return apply.isOverdue() || log.ticks() >= Math.min(MIN_SPEED_RATIO * delays.maxTicks(follower), (long) HUNG_ELECTIONS * electionTicks);
+        }
+
+        /** The voter that has acknowledged most, of the healthier ones that were heard lately and not tried; 0 if there is none. */
         private long bestSuccessor() {
             long[] best = {0, -1};
             core.progress().forEachBut(core.id(), (id, progress) -> {
-                if (core.configuration().isVoter(id) && !tried.contains(id) && progress.isRecentlyActive() && progress.match() > best[1]) {
+                if (core.configuration().isVoter(id) && !tried.contains(id) && progress.isRecentlyActive() && isHealthier(id) && progress.match() > best[1]) {
                     best[0] = id;
                     best[1] = progress.match();
                 }

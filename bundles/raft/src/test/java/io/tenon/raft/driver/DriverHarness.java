@@ -47,10 +47,13 @@ final class DriverHarness implements CommitSink, MessageSink {
     Forwarding forwarding = Forwarding.WITHOUT_TERM;
 
     RaftDriver start(ConfState confState, LogMark applied) {
+        return start(SELF, confState, applied, new Random(7));
+    }
+
+    RaftDriver start(long id, ConfState confState, LogMark applied, Random random) {
         HardState state = log.durableState;
         var recovered = new HardState(state.term(), state.vote(), Math.max(state.commit(), applied.index()));
-        return new RaftDriver(new ConsensusStart(SELF, recovered, confState, applied, log, loops, this, this, TICK.toMillis(), 10, Set.of(),
-                new Random(7)));
+        return new RaftDriver(new ConsensusStart(id, recovered, confState, applied, log, loops, this, this, TICK.toMillis(), 10, Set.of(), random));
     }
 
     RaftDriver startAlone() {
