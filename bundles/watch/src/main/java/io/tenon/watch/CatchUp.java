@@ -169,7 +169,7 @@ final class CatchUp {
             watcher.place(Place.LATE);
             if (lateWatcher.cursor() < outcome.compactRevision()) {
                 remove(watcher);
-                registry.compacted(watcher, outcome.compactRevision());
+                registry.cancel(watcher, replies.compacted(watcher.spec().id(), outcome.compactRevision()));
             } else if (lateWatcher.events().isEmpty() || !watcher.stream().blocked()) {
                 serve(lateWatcher, outcome, header);
             }
@@ -185,7 +185,12 @@ final class CatchUp {
         }
         watcher.historic(false);
         remove(watcher);
-        registry.settle(watcher, Math.max(lateWatcher.cursor(), outcome.nextRevision()));
+        long nextRevision = lateWatcher.missedRevision().orElse(Math.max(lateWatcher.cursor(), outcome.nextRevision()));
+        if (lateWatcher.exceedsLimit()) {
+            registry.cancel(watcher, replies.tooLarge(watcher.spec().id(), nextRevision));
+        } else {
+            registry.settle(watcher, nextRevision);
+        }
     }
 
     /**

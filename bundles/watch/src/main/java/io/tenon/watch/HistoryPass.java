@@ -11,6 +11,7 @@ import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
@@ -27,12 +28,19 @@ final class HistoryPass {
     private int collected;
     /** Bytes of previous values, whose size is not known before they are read. */
     private long previousBytes;
+    /** The only watcher for which values are read once the pass is full, so that each pass decides about at least one. */
+    private Optional<LateWatcher> favoured = Optional.empty();
 
     /** A watcher as it was when the pass began. */
     static final class LateWatcher extends WatcherIndex.Entry {
         private final Watcher watcher;
         private final long cursor;
         private final List<ByteString> events = new ArrayList<>();
+        private long previousBytes;
+        /** The newest revision with a change for this watcher, and the number of its events before that revision. */
+        private long lastRevision;
+        private int earlierEvents;
+        private boolean interrupted;
 
         LateWatcher(Watcher watcher) {
             super(watcher.range());
@@ -53,17 +61,40 @@ final class HistoryPass {
             return events;
         }
 
+        /** The revision for whose previous values the pass had no memory. The events end before it. */
+        OptionalLong missedRevision() {
+            return interrupted ? OptionalLong.of(lastRevision) : OptionalLong.empty();
+        }
+
+        /** True if this watcher alone needs too many previous values, so that no later pass could serve it. */
+        boolean exceedsLimit() {
+            return previousBytes > WatchLimits.MAX_PREVIOUS_BYTES;
+        }
+
+        private void enter(long revision) {
+            if (revision != lastRevision) {
+                lastRevision = revision;
+                earlierEvents = events.size();
+                previousBytes = 0;
+            }
+        }
+
+        private void interrupt() {
+            interrupted = true;
+            events.subList(earlierEvents, events.size()).clear();
+        }
+
         private boolean wantsPrevious() {
             return watcher.spec().has(Trait.PREVIOUS);
         }
 
         private boolean wants(EncodedChange change, long revision) {
-            return revision >= cursor && watcher.wants(change.change().type());
+            return !interrupted && revision >= cursor && watcher.wants(change.change().type());
         }
     }
 
     /**
-     * @param nextRevision    where the members continue, except those compacted
+     * @param nextRevision    where the members continue, except those that are compacted or have missed a revision
      * @param current         the newest revision when this was read
      * @param compactRevision members below it are compacted
      */
@@ -188,6 +219,7 @@ final class HistoryPass {
         private final EncodedChange change;
         private final long revision;
         private Optional<List<ByteString>> withPrevious = Optional.empty();
+        private int valueBytes;
 
         Matched(EncodedChange change, long revision) {
             this.change = change;
@@ -195,17 +227,37 @@ final class HistoryPass {
         }
 
         void collect(LateWatcher lateWatcher) {
-            if (lateWatcher.wants(change, revision)) {
-                collected++;
-                lateWatcher.events.addAll(lateWatcher.wantsPrevious() ? withPrevious() : change.plain());
+            if (!lateWatcher.wants(change, revision)) {
+                return;
             }
+            collected++;
+            lateWatcher.enter(revision);
+            if (!lateWatcher.wantsPrevious() || change.change().created()) {
+                lateWatcher.events.addAll(change.plain());
+            } else if (withPrevious.isPresent() || claimRead(lateWatcher)) {
+                lateWatcher.events.addAll(withPrevious());
+                lateWatcher.previousBytes += valueBytes;
+                if (lateWatcher.exceedsLimit()) {
+                    lateWatcher.interrupt();
+                }
+            } else {
+                lateWatcher.interrupt();
+            }
+        }
+
+        private boolean claimRead(LateWatcher lateWatcher) {
+            if (previousBytes > WatchLimits.MAX_PREVIOUS_BYTES && favoured.isEmpty()) {
+                favoured = Optional.of(lateWatcher);
+            }
+            return favoured.isEmpty() || favoured.get().equals(lateWatcher);
         }
 
         private List<ByteString> withPrevious() {
             if (withPrevious.isEmpty()) {
-                Optional<ByteString> before = change.change().created() ? Optional.empty() : readAhead.computeIfAbsent(change,
-                        _ -> past.blockingTasks().shortReads().timed(() -> past.history().valueBefore(change.key(), revision)));
-                previousBytes += before.map(ByteString::size).orElse(0);
+                Optional<ByteString> before = readAhead.containsKey(change) ? readAhead.remove(change)
+                        : past.blockingTasks().shortReads().timed(() -> past.history().valueBefore(change.key(), revision));
+                valueBytes = before.map(ByteString::size).orElse(0);
+                previousBytes += valueBytes;
                 withPrevious = Optional.of(change.withPrevious(before));
             }
             return withPrevious.get();

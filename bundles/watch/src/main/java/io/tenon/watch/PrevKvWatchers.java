@@ -25,6 +25,8 @@ final class PrevKvWatchers extends SyncedWatchers {
     /** Revisions up to here passed through {@link #values}. */
     private long seen;
     private boolean reading;
+    /** The revision within which the last look-up has reached its limit, or 0. */
+    private long tooLargeRevision;
 
     PrevKvWatchers(EventLog log, WatchReplies replies, Consumer<Watcher> onLate, HistoryAccess past) {
         super(log, replies, onLate);
@@ -43,11 +45,16 @@ final class PrevKvWatchers extends SyncedWatchers {
         if (unknown(revision).isEmpty()) {
             return true;
         }
-        if (reading || blockingTasks.resting()) {
+        if (reading || blockingTasks.resting() || isTooLarge(revision)) {
             return false;
         }
         read(unknownUpTo(seen));
         return !reading && unknown(revision).isEmpty();
+    }
+
+    @Override
+    boolean isTooLarge(LoggedRevision revision) {
+        return revision.revision() == tooLargeRevision;
     }
 
     @Override
@@ -126,11 +133,13 @@ final class PrevKvWatchers extends SyncedWatchers {
         }, () -> reading = false);
     }
 
-    /** @param before of the first of them, in whole revisions: the others are read when these are delivered */
+    /** @param before of the first of them: the others are read when these are delivered */
     private void learn(List<UnreadValue> unknown, List<Optional<ByteString>> before) {
         reading = false;
+        long lastRevision = before.isEmpty() ? 0 : unknown.get(before.size() - 1).revision();
+        tooLargeRevision = before.size() < unknown.size() && unknown.get(before.size()).revision() == lastRevision ? lastRevision : 0;
         for (int i = 0; i < before.size(); i++) {
-            if (unknown.get(i).revision() > delivered()) {
+            if (unknown.get(i).revision() > delivered() && unknown.get(i).revision() != tooLargeRevision) {
                 events.add(unknown.get(i).change(), before.get(i));
             }
         }

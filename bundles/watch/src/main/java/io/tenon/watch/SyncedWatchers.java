@@ -112,7 +112,7 @@ class SyncedWatchers {
             return fallBehind(upTo);
         }
         if (!ready(revision, upTo)) {
-            return 0;
+            return isTooLarge(revision) ? fallBehind(upTo) : 0;
         }
         for (int i = 0; i < revision.changeCount(); i++) {
             EncodedChange change = revision.change(i);
@@ -164,7 +164,7 @@ class SyncedWatchers {
         }
     }
 
-    /** The log does not reach back to the next revision, after a long pause or a snapshot: all watchers read history. */
+    /** The next revision is too large, or the log does not reach back to it, after a long pause or a snapshot: all watchers read history. */
     private int fallBehind(long upTo) {
         List<Watcher> behind = new ArrayList<>(index.count());
         index.forEach(behind::add);
@@ -181,6 +181,11 @@ class SyncedWatchers {
     /** True if a revision can be delivered from memory; if not, this is called again at a later step. */
     boolean ready(LoggedRevision revision, long upTo) {
         return true;
+    }
+
+    /** True if the events of a revision do not fit into memory for all watchers at once. */
+    boolean isTooLarge(LoggedRevision revision) {
+        return false;
     }
 
     /** This revision is delivered to all watchers. */

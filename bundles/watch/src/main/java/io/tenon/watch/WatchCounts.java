@@ -8,6 +8,7 @@ final class WatchCounts {
     private final LongAdder watchers = new LongAdder();
     private final LongAdder watcherBytes = new LongAdder();
     private final LongAdder refused = new LongAdder();
+    private final LongAdder tooLarge = new LongAdder();
     private final LongAdder lateWatchers = new LongAdder();
     private final LongAdder events = new LongAdder();
 
@@ -24,6 +25,10 @@ final class WatchCounts {
     /** A watcher found no memory, or there are too many. */
     void refused() {
         refused.increment();
+    }
+
+    void tooLarge() {
+        tooLarge.increment();
     }
 
     /** A watcher has to read the past. */
@@ -46,6 +51,8 @@ final class WatchCounts {
         sink.gauge("tenon_watcher_memory_bytes", "Heap that watchers take with their keys.", watcherBytes.sum());
         sink.gauge("tenon_watcher_memory_limit_bytes", "Heap that watchers may take.", WatchLimits.MOST_WATCHER_BYTES);
         sink.counter("tenon_watchers_refused_total", "Watchers that were refused because of a limit.", refused.sum());
+        sink.counter("tenon_watchers_too_large_total", "Watchers that were cancelled because the previous values of one revision were too large.",
+                tooLarge.sum());
         sink.gauge("etcd_debugging_mvcc_slow_watcher_total", "Watchers that have not been told everything yet.", lateWatchers.sum());
         sink.counter("etcd_debugging_mvcc_events_total", "Events sent to watchers.", events.sum());
         sink.gauge("etcd_debugging_mvcc_pending_events_total", "Events that wait for slow clients; always 0, since none are kept for them.", 0);

@@ -46,6 +46,8 @@ final class WatchLimits {
     static final int MOST_LOOKED_AHEAD = 256;
     /** Bytes of previous values that are read ahead; one revision may have more. */
     static final long MOST_AHEAD_BYTES = 4L << 20;
+    /** Bytes of previous values in one response, which has to contain a whole revision. A watcher that needs more is cancelled (ADR 20). */
+    static final long MAX_PREVIOUS_BYTES = Math.clamp(Runtime.getRuntime().maxMemory() / 16, 16 << 20, 1 << 30);
     /** Newest values kept so that the next change of a key finds its previous value in memory. */
     static final int MOST_CACHED_VALUES = 8192;
     static final long MOST_CACHED_BYTES = 4L << 20;

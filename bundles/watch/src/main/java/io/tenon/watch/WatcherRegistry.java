@@ -133,9 +133,8 @@ final class WatcherRegistry {
         }
     }
 
-    /** Cancels a watcher that needs compacted revisions. */
-    void compacted(Watcher watcher, long compactRevision) {
-        WatchReply reply = replies.compacted(watcher.spec().id(), compactRevision);
+    /** Cancels a watcher that cannot get its next revision. */
+    void cancel(Watcher watcher, WatchReply reply) {
         remove(watcher);
         if (!watcher.stream().answer(reply)) {
             onOverflow.accept(watcher.stream());

@@ -168,7 +168,7 @@ final class UsageCounter {
                     ledger.onChanged(Usage.ZERO, reply.header().getRevision());
                     awaitsProgress = false;
                 }
-                case CANCELED, REFUSED -> countAgain(reply.compactRevision() != 0 ? "its changes were compacted" : reply.cancelReason());
+                case CANCELED, REFUSED -> countAgain(reply.cancelReason().isEmpty() ? "its changes were compacted" : reply.cancelReason());
             }
             return true;
         }
