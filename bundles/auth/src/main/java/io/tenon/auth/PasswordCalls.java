@@ -3,7 +3,6 @@ package io.tenon.auth;
 import com.google.protobuf.ByteString;
 import io.tenon.api.CallContext;
 import io.tenon.api.Refusals;
-import io.tenon.api.RefusedException;
 import io.tenon.api.Reply;
 import io.tenon.api.auth.Auth;
 import io.tenon.api.config.AuthChoice;
@@ -19,9 +18,6 @@ import io.tenon.wire.etcdserverpb.AuthUserChangePasswordResponse;
 import io.tenon.wire.etcdserverpb.AuthenticateRequest;
 import io.tenon.wire.etcdserverpb.AuthenticateResponse;
 import io.tenon.wire.etcdserverpb.InternalAuthenticateRequest;
-import java.util.ArrayDeque;
-import java.util.Optional;
-import java.util.function.BiConsumer;
 
 /**
  * The calls with passwords. Entries have a hash and never a password. The member that gets the login compares the password, and then logs an entry
@@ -68,7 +64,7 @@ abstract class PasswordCalls implements Auth {
     @Override
     public void authenticate(AuthenticateRequest request, CallContext context, Reply<AuthenticateResponse> reply) {
         Login login = new Login(request, context, reply, MOST_ATTEMPTS);
-        proposals.awaitLinearizable(Reply.of(index -> check(login), reply::refuse));
+        proposals.awaitLinearizable(reply.step(_ -> check(login)));
     }
 
     private void check(Login login) {
@@ -76,7 +72,7 @@ abstract class PasswordCalls implements Auth {
         switch (seen.standing()) {
             case NONE -> slot.authenticate(login.request, login.context, login.reply);
             case OFF -> login.reply.refuse(Refusals.AUTHENTICATION_IS_NOT_ENABLED);
-            case ON -> inPeace(login.reply, () -> compare(login, seen));
+            case ON -> work.run(login.request.getNameBytes(), login.reply, () -> compare(login, seen));
         }
     }
 
@@ -116,7 +112,8 @@ abstract class PasswordCalls implements Auth {
             login.reply.accept(answer);
             return;
         }
-        inPeace(login.reply, () -> login.reply.accept(answer.toBuilder().setToken(tokenProvider.sign(login.request.getNameBytes(), revision)).build()));
+        work.run(login.request.getNameBytes(), login.reply,
+                () -> login.reply.accept(answer.toBuilder().setToken(tokenProvider.sign(login.request.getNameBytes(), revision)).build()));
     }
 
     @Override
@@ -129,7 +126,7 @@ abstract class PasswordCalls implements Auth {
             proposals.propose(context.entry().setAuthUserAdd(request.toBuilder().clearPassword()).build(), reply);
             return;
         }
-        inPeace(reply, () -> {
+        work.run(request.getNameBytes(), reply, () -> {
             AuthUserAddRequest hashed = request.toBuilder().clearPassword().setHashedPassword(passwordHasher.hash(request.getPasswordBytes())).build();
             proposals.propose(context.entry().setAuthUserAdd(hashed).build(), reply);
         });
@@ -143,73 +140,10 @@ abstract class PasswordCalls implements Auth {
             proposals.propose(context.entry().setAuthUserChangePassword(request).build(), reply);
             return;
         }
-        inPeace(reply, () -> {
+        work.run(request.getNameBytes(), reply, () -> {
             AuthUserChangePasswordRequest hashed =
                     request.toBuilder().clearPassword().setHashedPassword(passwordHasher.hash(request.getPasswordBytes())).build();
             proposals.propose(context.entry().setAuthUserChangePassword(hashed).build(), reply);
         });
-    }
-
-    /** Runs a slow task on the threads for passwords. */
-    private void inPeace(Reply<?> reply, Runnable slow) {
-        boolean taken = work.run(() -> {
-            try {
-                slow.run();
-            } catch (RefusedException no) {
-                reply.refuse(no.refusal());
-            }
-        });
-        if (!taken) {
-            reply.refuse(Refusals.TOO_MANY_REQUESTS);
-        }
-    }
-
-    /**
-     * Runs the hashing and comparing of passwords, which is slow on purpose. It runs a few tasks at a time, on threads of their own, so that a client that
-     * guesses passwords does not block other requests. Thread-safe.
-     */
-    static final class PasswordExecutor {
-        static final int MOST_WAITING = 1024;
-
-        private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
-        private final BiConsumer<String, Runnable> threads;
-        private final int mostAtOnce;
-        private int underWay;
-
-        /** @param threads runs a task, which may block, on a thread of this name */
-        PasswordExecutor(BiConsumer<String, Runnable> threads, int mostAtOnce) {
-            this.threads = threads;
-            this.mostAtOnce = mostAtOnce;
-        }
-
-        /** False if the queue is full. Work must not throw. */
-        boolean run(Runnable work) {
-            synchronized (this) {
-                if (waiting.size() == MOST_WAITING) {
-                    return false;
-                }
-                waiting.add(work);
-                if (underWay == mostAtOnce) {
-                    return true;
-                }
-                underWay++;
-            }
-            threads.accept("auth-password", this::workOff);
-            return true;
-        }
-
-        private void workOff() {
-            for (Optional<Runnable> next = next(); next.isPresent(); next = next()) {
-                next.get().run();
-            }
-        }
-
-        private synchronized Optional<Runnable> next() {
-            Optional<Runnable> next = Optional.ofNullable(waiting.poll());
-            if (next.isEmpty()) {
-                underWay--;
-            }
-            return next;
-        }
     }
 }

@@ -11,7 +11,6 @@ import io.tenon.api.Refusal;
 import io.tenon.api.Refusals;
 import io.tenon.api.auth.Auth;
 import io.tenon.api.loop.ExpiryClock;
-import io.tenon.auth.PasswordCalls.PasswordExecutor;
 import io.tenon.testkit.state.RecordedReply;
 import io.tenon.wire.authpb.UserAddOptions;
 import io.tenon.wire.etcdserverpb.AuthEnableRequest;
@@ -24,7 +23,6 @@ import io.tenon.wire.etcdserverpb.AuthenticateRequest;
 import io.tenon.wire.etcdserverpb.AuthenticateResponse;
 import io.tenon.wire.etcdserverpb.InternalRaftRequest;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayDeque;
 import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -190,23 +188,6 @@ class PasswordCallsTest {
         String hash = "$2a$" + passwordHasher.decoy(usual);
         assertEquals(60, hash.length());
         assertTrue(BCrypt.verifyer().verify(new byte[0], hash.getBytes(StandardCharsets.ISO_8859_1)).validFormat, "a malformed hash takes no time");
-    }
-
-    @Test
-    void waitingPasswordTasksAreLimited() {
-        ArrayDeque<Runnable> threads = new ArrayDeque<>();
-        int[] done = new int[1];
-        PasswordExecutor work = new PasswordExecutor((name, task) -> threads.add(task), 2);
-        for (int i = 0; i < PasswordExecutor.MOST_WAITING; i++) {
-            assertTrue(work.run(() -> done[0]++));
-        }
-        assertEquals(2, threads.size());
-        assertFalse(work.run(() -> done[0]++));
-        threads.poll().run();
-        assertEquals(PasswordExecutor.MOST_WAITING, done[0]);
-        threads.poll().run();
-        assertTrue(work.run(() -> done[0]++));
-        assertEquals(1, threads.size());
     }
 
     @Test
