@@ -461,4 +461,12 @@ class AuditFilterTest {
                 .forEach((flag, value) -> assertTrue(
                         assertThrows(BadFlagException.class, () -> new AuditFlagCheck().check(config(Map.of(flag, value)))).getMessage().contains(flag)));
     }
+
+    @Test
+    void onlyListsThatWouldAuditNothingAreRefused() {
+        new AuditFlagCheck().check(config(Map.of("tenon-audit-reads", "/a/,\r\n /my app/ ,b,\n")));
+        for (String list : List.of("/a/\n/b/", "/a/ /b/", "a b", "/a/;/b/", "\"/a/\"", "'/a/,/b/'", "[/a/, /b/]", "- /a/", "/a/*/b/", "/a/*")) {
+            assertThrows(BadFlagException.class, () -> new AuditFlagCheck().check(config(Map.of("tenon-audit-reads", list))), list);
+        }
+    }
 }

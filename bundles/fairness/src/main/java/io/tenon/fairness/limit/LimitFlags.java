@@ -27,6 +27,8 @@ public final class LimitFlags implements FlagCheck {
 
     private static final Pattern CALLS = Pattern.compile("([0-9]{1,15}) ?(?:calls?)?/s");
     private static final Pattern KEYS = Pattern.compile("([0-9]{1,15}) ?keys?");
+    /** A name that would match nothing: it has a line break, a quote or a list's dash around it, or another prefix or amount within it (ADR 58). */
+    private static final Pattern MISTYPED = Pattern.compile("(?i)\\p{Cntrl}|^([\"'“‘;]|- )|[\"'”’]$|=\\h*(unlimited|[0-9.]+\\h*[a-z/]+)[\\h;]|[\\h;]/");
 
     @Override
     public void check(NodeConfig config) {
@@ -86,6 +88,12 @@ public final class LimitFlags implements FlagCheck {
                     .orElseThrow(() -> refused(flag, item, "is not of the form " + forms));
             if (name.length() > MAX_NAME_LENGTH) {
                 throw refused(flag, item, "has a name of more than " + MAX_NAME_LENGTH + " characters");
+            }
+            if (MISTYPED.matcher(name).find()) {
+                throw refused(flag, item, "is not one item: put commas between items, and no quotes around names");
+            }
+            if ((name.endsWith("*") || name.contains("*/")) && !(name.equals("*") && flag.equals(RATES))) {
+                throw refused(flag, item, "has a pattern: write a prefix or a client's name without the star");
             }
             limits.merge(name, limit, (one, other) -> combine(one, other).orElseThrow(() -> refused(flag, item, "contradicts an earlier limit")));
         }

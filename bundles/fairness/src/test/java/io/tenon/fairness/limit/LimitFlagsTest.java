@@ -42,4 +42,16 @@ class LimitFlagsTest {
         }
         assertThrows(BadFlagException.class, () -> LimitFlags.mode("on"));
     }
+
+    @Test
+    void itemsThatWouldMatchNothingAreRefused() {
+        for (String value : List.of("/a/=2keys\n/b/=2keys\n", "/a/=2keys /b/=2keys", "/a/=1GiB;/b/=2keys", "/a/*=2keys", "*=2keys", "\"/a/\"=2keys",
+                "'/a/=2keys'", "- /a/=2keys", "/a/*/b/=2keys", "/a/ /b/=2keys")) {
+            assertThrows(BadFlagException.class, () -> LimitFlags.quotas(value), value);
+        }
+        for (String value : List.of("alice=100/s; bob=50/s", "alice=unlimited *=50/s", "batch-*=5/s")) {
+            assertThrows(BadFlagException.class, () -> LimitFlags.rates(value), value);
+        }
+        assertEquals(List.of("CN=Batch Jobs", "b"), LimitFlags.rates("CN=Batch Jobs=1/s,\r\n b = 1/s\n").stream().map(Limit::name).toList());
+    }
 }
