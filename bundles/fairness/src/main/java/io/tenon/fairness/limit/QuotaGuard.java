@@ -12,6 +12,7 @@ import io.tenon.api.call.ClientLimits;
 import io.tenon.api.call.ClientLimits.Mode;
 import io.tenon.api.call.KeyAccess;
 import io.tenon.api.kv.RangeResult;
+import io.tenon.fairness.limit.GrowthAllowance.StoredKey;
 import io.tenon.fairness.limit.QuotaLedger.Verdict;
 import io.tenon.spi.call.CallPermit;
 import io.tenon.wire.etcdserverpb.RangeRequest;
@@ -30,8 +31,8 @@ import java.util.function.Supplier;
 
 /**
  * Refuses writes that would let a prefix grow beyond its quota. A write that would fit even if all its keys were new passes at once. For any other, the keys
- * are looked up on the timer's thread, so that a full prefix still takes updates that do not grow it: Kubernetes removes finalizers before it deletes an
- * object. Thread-safe; no reply runs under the lock.
+ * are looked up on the timer's thread, so that a full prefix still takes updates that do not grow it, or only by their
+ * {@link GrowthAllowance}. Thread-safe; no reply runs under the lock.
  */
 final class QuotaGuard {
     static final int MAX_WAITING = 8_192;
@@ -42,6 +43,7 @@ final class QuotaGuard {
     private final UsageCounter.Store store;
     private final LimitTimer timer;
     private final Supplier<Mode> mode;
+    private final GrowthAllowance allowance = new GrowthAllowance();
     private volatile List<Quota> quotas = List.of();
     /** Writes that are being looked up, or are in {@link #undecided}. */
     private final AtomicInteger waiting = new AtomicInteger();
@@ -53,6 +55,7 @@ final class QuotaGuard {
         final QuotaLedger ledger = new QuotaLedger();
         final UsageCounter counter;
         final LongAdder exceeded = new LongAdder();
+        final LongAdder fittingWrites = new LongAdder();
         volatile Limit limit;
 
         Quota(Limit limit) {
@@ -125,7 +128,7 @@ final class QuotaGuard {
      *
      * @param stored the keys that are known to exist
      */
-    private List<Claim> claims(ClientCall call, Map<ByteString, Usage> stored) {
+    private List<Claim> claims(ClientCall call, Map<ByteString, StoredKey> stored) {
         List<Claim> claims = new ArrayList<>(0);
         for (Quota quota : quotas) {
             Usage success = Usage.ZERO;
@@ -133,7 +136,8 @@ final class QuotaGuard {
             for (KeyAccess access : call.keys()) {
                 if (access.use() == KeyAccess.Use.PUT && access.key().startsWith(quota.prefix)) {
                     Usage written = new Usage(1, (long) access.key().size() + access.valueBytes());
-                    Usage growth = (stored.isEmpty() ? written : written.minus(stored.getOrDefault(access.key(), Usage.ZERO))).max(Usage.ZERO);
+                    Usage growth = stored.isEmpty() || !stored.containsKey(access.key()) ? written
+                            : written.minus(stored.get(access.key()).usage()).max(Usage.ZERO);
                     success = access.branch() == KeyAccess.Branch.FAILURE ? success : success.plus(growth);
                     failure = access.branch() == KeyAccess.Branch.SUCCESS ? failure : failure.plus(growth);
                 }
@@ -156,7 +160,10 @@ final class QuotaGuard {
             }
         }
         if (worst.verdict == Verdict.FITS) {
-            claims.forEach(claim -> claim.quota.ledger.reserve(claim.growth));
+            for (Claim claim : claims) {
+                claim.quota.ledger.reserve(claim.growth);
+                claim.quota.fittingWrites.increment();
+            }
         }
         return worst;
     }
@@ -195,7 +202,7 @@ final class QuotaGuard {
         private final ClientCall call;
         private final Reply<CallPermit> reply;
         private final long untilNanos = timer.nowNanos() + DECISION_TIMEOUT.toNanos();
-        private final Map<ByteString, Usage> stored = new HashMap<>();
+        private final Map<ByteString, StoredKey> stored = new HashMap<>();
         private List<Claim> claims = List.of();
         /** The revision of the store at the last look-up. */
         private long revision;
@@ -232,7 +239,7 @@ final class QuotaGuard {
 
         /** Keeps only the size, because the values of many waiting writes would fill the heap. Called on any thread. */
         private void onFound(ByteString key, RangeResult found, Iterator<ByteString> keys) {
-            Optional<Usage> usage = found.kvs().stream().findFirst().map(encoded -> Usage.of(UsageCounter.parse(KeyValue.parser(), encoded)));
+            Optional<StoredKey> usage = found.kvs().stream().findFirst().map(encoded -> StoredKey.of(UsageCounter.parse(KeyValue.parser(), encoded)));
             long foundRevision = found.header().getRevision();
             later(() -> {
                 usage.ifPresent(size -> stored.put(key, size));
@@ -254,10 +261,11 @@ final class QuotaGuard {
         private void carryOut(Decision decision) {
             if (decision.verdict == Verdict.FITS) {
                 accept(permit(claims));
+            } else if (isWithinAllowance(decision.quota)) {
+                acceptBeyondQuota();
             } else if (mode.get() == Mode.REPORT) {
                 decision.quota.exceeded.add(decision.verdict == Verdict.COUNTING ? 0 : 1);
-                claims.forEach(claim -> claim.quota.ledger.reserve(claim.growth));
-                accept(permit(claims));
+                acceptBeyondQuota();
             } else if (decision.verdict != Verdict.EXCEEDS) {
                 await(decision.quota);
             } else if (hasWaited && lookUps == 1) {
@@ -267,6 +275,17 @@ final class QuotaGuard {
                 decision.quota.exceeded.increment();
                 refuse(exceeded(decision.quota.limit));
             }
+        }
+
+        private boolean isWithinAllowance(Quota full) {
+            return claims.stream().allMatch(claim -> claim.growth.keys() == 0) && call.keys().stream()
+                    .filter(access -> access.use() == KeyAccess.Use.PUT && stored.containsKey(access.key()))
+                    .allMatch(put -> allowance.admit(stored.get(put.key()), (long) put.key().size() + put.valueBytes(), full.fittingWrites.sum()));
+        }
+
+        private void acceptBeyondQuota() {
+            claims.forEach(claim -> claim.quota.ledger.reserve(claim.growth));
+            accept(permit(claims));
         }
 
         private void await(Quota quota) {

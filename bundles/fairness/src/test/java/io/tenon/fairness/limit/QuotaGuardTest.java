@@ -99,10 +99,40 @@ class QuotaGuardTest {
         assertNotNull(put("a/1", 50).answer());
         assertNotNull(put("a/1", 10).answer());
         assertNotNull(write(KeyAccess.of(KeyAccess.Use.DELETE, ByteString.copyFromUtf8("a/1"), ByteString.EMPTY)).answer());
-        assertExceeds("a/", put("a/1", 51));
+        assertExceeds("a/", put("a/1", 51 + GrowthAllowance.MAX_WRITE_BYTES));
         assertExceeds("a/", put("a/3", 0));
         assertEquals(2, guard.state().getFirst().exceeded());
         assertEquals(0, guard.waiting());
+    }
+
+    /** kube-apiserver adds a deletionTimestamp before it deletes a pod. */
+    @Test
+    void keyOfAFullPrefixGrowsOnlyByItsAllowance() {
+        store.put("a/1", 50);
+        store.put("a/2", 50);
+        limit("a/=60B");
+        for (int grownBytes = 512; grownBytes <= GrowthAllowance.MAX_KEY_BYTES; grownBytes += 512) {
+            put("a/1", 50 + grownBytes).answer().release(changed(store.put("a/1", 50 + grownBytes)));
+            catchUp();
+        }
+        assertExceeds("a/", put("a/1", 51 + GrowthAllowance.MAX_KEY_BYTES));
+        assertExceeds("a/", write(access("a/2", 51, Branch.ALWAYS), access("a/3", 0, Branch.ALWAYS)));
+        assertNotNull(put("a/2", 150).answer());
+    }
+
+    @Test
+    void allowanceIsRenewedOnlyBelowTheQuota() {
+        store.put("a/1", 50);
+        limit("a/=60B");
+        put("a/1", 100).answer().release(changed(store.put("a/1", 100)));
+        // Another member has admitted this.
+        store.put("a/1", 20_000);
+        catchUp();
+        assertExceeds("a/", put("a/1", 20_100));
+        limit("a/=20010B");
+        put("a/2", 1).answer().release(changed(store.put("a/2", 1)));
+        catchUp();
+        assertNotNull(put("a/1", 20_100).answer());
     }
 
     @Test
