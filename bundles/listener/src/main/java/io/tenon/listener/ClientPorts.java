@@ -371,6 +371,8 @@ public final class ClientPorts implements AutoCloseable {
         /** Ends the threads and waits for them; tasks that they already have still run. */
         @Override
         public void close() {
+            // Netty closes the channels before it runs the last tasks, which may write answers of Jetty's threads.
+            settle();
             group.shutdownGracefully(0, STOP_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).awaitUninterruptibly(2 * STOP_TIMEOUT_MILLIS);
         }
     }

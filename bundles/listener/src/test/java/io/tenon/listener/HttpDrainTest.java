@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.tenon.listener.port.ClientPortException;
 import java.io.BufferedReader;
@@ -18,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.eclipse.jetty.server.Handler;
@@ -153,6 +157,62 @@ class HttpDrainTest {
             return false;
         });
         assertEquals(List.of(OK + LAST), answers);
+    }
+
+    /** Returns a connection whose request is open. */
+    private Connection sendHeldRequest(CompletableFuture<HeldRequest> held) throws IOException {
+        ports.http().addHandler("/held", () -> new Handler.Abstract() {
+            @Override
+            public boolean handle(Request request, Response response, Callback callback) {
+                return held.complete(new HeldRequest(response, callback));
+            }
+        });
+        Connection client = connect();
+        client.send("PUT", "/held");
+        held.join();
+        return client;
+    }
+
+    private record HeldRequest(Response response, Callback callback) {
+    }
+
+    /** After a slow sync, only the waiting client keeps the drain from ending. */
+    @Test
+    void answerThatIsBeingWrittenIsAwaited() throws Exception {
+        var held = new CompletableFuture<HeldRequest>();
+        sendHeldRequest(held);
+        List<Boolean> waits = new ArrayList<>();
+        ports.http().close(NEVER, waiting -> {
+            waits.add(waiting.getAsBoolean());
+            held.join().response.write(false, BufferUtil.EMPTY_BUFFER, Callback.NOOP);
+            return waits.size() < 2;
+        });
+        assertEquals(List.of(true, true), waits);
+    }
+
+    @Test
+    void answerOutlastsABusyEventLoopAtTheStop() throws Exception {
+        var held = new CompletableFuture<HeldRequest>();
+        Connection client = sendHeldRequest(held);
+        var channel = (Channel) held.join().response.getRequest().getConnectionMetaData().getConnection().getEndPoint().getTransport();
+        var busy = new CompletableFuture<Void>();
+        // The loop is delayed before it gets to its tasks, as when it waits for a core.
+        channel.pipeline().addFirst(new SimpleChannelInboundHandler<Object>() {
+            @Override
+            protected void channelRead0(ChannelHandlerContext ctx, Object message) {
+                busy.complete(null);
+                new CompletableFuture<Void>().completeOnTimeout(null, 500, TimeUnit.MILLISECONDS).join();
+            }
+        }).read();
+        ports.drain(() -> {
+            if (!busy.isDone()) {
+                assertDoesNotThrow(() -> client.socket.getOutputStream().write('\n'));
+                busy.join();
+                held.join().callback.succeeded();
+            }
+            return true;
+        });
+        assertEquals(OK + LAST, client.status());
     }
 
     /** The embedded channel runs no task by itself, so its connection stays on the way to Jetty, as while Jetty starts. */

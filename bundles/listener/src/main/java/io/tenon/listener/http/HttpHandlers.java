@@ -120,7 +120,7 @@ public final class HttpHandlers {
      * Serves requests until every HTTP/1.1 connection has ended, and joins Jetty's threads. Idempotent.
      *
      * @param idleTimeout a connection that has waited this long for a request is closed
-     * @param keepWaiting is asked repeatedly until then; its argument tells whether a request was received in full and has no response yet
+     * @param keepWaiting is asked repeatedly until then; its argument tells whether a request was received in full and may lack its response
      */
     public void close(Duration idleTimeout, Predicate<BooleanSupplier> keepWaiting) {
         CompletableFuture<JettyServer> last;

@@ -36,6 +36,8 @@ record JettyServer(Server server, NettyConnector connector, DrainingHandler requ
     private static final Logger LOG = LoggerFactory.getLogger(JettyServer.class);
     private static final int MAX_THREADS = 16;
     private static final long DRAIN_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+    /** A response counts as begun before its bytes have reached the channel. So its client is taken to wait for this much longer. */
+    private static final long WRITE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     static JettyServer start(HttpSettings settings, RequestMemory memory, Map<String, Supplier<Handler>> handlers) throws Exception {
         Server server = JettySetup.newServer("tenon-http", MAX_THREADS, 1);
@@ -62,8 +64,14 @@ record JettyServer(Server server, NettyConnector connector, DrainingHandler requ
     void drain(Duration idleTimeout, BooleanSupplier arriving, Predicate<BooleanSupplier> keepWaiting) {
         router.giveUp();
         requests.leaving = true;
+        long writtenNanos = System.nanoTime();
         while (arriving.getAsBoolean() || !requests.open.isEmpty() || !closeIdleConnections(idleTimeout)) {
-            if (Thread.currentThread().isInterrupted() || !keepWaiting.test(requests.open::hasWaitingClient)) {
+            long nowNanos = System.nanoTime();
+            if (requests.open.hasWaitingClient()) {
+                writtenNanos = nowNanos + WRITE_TIMEOUT_NANOS;
+            }
+            boolean clientWaits = nowNanos - writtenNanos < 0;
+            if (Thread.currentThread().isInterrupted() || !keepWaiting.test(() -> clientWaits)) {
                 return;
             }
             router.endLongPolls();
