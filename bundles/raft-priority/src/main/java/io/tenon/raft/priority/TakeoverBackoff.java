@@ -17,7 +17,7 @@ final class TakeoverBackoff {
     static final Duration PROBATION = Duration.ofMinutes(10);
 
     private final IntConsumer save;
-    private final Duration delay;
+    private Duration delay;
     private int takeovers;
     private long ledTerm;
     private OptionalLong startNanos = OptionalLong.empty();
@@ -63,6 +63,7 @@ final class TakeoverBackoff {
         if (askedNanos.isPresent() && nowNanos - askedNanos.getAsLong() >= PROBATION.toNanos()) {
             askedNanos = OptionalLong.empty();
             takeovers = 0;
+            delay = Duration.ZERO;
             save.accept(0);
         }
     }

@@ -151,6 +151,8 @@ class PriorityLoopTest {
         FollowerProcess moved = new FollowerProcess();
         moved.transferLeadership(1);
         moved.run(TakeoverBackoff.PROBATION.plusMinutes(1));
+        moved.transferLeadership(2);
+        assertEquals(0, minutesUntilLeading(moved));
         assertEquals(0, minutesUntilLeading(new FollowerProcess()));
     }
 
