@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 
 /** Refuses flags with which no audit log could be written, before the node starts. */
 public final class AuditFlagCheck implements FlagCheck {
-    /** A line break or semicolon; quotes or a bracket around the list; a star that ends a segment; a blank, unless it is within a segment of a path. */
-    private static final Pattern MISTYPED = Pattern.compile("[\\p{Cntrl};]|^[\"'“‘\\[]|[\"'”’]$|.\\*(/|$)|^[^/].*\\h|/\\h|\\h/");
+    /** A line break or semicolon; quotes or a bracket around the list; a star at either end of a segment; a blank, unless it is within a segment of a path. */
+    private static final Pattern MISTYPED = Pattern.compile("[\\p{Cntrl};]|^[\"'“‘\\[]|[\"'”’]$|.\\*$|\\*/|/\\*|^[^/].*\\h|/\\h|\\h/");
 
     @Override
     public void check(NodeConfig config) {
@@ -24,7 +24,7 @@ public final class AuditFlagCheck implements FlagCheck {
         // As a prefix, such an item would match no key, and nobody would notice that the reads are missing.
         Stream.of(config.text("tenon-audit-reads").split(",")).map(String::strip).filter(MISTYPED.asPredicate()).findFirst().ifPresent(item -> {
             throw BadFlagException.refused("--tenon-audit-reads takes prefixes, and no patterns: write /secrets/ instead of /secrets/*, without quotes, "
-                    + "and with commas between them (found " + JsonStrings.LOG.quote(item) + ")");
+                    + "and with commas between them; end a prefix before a blank or semicolon (found " + JsonStrings.LOG.quote(item) + ")");
         });
         if (!config.text("tenon-audit-dir").isEmpty()) {
             checkDirectory(config);

@@ -465,7 +465,8 @@ class AuditFilterTest {
     @Test
     void onlyListsThatWouldAuditNothingAreRefused() {
         new AuditFlagCheck().check(config(Map.of("tenon-audit-reads", "/a/,\r\n /my app/ ,b,\n")));
-        for (String list : List.of("/a/\n/b/", "/a/ /b/", "a b", "/a/;/b/", "\"/a/\"", "'/a/,/b/'", "[/a/, /b/]", "- /a/", "/a/*/b/", "/a/*")) {
+        for (String list : List.of("/a/\n/b/", "/a/ /b/", "a b", "/a/;/b/", "\"/a/\"", "'/a/,/b/'", "[/a/, /b/]", "- /a/", "*/a/", "/a/*.b",
+                "/a/*/b/", "/a/*")) {
             assertThrows(BadFlagException.class, () -> new AuditFlagCheck().check(config(Map.of("tenon-audit-reads", list))), list);
         }
     }

@@ -92,7 +92,7 @@ public final class LimitFlags implements FlagCheck {
             if (MISTYPED.matcher(name).find()) {
                 throw refused(flag, item, "is not one item: put commas between items, and no quotes around names");
             }
-            if ((name.endsWith("*") || name.contains("*/")) && !(name.equals("*") && flag.equals(RATES))) {
+            if ((name.endsWith("*") || name.contains("*/") || name.contains("/*")) && !(name.equals("*") && flag.equals(RATES))) {
                 throw refused(flag, item, "has a pattern: write a prefix or a client's name without the star");
             }
             limits.merge(name, limit, (one, other) -> combine(one, other).orElseThrow(() -> refused(flag, item, "contradicts an earlier limit")));

@@ -46,7 +46,7 @@ class LimitFlagsTest {
     @Test
     void itemsThatWouldMatchNothingAreRefused() {
         for (String value : List.of("/a/=2keys\n/b/=2keys\n", "/a/=2keys /b/=2keys", "/a/=1GiB;/b/=2keys", "/a/*=2keys", "*=2keys", "\"/a/\"=2keys",
-                "'/a/=2keys'", "- /a/=2keys", "/a/*/b/=2keys", "/a/ /b/=2keys")) {
+                "'/a/=2keys'", "- /a/=2keys", "/a/*.b=2keys", "/a/*/b/=2keys", "/a/ /b/=2keys")) {
             assertThrows(BadFlagException.class, () -> LimitFlags.quotas(value), value);
         }
         for (String value : List.of("alice=100/s; bob=50/s", "alice=unlimited *=50/s", "batch-*=5/s")) {
