@@ -11,7 +11,7 @@ final class GrowthAllowance {
     static final int MAX_WRITE_BYTES = 2 << 10;
     static final int MAX_KEY_BYTES = 16 << 10;
     /** The keys that are remembered, with about 100 bytes each. A forgotten key has its whole allowance again. */
-    private static final int MAX_KEYS = 16_384;
+    static final int MAX_KEYS = 16_384;
 
     /** The size of each key before its first write beyond a quota; the least recently used comes first. */
     private final LinkedHashMap<KeyInEpoch, Long> baseBytes = new LinkedHashMap<>(16, 0.75f, true);
@@ -24,6 +24,11 @@ final class GrowthAllowance {
         static StoredKey of(KeyValue stored) {
             return new StoredKey(((long) stored.getKey().hashCode() << Integer.SIZE) ^ stored.getCreateRevision(), Usage.of(stored));
         }
+    }
+
+    /** True if a prefix has used the allowances of all its keys. This bounds the keys that are forgotten. */
+    boolean isUsedUp(Usage used, Limit quota) {
+        return baseBytes.size() == MAX_KEYS && used.bytes() - used.keys() * MAX_KEY_BYTES > quota.bytes();
     }
 
     /**

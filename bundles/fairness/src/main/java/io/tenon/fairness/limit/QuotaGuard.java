@@ -278,6 +278,9 @@ final class QuotaGuard {
         }
 
         private boolean isWithinAllowance(Quota full) {
+            if (full.ledger.used().filter(used -> allowance.isUsedUp(used, full.limit)).isPresent()) {
+                return false;
+            }
             return claims.stream().allMatch(claim -> claim.growth.keys() == 0) && call.keys().stream()
                     .filter(access -> access.use() == KeyAccess.Use.PUT && stored.containsKey(access.key()))
                     .allMatch(put -> allowance.admit(stored.get(put.key()), (long) put.key().size() + put.valueBytes(), full.fittingWrites.sum()));

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class QuotaGuardTest {
@@ -118,6 +119,15 @@ class QuotaGuardTest {
         assertExceeds("a/", put("a/1", 51 + GrowthAllowance.MAX_KEY_BYTES));
         assertExceeds("a/", write(access("a/2", 51, Branch.ALWAYS), access("a/3", 0, Branch.ALWAYS)));
         assertNotNull(put("a/2", 150).answer());
+    }
+
+    @Test
+    void forgottenKeysDoNotGrowWithoutLimit() {
+        IntStream.range(0, GrowthAllowance.MAX_KEYS).forEach(number -> store.put("b/" + number, 0));
+        store.put("a/1", 20_000);
+        limit("a/=60B,b/=60B");
+        IntStream.range(0, GrowthAllowance.MAX_KEYS).forEach(number -> put("b/" + number, 1).answer());
+        assertExceeds("a/", put("a/1", 20_100));
     }
 
     @Test
