@@ -137,9 +137,13 @@ class WarmUpIT {
                 checks.execute();
                 return;
             } catch (AssertionError failure) {
+                // A write counts as slow only when it has returned.
+                long writes = written.get();
+                Await.until("two writes", () -> written.get() >= writes + 2);
                 if (starts == MAX_STARTS || !hadSlowWrite.get() || (log.contains(BEGINS) && !member.log().contains("no longer busy"))) {
                     throw failure;
                 }
+                System.out.println("The start is repeated after slow writes: " + failure.getMessage());
             }
             member.stop();
             long before = written.get();
