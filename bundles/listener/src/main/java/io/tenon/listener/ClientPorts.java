@@ -8,6 +8,7 @@ import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.Future;
 import io.tenon.api.Refusals;
 import io.tenon.api.loop.WakeUps;
 import io.tenon.api.metrics.MetricSink;
@@ -40,6 +41,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -360,8 +362,12 @@ public final class ClientPorts implements AutoCloseable {
          * of them.
          */
         void settle() {
+            settle(Future::awaitUninterruptibly);
+        }
+
+        private void settle(Consumer<Future<?>> await) {
             try {
-                group.forEach(loop -> loop.submit(() -> { }).awaitUninterruptibly());
+                group.forEach(loop -> await.accept(loop.submit(() -> { })));
             } catch (RejectedExecutionException ended) {
                 // The loops have ended: no task is running or will run.
                 group.terminationFuture().awaitUninterruptibly(STOP_TIMEOUT_MILLIS);
@@ -372,7 +378,7 @@ public final class ClientPorts implements AutoCloseable {
         @Override
         public void close() {
             // Netty closes the channels before it runs the last tasks, which may write answers of Jetty's threads.
-            settle();
+            settle(task -> task.awaitUninterruptibly(STOP_TIMEOUT_MILLIS));
             group.shutdownGracefully(0, STOP_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).awaitUninterruptibly(2 * STOP_TIMEOUT_MILLIS);
         }
     }
