@@ -26,9 +26,9 @@ final class GrowthAllowance {
         }
     }
 
-    /** True if a prefix has used the allowances of all its keys. This bounds the keys that are forgotten. */
-    boolean isUsedUp(Usage used, Limit quota) {
-        return baseBytes.size() == MAX_KEYS && used.bytes() - used.keys() * MAX_KEY_BYTES > quota.bytes();
+    /** True if a prefix has too many keys to remember, and has used the allowances of all. */
+    static boolean isUsedUp(Usage used, Limit quota) {
+        return used.keys() > MAX_KEYS && used.bytes() - used.keys() * MAX_KEY_BYTES > quota.bytes();
     }
 
     /**

@@ -278,7 +278,7 @@ final class QuotaGuard {
         }
 
         private boolean isWithinAllowance(Quota full) {
-            if (full.ledger.used().filter(used -> allowance.isUsedUp(used, full.limit)).isPresent()) {
+            if (full.ledger.used().filter(used -> GrowthAllowance.isUsedUp(used, full.limit)).isPresent()) {
                 return false;
             }
             return claims.stream().allMatch(claim -> claim.growth.keys() == 0) && call.keys().stream()

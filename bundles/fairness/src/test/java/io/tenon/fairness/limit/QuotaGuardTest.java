@@ -20,7 +20,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class QuotaGuardTest {
@@ -123,11 +122,11 @@ class QuotaGuardTest {
 
     @Test
     void forgottenKeysDoNotGrowWithoutLimit() {
-        IntStream.range(0, GrowthAllowance.MAX_KEYS).forEach(number -> store.put("b/" + number, 0));
-        store.put("a/1", 20_000);
-        limit("a/=60B,b/=60B");
-        IntStream.range(0, GrowthAllowance.MAX_KEYS).forEach(number -> put("b/" + number, 1).answer());
-        assertExceeds("a/", put("a/1", 20_100));
+        Limit quota = new Limit("a/", Limit.UNLIMITED, 60);
+        long keys = GrowthAllowance.MAX_KEYS + 1;
+        assertFalse(GrowthAllowance.isUsedUp(new Usage(keys, 60 + keys * GrowthAllowance.MAX_KEY_BYTES), quota));
+        assertTrue(GrowthAllowance.isUsedUp(new Usage(keys, 61 + keys * GrowthAllowance.MAX_KEY_BYTES), quota));
+        assertFalse(GrowthAllowance.isUsedUp(new Usage(3, 3_000_000), quota), "a quota that was lowered below a few large keys");
     }
 
     @Test
