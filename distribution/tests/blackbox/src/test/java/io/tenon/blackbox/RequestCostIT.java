@@ -37,6 +37,8 @@ class RequestCostIT {
     private static final int ROUNDS = 30;
     /** A new node has other things to do for some seconds, in which a fast machine is through with all rounds. */
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(15);
+    /** A slow round includes more periodic allocations, and another test class may slow the rounds for minutes. */
+    private static final long ALLOCATION_TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(3);
     private static final ByteString VALUE = ByteString.copyFrom(new byte[256]);
 
     // Figures must not depend on when the JVM optimizes, on the number of cores, or on commits of the storage engine, which come by time.
@@ -126,6 +128,10 @@ class RequestCostIT {
         RequestWork least = measure(target, method, request);
         for (int round = 1; !least.above(budget).isEmpty() && (round < ROUNDS || System.nanoTime() - until < 0); round++) {
             least = least.least(measure(target, method, request));
+        }
+        // The other kinds get no more rounds, because a busy machine has fewer waits and would hide an added one.
+        while (!least.above(budget.allocations()).isEmpty() && System.nanoTime() - until < ALLOCATION_TIMEOUT_NANOS) {
+            least = least.least(measure(target, method, request).allocations());
         }
         System.out.println(name + " costs " + least.work + ", and its budget is " + budget.work);
         List<String> above = least.above(budget);
@@ -218,6 +224,10 @@ class RequestCostIT {
             Map<Kind, Double> each = new EnumMap<>(work);
             each.replaceAll((_, figure) -> figure / requests);
             return new RequestWork(each);
+        }
+
+        RequestWork allocations() {
+            return new RequestWork(Map.of(Kind.ALLOCATED, work.get(Kind.ALLOCATED)));
         }
 
         /** The lesser figure of each kind. */
