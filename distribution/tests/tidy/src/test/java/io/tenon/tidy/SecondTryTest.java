@@ -71,6 +71,12 @@ class SecondTryTest {
     }
 
     @Test
+    void runEndsWithTheMessageOfTheFirstTry() throws IOException {
+        String output = runWithReport("io.tenon.wal.CrashTest", FLAKY_FAILURE).output();
+        assertTrue(output.contains("message=\"lost\""), output);
+    }
+
+    @Test
     void secondTryAfterAnErrorFailsTheRun() throws IOException {
         assertEquals(1, runWithReport("io.tenon.embedded.FaultsIT", "<flakyError type=\"java.io.IOException\"/>").exitCode());
     }
