@@ -4,8 +4,9 @@ import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.SealedBatch;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
-/** Rows of a complete state for an empty store. Used by one thread; not changed once it is given to the store. */
+/** Rows for a store that is being filled. Used by one thread; not changed once it is given to the store. */
 public final class ImportBatch implements SealedBatch {
     public static final int MOST_ROWS = 10_000;
     /**
@@ -17,13 +18,18 @@ public final class ImportBatch implements SealedBatch {
     private final List<Row> rows = new ArrayList<>();
     private long sizeBytes;
 
-    private record Row(Bucket bucket, byte[] key, byte[] value) {
+    private record Row(Bucket bucket, byte[] key, Optional<byte[]> value) {
     }
 
     /** Rows come bucket by bucket, as a batch is to be replayed. */
     public void add(Bucket bucket, byte[] key, byte[] value) {
+        change(bucket, key, Optional.of(value));
+    }
+
+    /** An empty value deletes the row. */
+    void change(Bucket bucket, byte[] key, Optional<byte[]> value) {
         rows.add(new Row(bucket, key, value));
-        sizeBytes += key.length + value.length;
+        sizeBytes += key.length + (value.isPresent() ? value.get().length : 0);
     }
 
     /** A single row may exceed the limit of a batch. */
@@ -43,6 +49,6 @@ public final class ImportBatch implements SealedBatch {
 
     @Override
     public void replay(Visitor visitor) {
-        rows.forEach(row -> visitor.put(row.bucket, row.key, row.value));
+        rows.forEach(row -> row.value.ifPresentOrElse(value -> visitor.put(row.bucket, row.key, value), () -> visitor.delete(row.bucket, row.key)));
     }
 }

@@ -10,8 +10,6 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 
@@ -132,7 +130,24 @@ public final class Spool implements AutoCloseable {
             throw new EngineCorruptException(file + " has changed on disk");
         }
         LogMark mark = new LogMark(body.getLong(), body.getLong());
-        return Optional.of(new Record(mark, new Batch(body)));
+        return Optional.of(new Record(mark, decode(body)));
+    }
+
+    private static SealedBatch decode(ByteBuffer body) {
+        ImportBatch batch = new ImportBatch();
+        while (body.hasRemaining()) {
+            boolean put = body.get() == PUT;
+            Bucket bucket = Bucket.values()[body.get()];
+            byte[] key = bytes(body);
+            batch.change(bucket, key, put ? Optional.of(bytes(body)) : Optional.empty());
+        }
+        return batch;
+    }
+
+    private static byte[] bytes(ByteBuffer from) {
+        byte[] bytes = new byte[from.getInt()];
+        from.get(bytes);
+        return bytes;
     }
 
     private ByteBuffer read(int length) throws IOException {
@@ -162,50 +177,6 @@ public final class Spool implements AutoCloseable {
         @Override
         public void delete(Bucket bucket, byte[] key) {
             bytes += 2 + Integer.BYTES + key.length;
-        }
-    }
-
-    /** A record's changes. */
-    private static final class Batch implements SealedBatch {
-        private final List<Change> changes = new ArrayList<>();
-        private long sizeBytes;
-
-        private record Change(Bucket bucket, byte[] key, Optional<byte[]> value) {
-        }
-
-        Batch(ByteBuffer body) {
-            while (body.hasRemaining()) {
-                boolean put = body.get() == PUT;
-                Bucket bucket = Bucket.values()[body.get()];
-                byte[] key = bytes(body);
-                Optional<byte[]> value = put ? Optional.of(bytes(body)) : Optional.empty();
-                sizeBytes += key.length + value.map(there -> there.length).orElse(0);
-                changes.add(new Change(bucket, key, value));
-            }
-        }
-
-        private static byte[] bytes(ByteBuffer from) {
-            byte[] bytes = new byte[from.getInt()];
-            from.get(bytes);
-            return bytes;
-        }
-
-        @Override
-        public int operations() {
-            return changes.size();
-        }
-
-        @Override
-        public long sizeBytes() {
-            return sizeBytes;
-        }
-
-        @Override
-        public void replay(Visitor visitor) {
-            for (Change change : changes) {
-                change.value.ifPresentOrElse(value -> visitor.put(change.bucket, change.key, value),
-                        () -> visitor.delete(change.bucket, change.key));
-            }
         }
     }
 }
