@@ -1,4 +1,5 @@
-# k0smotron: a script of bash with grep and awk starts etcd, and the probe is etcdctl.
+# k0smotron: a script of bash with grep and awk starts etcd, and the probe is etcdctl. Its init container removes a member that lacks
+# member/snap/db, so the probe of this imitation also requires that file.
 spec:
   containers:
   - image: localhost/tenon:v3.7.1
@@ -7,7 +8,7 @@ spec:
     - |
       set -eu
       name=$(echo "$SVC_HOST" | grep '^etcd-[0-9]' | awk -F . '{print $1}')
-      if [[ ! -d /var/lib/k0s/etcd/member ]]; then state=new; else state=existing; fi
+      if [[ ! -f /var/lib/k0s/etcd/member/snap/db ]]; then state=new; else state=existing; fi
       exec etcd --name "$name" --data-dir /var/lib/k0s/etcd --initial-cluster-state $state --initial-cluster "$name=https://$SVC_HOST:2380" \
         --listen-peer-urls https://0.0.0.0:2380 --initial-advertise-peer-urls "https://$SVC_HOST:2380" --listen-client-urls https://0.0.0.0:2379 \
         --advertise-client-urls "https://$SVC_HOST:2379" --client-cert-auth=true --tls-min-version=TLS1.2 --trusted-ca-file "$ETCDCTL_CACERT" \
@@ -19,5 +20,5 @@ spec:
     - {name: ETCDCTL_CACERT, value: /var/lib/k0s/pki/ca.crt}
     - {name: ETCDCTL_CERT, value: /var/lib/k0s/pki/server.crt}
     - {name: ETCDCTL_KEY, value: /var/lib/k0s/pki/server.key}
-    readinessProbe: {exec: {command: [etcdctl, endpoint, health]}}
+    readinessProbe: {exec: {command: [/bin/bash, -c, 'test -f /var/lib/k0s/etcd/member/snap/db && etcdctl endpoint health']}}
     volumeMounts: [{mountPath: /var/lib/k0s/etcd}, {mountPath: /var/lib/k0s/pki}]

@@ -2,6 +2,7 @@ package io.tenon.cli.compat;
 
 import io.tenon.api.cluster.JsonReader;
 import io.tenon.api.config.DataVersions;
+import io.tenon.api.config.DatabasePlaceholder;
 import io.tenon.bolt.BoltFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -19,7 +20,7 @@ public final class StoredVersions {
     public static DataVersions of(Path dataDirectory) throws IOException {
         DataVersions kept = kept(DataVersions.file(dataDirectory));
         Path database = dataDirectory.resolve("member").resolve("snap").resolve("db");
-        if (!Files.exists(database)) {
+        if (!Files.exists(database) || DatabasePlaceholder.isAt(database)) {
             return kept;
         }
         DataVersions stored = ofDatabase(database, kept);

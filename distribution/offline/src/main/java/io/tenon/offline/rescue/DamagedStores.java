@@ -1,5 +1,6 @@
 package io.tenon.offline.rescue;
 
+import io.tenon.api.config.DatabasePlaceholder;
 import io.tenon.bolt.DamagedBoltFile;
 import io.tenon.bolt.Meta;
 import io.tenon.offline.command.ProgressLine;
@@ -489,7 +490,7 @@ final class DamagedStores implements Closeable {
             }
         }
         files.add(folder.snap().resolve("db.imported"));
-        return files.stream().filter(Files::isRegularFile).toList();
+        return files.stream().filter(file -> Files.isRegularFile(file) && !DatabasePlaceholder.isAt(file)).toList();
     }
 
     private List<DamagedStore> states(Path file, List<Path> generations) throws IOException {

@@ -1,5 +1,6 @@
 package io.tenon.offline.snapshot;
 
+import io.tenon.api.config.DatabasePlaceholder;
 import io.tenon.api.maintenance.SnapshotTrailer;
 import io.tenon.offline.command.ProgressLine;
 import io.tenon.offline.store.PrivateFiles;
@@ -9,6 +10,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -31,23 +33,27 @@ public record SnapshotFile(Path path, long databaseBytes, boolean hashed) {
         if (member.isPresent()) {
             throw new CommandException(noDatabase(path, member.get()));
         }
+        if (DatabasePlaceholder.isAt(path) && Files.readString(path, StandardCharsets.ISO_8859_1).equals(DatabasePlaceholder.TEXT)) {
+            throw new CommandException(path + " has no data: it is the placeholder that Tenon keeps at member/snap/db. A backup needs a snapshot, or the "
+                    + "whole folder member");
+        }
         requireUnused(path);
         long size = Files.size(path);
         boolean hashed = SnapshotTrailer.isPresent(size);
         return new SnapshotFile(path, hashed ? size - SnapshotTrailer.BYTES : size, hashed);
     }
 
-    /** The folder {@code member}, or a copy of it, if the path is its {@code snap/db}, which is absent because another engine keeps the data. */
+    /** The folder {@code member}, or a copy of it, if the path is its {@code snap/db}, which has no data because another engine keeps the data. */
     static Optional<Path> memberWithOwnStore(Path path) {
         Path file = path.toAbsolutePath().normalize();
-        return Optional.of(file).filter(_ -> file.endsWith(Path.of("snap", "db")) && Files.notExists(file)).map(_ -> file.getParent().getParent())
-                .filter(member -> Files.exists(member.resolve("tenon").resolve("MANIFEST")));
+        return Optional.of(file).filter(_ -> file.endsWith(Path.of("snap", "db")) && (Files.notExists(file) || DatabasePlaceholder.isAt(file)))
+                .map(_ -> file.getParent().getParent()).filter(member -> Files.exists(member.resolve("tenon").resolve("MANIFEST")));
     }
 
     /** The message for such a path, with the command that makes a file from the store. */
     static String noDatabase(Path path, Path member) {
         String directory = member.endsWith("member") ? member.getParent().toString() : "DIR, after moving " + member + " to DIR/member";
-        return path + ": no such file, because the store of this member is in " + member.resolve("tenon") + ". To get a file, stop the member and run: "
+        return path + ": no database, because the store of this member is in " + member.resolve("tenon") + ". To get a file, stop the member and run: "
                 + "tenon util snapshot save FILE --data-dir " + directory + " (with its --wal-dir, if it has one)";
     }
 

@@ -1,5 +1,6 @@
 package io.tenon.offline.store;
 
+import io.tenon.api.config.DatabasePlaceholder;
 import io.tenon.api.config.Flags;
 import io.tenon.api.disk.DurableFiles;
 import io.tenon.cluster.EtcdDatabase;
@@ -91,6 +92,10 @@ public final class MemberStore implements AutoCloseable {
     /** The MANIFEST, which names the engine; empty for a directory of etcd. */
     public static Optional<Manifest> manifest(MemberFolder folder) throws IOException {
         Optional<Manifest> manifest = Manifest.read(folder.engines());
+        if (manifest.isEmpty() && DatabasePlaceholder.isAt(folder.database())) {
+            throw new CommandException(folder.root() + " is a data directory of Tenon without its member/tenon/MANIFEST; run \"tenon util recover\" "
+                    + "(docs/recovery.md)");
+        }
         if (manifest.isEmpty() && !Files.isRegularFile(folder.database())) {
             throw new CommandException(folder.root() + " is not a data directory: it has neither " + folder.root().relativize(folder.database()) + " nor "
                     + folder.root().relativize(folder.engines().resolve("MANIFEST"))

@@ -45,7 +45,13 @@ public final class OfflineStore implements AutoCloseable {
         EtcdDatabaseFiles databaseFiles = EtcdDatabaseFiles.in(data.snap());
         databaseFiles.form(Optional.of(form));
         EngineOpener folder = new EngineOpener(config, new LocalEngineDirectory(data), databaseFiles);
-        return new OfflineStore(folder, folder.openFor(log, engine).session());
+        boolean imports = folder.generations().directory().manifest().isEmpty();
+        EngineSession session = folder.openFor(log, engine).session();
+        if (imports && !engine.keepsEtcdDatabase() && !databaseFiles.anyInherited()) {
+            // An import has moved etcd's database aside, and an init container looks for the placeholder before the first start.
+            folder.generations().inUse(engine, session);
+        }
+        return new OfflineStore(folder, session);
     }
 
     /** The open session; another one after {@link #moveTo}. */

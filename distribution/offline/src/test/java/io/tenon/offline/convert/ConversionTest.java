@@ -1,10 +1,10 @@
 package io.tenon.offline.convert;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.api.config.Compat;
+import io.tenon.api.config.DatabasePlaceholder;
 import io.tenon.api.consensus.Entry;
 import io.tenon.api.consensus.EntryType;
 import io.tenon.api.consensus.LogMark;
@@ -110,14 +110,14 @@ class ConversionTest {
     void oldEngineFilesAreRemoved() throws IOException {
         String hash = UtilResult.of("hashkv", data.root()).ok();
         UtilResult.of("convert", data.root(), "--to", "3.5", "--engine", "mvstore").ok();
-        assertFalse(Files.exists(data.database()));
+        assertTrue(DatabasePlaceholder.isAt(data.database()));
         // An interrupted attempt.
         Files.createDirectory(data.engines().resolve("7-bolt"));
         UtilResult.of("convert", data.root(), "--to", "3.5").ok();
         try (Stream<Path> left = Files.list(data.engines())) {
             assertEquals(List.of("8-bolt", "FINGERPRINT", "MANIFEST"), left.map(path -> path.getFileName().toString()).sorted().toList());
         }
-        assertTrue(Files.exists(data.database()));
+        assertTrue(Files.exists(data.database()) && !DatabasePlaceholder.isAt(data.database()));
         assertEquals(hash, UtilResult.of("hashkv", data.root()).ok());
     }
 

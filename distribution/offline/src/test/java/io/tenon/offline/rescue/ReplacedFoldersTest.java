@@ -156,4 +156,25 @@ class ReplacedFoldersTest {
         DurableFiles.deleteTree(data.resolve("member/wal"));
         assertRefused("--skip-hash-check");
     }
+
+    /** The init containers of k0smotron and HyperShift remove a member that lacks this file. Releases up to 0.2.0 did not write it. */
+    @Test
+    void startWritesAMissingPlaceholder() throws IOException {
+        make("mvstore");
+        Path file = data.resolve("member/snap/db");
+        Files.delete(file);
+        assertEquals(latest, MemberHistory.served(data));
+        assertEquals("tenon placeholder 1\nThis file has no data, and is no backup. The store of this member is in member/tenon.\n", Files.readString(file));
+    }
+
+    @Test
+    void placeholderIsRestoredOnlyWithItsStore() throws IOException {
+        make("mvstore");
+        Path file = data.resolve("member/snap/db");
+        UtilResult copy = UtilResult.of("snapshot", "restore", Files.copy(file, folder.resolve("backup.db")), "--data-dir", folder.resolve("a"));
+        assertTrue(copy.exit() != 0 && copy.toString().contains("has no data: it is the placeholder"), copy.toString());
+        UtilResult.of("snapshot", "restore", file, "--skip-hash-check", "--data-dir", folder.resolve("b"), "--engine", "mvstore").ok();
+        assertEquals(-1, Files.mismatch(file, folder.resolve("b/member/snap/db")));
+        assertEquals(latest, MemberHistory.served(folder.resolve("b")));
+    }
 }

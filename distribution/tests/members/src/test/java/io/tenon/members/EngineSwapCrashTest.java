@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.tenon.api.config.DatabasePlaceholder;
 import io.tenon.api.swap.SwapPlan;
 import io.tenon.api.swap.SwapRefusedException;
 import io.tenon.runtime.member.storage.Manifest;
@@ -83,7 +84,8 @@ class EngineSwapCrashTest {
         InProcessMember restarted = cluster.startWith(victim.name, data, ENGINES.get(engine));
         assertEquals(1, restarted.folders().size(), "only MANIFEST's folder is left of " + restarted.folders());
         Path snapshots = data.resolve("member").resolve("snap");
-        assertEquals(ENGINES.get(engine).keepsEtcdDatabase(), Files.exists(snapshots.resolve("db")), "etcd's database is the engine's");
+        assertTrue(Files.exists(snapshots.resolve("db")));
+        assertEquals(!ENGINES.get(engine).keepsEtcdDatabase(), DatabasePlaceholder.isAt(snapshots.resolve("db")), "etcd's database is the engine's");
         assertFalse(Files.exists(snapshots.resolve("db.imported")), "nothing was imported");
     }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.tenon.api.config.DatabasePlaceholder;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.api.loop.LoopRole;
 import io.tenon.api.swap.SwapPhase;
@@ -114,7 +115,8 @@ class EngineSwapTest {
         cluster.converge();
         cluster.until("the old folder is gone", () -> member.folders().size() == 1);
         assertEquals(List.of("2-" + to.id()), member.folders());
-        assertEquals(to.keepsEtcdDatabase(), Files.exists(database()));
+        assertEquals(to.keepsEtcdDatabase(), hasDatabase());
+        assertTrue(Files.exists(database()));
         assertEquals(1, member.read("during19", true).answer().count());
         assertEquals(List.of(), member.failures);
         assertEquals(to.id(), member.parts.generations().engineId());
@@ -250,7 +252,11 @@ class EngineSwapTest {
         cluster.converge();
         swapToBolt();
         assertEquals("bolt", member.parts.generations().engineId());
-        assertTrue(Files.exists(database()), "the store is lost");
+        assertTrue(hasDatabase(), "the store is lost");
+    }
+
+    private boolean hasDatabase() {
+        return Files.exists(database()) && !DatabasePlaceholder.isAt(database());
     }
 
     /** etcd's place for it. */
@@ -262,7 +268,7 @@ class EngineSwapTest {
     private void swapToBolt() {
         try {
             begin(new BoltEngine());
-            cluster.until("the database is in its place", () -> Files.exists(database()));
+            cluster.until("the database is in its place", this::hasDatabase);
         } catch (SwapRefusedException notNow) {
             assertFalse(notNow.getMessage().isEmpty());
         }

@@ -5,6 +5,7 @@ import io.tenon.api.CallContext;
 import io.tenon.api.NodeControl;
 import io.tenon.api.Refusal;
 import io.tenon.api.Reply;
+import io.tenon.api.config.DatabasePlaceholder;
 import io.tenon.api.config.Flags;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.consensus.Consensus;
@@ -315,7 +316,8 @@ final class InProcessMember implements DeployedProviders {
     /** Databases that were received and are still there, by name. */
     List<String> receivedDatabases() throws IOException {
         try (Stream<Path> files = Files.list(data.resolve("member").resolve("snap"))) {
-            return files.map(file -> file.getFileName().toString()).filter(name -> !name.endsWith(".snap")).sorted().toList();
+            return files.filter(file -> !DatabasePlaceholder.isAt(file)).map(file -> file.getFileName().toString())
+                    .filter(name -> !name.endsWith(".snap")).sorted().toList();
         }
     }
 

@@ -2,10 +2,12 @@ package io.tenon.blackbox.etcd;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.tenon.api.config.DatabasePlaceholder;
 import io.tenon.blackbox.EtcdPrograms;
 import io.tenon.blackbox.EtcdServer;
 import io.tenon.blackbox.Etcdctl;
@@ -120,9 +122,12 @@ class EtcdDatabaseIT {
             assertEquals(before, Hash.of(tenon.endpoint(), 0));
             assertEquals("key1\nagain", Etcdctl.ok(tenon.endpoint(), "get", "key1"));
             assertEquals("OK", Etcdctl.ok(tenon.endpoint(), "put", "one", "more"));
-            assertFalse(Files.exists(EtcdServer.database(data)));
+            assertEquals(DatabasePlaceholder.TEXT, Files.readString(EtcdServer.database(data)));
             assertTrue(Files.exists(EtcdServer.database(data).resolveSibling("db.imported")));
             tenon.stop();
+            // "kubeadm upgrade" writes etcd's image into the manifest.
+            String refusal = assertThrows(IllegalStateException.class, () -> EtcdServer.start(data).close()).getMessage();
+            assertTrue(refusal.contains("failed to open database"), refusal);
             tenon.start();
             assertEquals("one\nmore", Etcdctl.ok(tenon.endpoint(), "get", "one"));
             assertEquals(before.hash(), Hash.of(tenon.endpoint(), before.revision()).hash());

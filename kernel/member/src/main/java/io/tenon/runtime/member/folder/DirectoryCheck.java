@@ -111,7 +111,7 @@ final class DirectoryCheck {
     void requireImported(Path database, LogMark store) throws IOException, StartRefusedException {
         // The first fingerprint is written after the import has ended.
         if (directory.fingerprint().isPresent() || !databaseFiles.placeOf(database).equals(store)) {
-            throw copiedDatabase(database, "this member keeps its data in " + data.engines() + ". To keep those, remove the file");
+            throw copiedDatabase(database, "this member keeps its data in " + data.engines() + ". To keep those, remove the file (see docs/recovery.md)");
         }
     }
 

@@ -242,13 +242,12 @@ public final class EngineOpener {
         return databaseFiles.anyInherited();
     }
 
-    /** Log and engine agree: no other generation is needed. */
+    /** Log and engine agree: no other generation is needed, and {@link #openFor} has refused a database that is not this member's. */
     public void removeLeftovers(StorageEngine engine) throws IOException {
-        Manifest current = directory.manifest().orElseThrow();
-        if (!engine.keepsEtcdDatabase() && generations.hasReplaced(current)) {
-            databaseFiles.removeLive();
+        if (!engine.keepsEtcdDatabase() && directory.etcdDatabase().isPresent()) {
+            EngineGenerations.putPlaceholder(directory.etcdDatabase().get());
         }
-        generations.removeLeftovers(current);
+        generations.removeLeftovers(directory.manifest().orElseThrow());
     }
 
     public EngineSession open(StorageEngine engine) throws IOException, StartRefusedException {

@@ -1,5 +1,6 @@
 package io.tenon.runtime.member.snapshot;
 
+import io.tenon.api.config.DatabasePlaceholder;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.api.disk.DurableFiles;
 import io.tenon.runtime.member.storage.GradualDeletion;
@@ -126,7 +127,7 @@ public final class EtcdDatabaseFiles {
 
     private Stream<Path> allInherited(long snapshotIndex) {
         return folder.stream().flatMap(at -> Stream.of(at.resolve(CAME_WITH_SNAPSHOT.formatted(snapshotIndex)), at.resolve(LIVE)))
-                .filter(Files::isRegularFile);
+                .filter(file -> Files.isRegularFile(file) && !DatabasePlaceholder.isAt(file));
     }
 
     /** The place in the log of a database; reads the whole file. */
@@ -166,13 +167,6 @@ public final class EtcdDatabaseFiles {
         if (received.isPresent()) {
             DurableFiles.rename(received.get(), received.get().resolveSibling(LIVE));
             LOG.info("installed the database of a received snapshot snapshot-index={}", snapshotIndex);
-        }
-    }
-
-    /** Removes the file of a Tenon engine that is no longer used. */
-    public void removeLive() throws IOException {
-        if (folder.isPresent()) {
-            GradualDeletion.delete(folder.get().resolve(LIVE));
         }
     }
 

@@ -1,6 +1,10 @@
 package io.tenon.runtime.member.storage;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.tenon.api.config.DatabasePlaceholder;
 import io.tenon.api.consensus.LogMark;
+import io.tenon.api.disk.DurableFiles;
 import io.tenon.spi.storage.EngineClosedException;
 import io.tenon.spi.storage.EngineCorruptException;
 import io.tenon.spi.storage.EngineException;
@@ -11,6 +15,7 @@ import io.tenon.spi.storage.StorageEngine;
 import io.tenon.spi.storage.WholeStoreFlusher;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -92,7 +97,7 @@ public final class EngineGenerations {
 
     /**
      * MANIFEST names this session's folder from now on, and the previous session is closed. Puts etcd's database file in its place if this
-     * engine uses it, and otherwise removes the old one. A failure is only a warning, because the next start repeats this. Called on any
+     * engine uses it, and otherwise the placeholder. A failure is only a warning, because the next start repeats this. Called on any
      * thread.
      */
     public void inUse(StorageEngine by, EngineSession session) {
@@ -104,13 +109,22 @@ public final class EngineGenerations {
             if (by.keepsEtcdDatabase()) {
                 session.inUse(database.get());
             } else {
-                GradualDeletion.delete(database.get());
+                putPlaceholder(database.get());
             }
         } catch (EngineClosedException closed) {
             LOG.info("the engine went away before its database was in its place; the next session puts it there");
         } catch (IOException failure) {
             LOG.warn("cannot update etcd's database file; the next start tries again file={} error=\"{}\"", database.get(),
                     failure.getMessage());
+        }
+    }
+
+    /** Replaces a database that is no longer needed. A full disk may prevent the placeholder, but not a start. */
+    public static void putPlaceholder(Path database) throws IOException {
+        if (!DatabasePlaceholder.isAt(database)) {
+            GradualDeletion.delete(database);
+            orWarn("given a placeholder", database.getParent(), () -> DurableFiles.replace(database, DatabasePlaceholder.TEXT.getBytes(US_ASCII),
+                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))));
         }
     }
 
@@ -208,7 +222,7 @@ public final class EngineGenerations {
         });
     }
 
-    /** A step of removing an unneeded folder. */
+    /** A step that the next start repeats if it fails. */
     private interface Disposal {
         void run() throws IOException;
     }
