@@ -115,6 +115,7 @@ final class AuditFiles {
     private void open() throws IOException {
         Files.createDirectories(folder.path(), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         lockFolder();
+        number = Math.max(number, recordedNumber());
         List<Path> files = folder.files();
         if (files.isEmpty()) {
             notePredecessor(Predecessor.NOTHING);
@@ -150,7 +151,7 @@ final class AuditFiles {
 
     /** Two members that share a directory would overwrite each other's lines. */
     private void lockFolder() throws IOException {
-        FileChannel file = openPrivate(folder.path().resolve("lock"), Set.of(CREATE, WRITE, LinkOption.NOFOLLOW_LINKS));
+        FileChannel file = openPrivate(folder.path().resolve("lock"), Set.of(CREATE, READ, WRITE, LinkOption.NOFOLLOW_LINKS));
         lock = Optional.of(file);
         try {
             if (file.tryLock() == null) {
@@ -158,6 +159,23 @@ final class AuditFiles {
             }
         } catch (OverlappingFileLockException inThisProcess) {
             throw new IOException("another writer of this process uses this directory", inThisProcess);
+        }
+    }
+
+    /** The number in the lock file, which outlasts files that an operator has moved away. 0 if it is empty or damaged. */
+    private long recordedNumber() throws IOException {
+        String text = read(lock.orElseThrow(), 0);
+        return text.matches("[0-9]{1,9}\n") ? Long.parseLong(text.strip()) : 0;
+    }
+
+    private void recordNumber() throws IOException {
+        if (recordedNumber() != number) {
+            FileChannel file = lock.orElseThrow();
+            ByteBuffer line = UTF_8.encode(number + "\n");
+            while (line.hasRemaining()) {
+                file.write(line, line.position());
+            }
+            file.truncate(line.limit()).force(false);
         }
     }
 
@@ -203,6 +221,7 @@ final class AuditFiles {
 
     private void prepareNewest() throws IOException {
         deleteOldest();
+        recordNumber();
         if (sizeBytes == 0) {
             writeSome(new ArrayDeque<>(List.of(lines.header())));
             DurableFiles.sync(folder.path());

@@ -255,6 +255,22 @@ class AuditFilterTest {
     }
 
     @Test
+    void numberOfAnArchivedFileIsNotUsedAfterARestart() throws IOException {
+        stop(start(Map.of()));
+        Files.move(folder().file(1), temporary.resolve("archived"));
+        start(Map.of());
+        assertEquals(List.of(folder().file(2)), folder().files());
+    }
+
+    @Test
+    void damagedLockFileIsRewritten() throws IOException {
+        stop(start(Map.of()));
+        Path lock = Files.writeString(folder().path().resolve("lock"), "\0\0 no number");
+        stop(start(Map.of()));
+        assertEquals("1\n", Files.readString(lock));
+    }
+
+    @Test
     void secondWriterOfADirectoryFails() throws IOException {
         start(Map.of());
         assertEquals(1, metric(start(Map.of()), "failing"));
