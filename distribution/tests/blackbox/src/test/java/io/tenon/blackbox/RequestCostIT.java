@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
@@ -34,6 +35,8 @@ class RequestCostIT {
     private static final int KEYS = 500;
     private static final int REQUESTS = 250;
     private static final int LOOKS = 5;
+    private static final int PAUSES = 2;
+    private static final int SAMPLES = 5;
     private static final int ROUNDS = 30;
     /** A new node has other things to do for some seconds, in which a fast machine is through with all rounds. */
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(15);
@@ -126,18 +129,42 @@ class RequestCostIT {
         RequestWork budget = RequestWork.budget(name);
         long until = System.nanoTime() + PATIENCE_NANOS;
         RequestWork least = measure(target, method, request);
-        for (int round = 1; !least.above(budget).isEmpty() && (round < ROUNDS || System.nanoTime() - until < 0); round++) {
+        for (int round = 1; !least.above(budget.withoutAllocations()).isEmpty() && (round < ROUNDS || System.nanoTime() - until < 0); round++) {
             least = least.least(measure(target, method, request));
         }
         // The other kinds get no more rounds, because a busy machine has fewer waits and would hide an added one.
-        while (!least.above(budget.allocations()).isEmpty() && System.nanoTime() - until < ALLOCATION_TIMEOUT_NANOS) {
-            least = least.least(measure(target, method, request).allocations());
+        long startNanos = System.nanoTime();
+        while (!least.above(budget.allocations()).isEmpty() && System.nanoTime() - startNanos < ALLOCATION_TIMEOUT_NANOS) {
+            // A difference can also be too low, so the median counts.
+            List<RequestWork> samples = new ArrayList<>();
+            while (samples.size() < SAMPLES) {
+                samples.add(allocationsBeyondIdle(target, method, request));
+            }
+            samples.sort(Comparator.comparing(sample -> sample.work.get(RequestWork.Kind.ALLOCATED)));
+            least = least.least(samples.get(SAMPLES / 2));
         }
         System.out.println(name + " costs " + least.work + ", and its budget is " + budget.work);
         List<String> above = least.above(budget);
         assertTrue(above.isEmpty(), () -> "a " + name + " costs more than it did: " + String.join(", ", above) + ". If the change is worth that, raise the "
                 + "figures in request-costs.txt. If not, look for what it added: a flight recording of the node (jcmd PID JFR.start settings=profile) "
                 + "tells which lines allocate and which threads wait.");
+    }
+
+    /** Subtracts what the servers allocate in the same time without requests. That is the least of several pauses, so that a rare task hides no growth. */
+    private static RequestWork allocationsBeyondIdle(Target target, String method, IntFunction<MessageLite> request) throws Exception {
+        RequestWork before = RequestWork.sumOf(target.servers);
+        long startNanos = System.nanoTime();
+        IntStream.range(0, REQUESTS).forEach(number -> target.client.ok(method, request.apply(number)));
+        long tookNanos = System.nanoTime() - startNanos;
+        RequestWork busy = RequestWork.sumOf(target.servers).minus(before);
+        RequestWork idle = busy;
+        for (int pause = 0; pause < PAUSES; pause++) {
+            RequestWork begin = RequestWork.sumOf(target.servers);
+            TimeUnit.NANOSECONDS.sleep(tookNanos);
+            RequestWork one = RequestWork.sumOf(target.servers).minus(begin);
+            idle = pause == 0 ? one : idle.least(one);
+        }
+        return busy.minus(idle).dividedBy(REQUESTS).allocations();
     }
 
     private static RequestWork measure(Target target, String method, IntFunction<MessageLite> request) throws Exception {
@@ -228,6 +255,12 @@ class RequestCostIT {
 
         RequestWork allocations() {
             return new RequestWork(Map.of(Kind.ALLOCATED, work.get(Kind.ALLOCATED)));
+        }
+
+        RequestWork withoutAllocations() {
+            Map<Kind, Double> others = new EnumMap<>(work);
+            others.remove(Kind.ALLOCATED);
+            return new RequestWork(others);
         }
 
         /** The lesser figure of each kind. */
