@@ -102,6 +102,8 @@
             <tenon.chaos.without>${tenon.chaos.without}</tenon.chaos.without>
             <tenon.chaos.tenon>${tenon.chaos.tenon}</tenon.chaos.tenon>
             <tenon.chaos.tenon.joining>${tenon.chaos.tenon.joining}</tenon.chaos.tenon.joining>
+            <!-- Only properties that begin with "tenon." reach the runs with faults, which keep their short deadline. -->
+            <chaos.call.millis>20000</chaos.call.millis>
           </systemPropertyVariables>
         </configuration>
       </plugin>

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * program itself, since members get disks and namespaces of their own where the machine allows it; otherwise a line says why not.
  */
 class ChaosIT {
+    private static final int MAX_RUNS = 3;
     private static final Pattern SUMMARY = Pattern.compile("([\\d,]+) operations judged, ([\\d,]+) of them answered.*");
     private static final Pattern FAULT = Pattern.compile("\\| [A-Z_]+ \\| [\\d,]+ \\|");
 
@@ -37,9 +38,13 @@ class ChaosIT {
                 .forEach(kind -> arguments.addAll(List.of("--no-fault", kind)));
         System.err.println("again: -Dtenon.chaos.seed=" + SEED);
         List<String> lines = new ArrayList<>();
-        assertEquals(0, ChaosProgram.run(arguments, folder, lines), () -> "seed " + SEED + ": " + String.join("\n", lines));
+        // A slow machine needs more than one run for enough answers. Each run has to be free of anomalies.
+        for (int run = 0; run < MAX_RUNS && answered(lines) <= 1_000; run++) {
+            assertEquals(0, ChaosProgram.run(arguments, folder, lines), () -> "seed " + SEED + ": " + String.join("\n", lines));
+        }
         assertTrue(answered(lines) > 1_000, () -> "hardly anything was answered: " + answered(lines));
-        assertTrue(lines.stream().filter(line -> FAULT.matcher(line).matches()).count() > 1, "hardly anything happened");
+        assertTrue(lines.stream().filter(line -> FAULT.matcher(line).matches()).map(line -> line.split(" ")[1]).distinct().count() > 1,
+                "hardly anything happened");
     }
 
     @Test

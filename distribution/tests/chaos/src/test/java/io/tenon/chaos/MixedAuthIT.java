@@ -67,7 +67,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster of both kinds with users: members of both kinds give the same answers. Bob may use keys from k to m. */
 class MixedAuthIT {
-    private static final List<String> FLAGS = List.of("--bcrypt-cost", "4");
+    private static final List<String> FLAGS = List.of("--bcrypt-cost", "4", MixedCluster.RARE_ELECTIONS);
     /**
      * Calls that the etcd of this test may be too old to check: Debian's 3.5.16 allows them to every user. The calls that were recorded from 3.5.30 are
      * refused as here; that the transaction inside of another one is looked at, and the token before a password is hashed, came later.

@@ -29,6 +29,8 @@ import java.util.stream.Collectors;
 
 /** Members of stock etcd and of Tenon as one cluster, and clients whose observations are checked. */
 final class MixedCluster implements AutoCloseable {
+    /** A leader of etcd sends no heartbeats during a slow sync, and loses requests in the election that follows (ADR 46). */
+    static final String RARE_ELECTIONS = "--election-timeout=3000";
     /** The program in the place of Tenon. */
     static final ServerKind TENON = ServerKind.of(System.getProperty("tenon.chaos.tenon", "tenon"));
     /** The same where Tenon accepts a new member, or a snapshot is sent from one kind to the other. */

@@ -37,14 +37,13 @@ class MixedClusterIT {
     private static final long OPERATIONS = TestEffort.of(1_500, 10_000);
     /** More than the flags keep of the log. */
     private static final long BEHIND_THE_LOG = TestEffort.of(1_000, 2_000);
-    private static final List<String> SHORT_LOG = List.of("--snapshot-count", "100", EtcdVersion.tested().catchUpFlag(), "20");
+    private static final List<String> SHORT_LOG = List.of("--snapshot-count", "100", EtcdVersion.tested().catchUpFlag(), "20", MixedCluster.RARE_ELECTIONS);
     private static final List<String> SHORTEST_LOG = Stream.concat(
-            Stream.of("--snapshot-count", "20", EtcdVersion.tested().catchUpFlag(), "5", "--max-wals", "1"),
+            Stream.of("--snapshot-count", "20", EtcdVersion.tested().catchUpFlag(), "5", "--max-wals", "1", MixedCluster.RARE_ELECTIONS),
             EtcdVersion.tested().atLeast(EtcdVersion.V3_8) ? Stream.empty() : Stream.of("--max-snapshots", "1")).toList();
     /** More than two segments: the log keeps one that it does not need, and removes the one before. */
     private static final int SEGMENTS_MIB = 135;
-    /** A leader of etcd sends no heartbeats during a slow sync, and loses requests in the election that follows (ADR 46). */
-    private static final List<String> LONG_LOG = List.of("--snapshot-count", "100000", "--election-timeout", "3000");
+    private static final List<String> LONG_LOG = List.of("--snapshot-count", "100000", MixedCluster.RARE_ELECTIONS);
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path folder;

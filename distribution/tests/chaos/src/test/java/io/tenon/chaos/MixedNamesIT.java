@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Go does not check the bytes of strings, so users and roles of etcd may have names that are no valid text. Tenon accepts them, too. */
 class MixedNamesIT {
-    private static final List<String> FLAGS = List.of("--bcrypt-cost", "4");
+    private static final List<String> FLAGS = List.of("--bcrypt-cost", "4", MixedCluster.RARE_ELECTIONS);
     private static final ByteString ROOT = ByteString.copyFromUtf8("root");
     private static final ByteString KEY = ByteString.copyFromUtf8("k");
     private static final ByteString USER = ByteString.copyFrom(new byte[] {'u', (byte) 0xff});

@@ -58,7 +58,7 @@ class MixedStateIT {
 
     @Test
     void surprisingEntriesApplyAlikeOnBothKinds() throws Exception {
-        try (MixedCluster mixed = MixedCluster.start(folder, List.of("--bcrypt-cost", "4"), ETCD, ETCD, TENON);
+        try (MixedCluster mixed = MixedCluster.start(folder, List.of("--bcrypt-cost", "4", MixedCluster.RARE_ELECTIONS), ETCD, ETCD, TENON);
              RawCalls first = mixed.calls(0); RawCalls second = mixed.calls(1); RawCalls tenon = mixed.calls(2)) {
             alarmsHaveSameEffectOnBothKinds(first, second, tenon);
             learnerStaysLearnerAfterUrlUpdate(mixed, first, tenon);

@@ -50,8 +50,8 @@ class MixedV2IT {
             }
             assertTrue(served > REQUESTS / 3, "served " + served);
             // Until the last of those that live for a second are gone everywhere.
-            ProcessCluster.await("the same tree everywhere", () -> members.stream().map(this::tree).distinct().count() == 1
-                    && !EXPIRES_SOON.matcher(tree(members.getFirst())).find());
+            ProcessCluster.await("the same tree everywhere", () -> !EXPIRES_SOON.matcher(tree(members.getFirst())).find()
+                    && members.stream().map(this::tree).distinct().count() == 1);
             assertEquals(tree(members.get(0)), tree(members.get(1)));
         }
     }

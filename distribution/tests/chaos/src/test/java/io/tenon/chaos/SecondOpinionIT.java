@@ -68,7 +68,7 @@ class SecondOpinionIT {
     /** One member refuses such a transaction, and the others make its changes: so its data differs from then on. */
     @Test
     void memberWithOtherDataIsNamed() throws Exception {
-        try (MixedCluster mixed = MixedCluster.start(folder, List.of(), ETCD, ETCD, ETCD); RawCalls etcd = mixed.calls(0)) {
+        try (MixedCluster mixed = MixedCluster.start(folder, List.of(MixedCluster.RARE_ELECTIONS), ETCD, ETCD, ETCD); RawCalls etcd = mixed.calls(0)) {
             MemberProcess learner = mixed.cluster().add(TENON, ProcessCluster.Role.LEARNER);
             sure(etcd, "KV/Put", put("first"));
             assertContains(compare(learner), "\"finding\":\"agreement\"");
@@ -93,7 +93,7 @@ class SecondOpinionIT {
      */
     @Test
     void lostKeysOfAllEtcdMembersAreFound() throws Exception {
-        try (MixedCluster mixed = MixedCluster.start(folder, List.of(), ETCD, ETCD, ETCD); RawCalls etcd = mixed.calls(0)) {
+        try (MixedCluster mixed = MixedCluster.start(folder, List.of(MixedCluster.RARE_ELECTIONS), ETCD, ETCD, ETCD); RawCalls etcd = mixed.calls(0)) {
             MemberProcess learner = mixed.cluster().add(TENON, ProcessCluster.Role.LEARNER);
             sure(etcd, "KV/Put", put("first"));
             TxnResponse rewritten = TxnResponse.parseFrom(sure(etcd, "KV/Txn", TxnRequest.newBuilder()

@@ -27,7 +27,8 @@ public final class KvCalls {
     /** The prefix of all keys of this program. */
     public static final ByteString FIRST = ByteString.copyFromUtf8("chaos/");
     static final ByteString LAST = ByteString.copyFromUtf8("chaos0");
-    private static final long CALL_MILLIS = 3_000;
+    /** Runs with faults need a short deadline to find stalls. Tests in which no call may fail set one above the server's own timeout. */
+    private static final long CALL_MILLIS = Long.getLong("chaos.call.millis", 3_000);
 
     private KvCalls() {
     }

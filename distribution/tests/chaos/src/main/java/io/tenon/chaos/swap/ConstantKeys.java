@@ -24,7 +24,7 @@ record ConstantKeys(int keys, int valueBytes) {
     private static final int KEYS_A_TXN = 100;
     private static final int WRITERS = 8;
     private static final long CALL_MILLIS = 30_000;
-    private static final long READ_MILLIS = 3_000;
+    private static final long READ_MILLIS = Long.getLong("chaos.call.millis", 3_000);
 
     static ByteString key(int number) {
         return ByteString.copyFromUtf8("filling/%024d".formatted(number));
