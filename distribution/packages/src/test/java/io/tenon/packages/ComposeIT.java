@@ -17,6 +17,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** The Compose file under Docker Compose and Podman. */
 @Tag("system")
 class ComposeIT {
+    private static final String DIAL_TIMEOUT = "--dial-timeout=15s";
+    private static final String COMMAND_TIMEOUT = "--command-timeout=30s";
 
     @Test
     void membersFoundClusterAndReplaceLostVolume(@TempDir Path folder) throws IOException {
@@ -27,8 +29,8 @@ class ComposeIT {
             IntStream.rangeClosed(1, 3).forEach(number -> project.awaitHealthy("tenon-tenon-" + number + "-1"));
             etcdctl(project, "127.0.0.1:22379", "put", "key", "value").ok();
             assertThreeMembers(etcdctl(project, "127.0.0.1:2379", "endpoint", "status", "--cluster"));
-            assertThreeMembers(project.compose("exec", "-T", "tenon-2", "etcdctl", "--dial-timeout=15s", "endpoint", "status", "--cluster"));
-            project.compose("exec", "-T", "tenon-2", "etcdctl", "--dial-timeout=15s", "--endpoints=tenon-3:2379", "get", "key").ok();
+            assertThreeMembers(project.compose("exec", "-T", "tenon-2", "etcdctl", DIAL_TIMEOUT, COMMAND_TIMEOUT, "endpoint", "status", "--cluster"));
+            project.compose("exec", "-T", "tenon-2", "etcdctl", DIAL_TIMEOUT, COMMAND_TIMEOUT, "--endpoints=tenon-3:2379", "get", "key").ok();
             String before = ownRow(project);
 
             project.compose("rm", "--stop", "--force", "tenon-1").ok();
@@ -54,13 +56,13 @@ class ComposeIT {
 
     /** The row of the first member in a list of three voters. */
     private static String ownRow(ComposeProject project) {
-        List<String> rows = project.compose("exec", "-T", "tenon-1", "etcdctl", "member", "list").ok().lines().toList();
+        List<String> rows = project.compose("exec", "-T", "tenon-1", "etcdctl", DIAL_TIMEOUT, COMMAND_TIMEOUT, "member", "list").ok().lines().toList();
         assertEquals(3, rows.stream().filter(row -> row.endsWith(", false")).count(), rows::toString);
         return rows.stream().filter(row -> row.contains(", tenon-1, http://tenon-1:2380, ")).findFirst().orElseThrow();
     }
 
     private static CommandResult etcdctl(ComposeProject project, String endpoint, String... arguments) {
-        return CommandResult.of(project.inNetwork(Stream.concat(Stream.of(Packages.etcdProgram("etcdctl").toString(), "--dial-timeout=15s",
+        return CommandResult.of(project.inNetwork(Stream.concat(Stream.of(Packages.etcdProgram("etcdctl").toString(), DIAL_TIMEOUT, COMMAND_TIMEOUT,
                 "--endpoints=" + endpoint), Stream.of(arguments)).toList()));
     }
 }

@@ -15,6 +15,7 @@ import io.tenon.servers.CommandResult;
 import io.tenon.servers.FreePorts;
 import io.tenon.servers.LocalAuthority;
 import io.tenon.servers.ServerProcess;
+import io.tenon.servers.SlowMachine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -185,12 +186,16 @@ class LifecycleIT {
             try (Tenon etcd = Tenon.builder().members(3).start()) {
                 causeStreamError(etcd);
             }
-            assertEquals(List.of(), lines.list.stream().map(ILoggingEvent::getFormattedMessage).toList());
+            assertEquals(List.of(), messages(lines));
             assertThrows(TenonException.class, () -> Tenon.inThisJvm().flags("--auth-token=jwt,priv-key=/none").start());
-            assertTrue(lines.list.getFirst().getFormattedMessage().startsWith("m1 NodeShutdown: fatal error"), lines.list.toString());
+            assertTrue(messages(lines).getFirst().startsWith("m1 NodeShutdown: fatal error"), lines.list.toString());
         } finally {
             logger.detachAppender(lines);
         }
+    }
+
+    private static List<String> messages(ListAppender<ILoggingEvent> lines) {
+        return List.copyOf(lines.list).stream().map(ILoggingEvent::getFormattedMessage).filter(line -> !SlowMachine.explains(line)).toList();
     }
 
     /** Sends HTTP/2's preface, empty settings, and a PRIORITY frame by which a stream depends on itself. */

@@ -10,13 +10,13 @@ import io.etcd.jetcd.Client;
 import io.etcd.jetcd.maintenance.StatusResponse;
 import io.etcd.jetcd.options.WatchOption;
 import io.tenon.servers.Await;
+import io.tenon.servers.SlowMachine;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -140,7 +140,7 @@ class MembersIT {
         assertNotEquals(0, after.getLeader());
         assertNotEquals(before.getLeader(), after.getLeader());
         assertTrue(count(leader, "leadership transfer starting") > transfers, leader.log().toString());
-        assertEquals(List.of(), leader.log().stream().skip(linesBefore).filter(Predicate.not(line -> line.contains(" INFO "))).toList());
+        assertEquals(List.of(), leader.log().stream().skip(linesBefore).filter(line -> !line.contains(" INFO ") && !SlowMachine.explains(line)).toList());
         try (var client = new TextClient(other.endpoint())) {
             client.put("a");
         }

@@ -48,7 +48,7 @@ class CancelledWritesIT {
 
     @BeforeAll
     static void loseQuorum() {
-        server = TenonServer.start(directory.resolve("data"), "--enable-v2");
+        server = TenonServer.start(directory.resolve("data"), "--enable-v2", "--election-timeout=3000");
         try (EtcdClient client = new EtcdClient(server)) {
             client.ok("Cluster/MemberAdd", MemberAddRequest.newBuilder().addPeerURLs("http://127.0.0.1:" + FreePorts.next()).build());
         }

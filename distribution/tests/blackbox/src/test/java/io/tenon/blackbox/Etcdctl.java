@@ -12,6 +12,8 @@ import java.util.stream.Stream;
 /** etcd's Go client for one server. Without its program the test is skipped. */
 public final class Etcdctl {
     private static final Map<String, String> ENVIRONMENT = Map.of("ETCDCTL_API", "3");
+    /** The defaults of 2 and 5 s are too short for a cold server on a busy machine. A test's own flags come later, and replace these. */
+    private static final List<String> TIMEOUTS = List.of("--dial-timeout=20s", "--command-timeout=20s");
 
     private final String endpoint;
     private final List<String> flags;
@@ -42,8 +44,8 @@ public final class Etcdctl {
     }
 
     private List<String> command(String... arguments) {
-        return Stream.of(List.of(EtcdPrograms.program("etcdctl").toString(), "--endpoints=" + endpoint), flags, List.of(arguments)).flatMap(List::stream)
-                .toList();
+        return Stream.of(List.of(EtcdPrograms.program("etcdctl").toString(), "--endpoints=" + endpoint), TIMEOUTS, flags, List.of(arguments))
+                .flatMap(List::stream).toList();
     }
 
     public CommandResult run(String... arguments) {

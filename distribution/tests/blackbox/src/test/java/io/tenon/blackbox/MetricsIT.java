@@ -207,6 +207,8 @@ class MetricsIT {
 
     @Test
     void metricsPortServesMetrics() throws Exception {
-        assertEquals(scrape().types(), MetricsScrape.of(METRICS).types());
+        // Optional bundles add their metrics some seconds after the start.
+        Await.value("the same metrics on both ports", () -> List.of(scrape().types(), MetricsScrape.of(METRICS).types()),
+                both -> both.getFirst().equals(both.getLast()));
     }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.tenon.harness.RawCalls;
+import io.tenon.servers.Await;
 import io.tenon.testkit.TestEffort;
 import io.tenon.wire.etcdserverpb.PutResponse;
 import io.tenon.wire.etcdserverpb.RangeResponse;
@@ -73,7 +74,16 @@ class ProcessKillIT {
                 server.shell().run("status");
                 try (ExecutorService http = Executors.newVirtualThreadPerTaskExecutor()) {
                     List<Future<?>> writers = List.of(http.submit(() -> writeJson(server)), http.submit(() -> writeV2(server)));
-                    writeUntil(server, 1000, () -> assertEquals(TERMINATED, server.stop()));
+                    // The writers end only with the server.
+                    try {
+                        int json = acknowledged.size();
+                        int v2 = acknowledgedV2.size();
+                        Await.until("writes by JSON and v2", () -> acknowledged.size() > json && acknowledgedV2.size() > v2
+                                || writers.stream().anyMatch(Future::isDone));
+                        writeUntil(server, 1000, () -> assertEquals(TERMINATED, server.stop()));
+                    } finally {
+                        server.kill();
+                    }
                     for (Future<?> writer : writers) {
                         writer.get();
                     }
@@ -116,10 +126,14 @@ class ProcessKillIT {
 
     private void writeUntil(TenonServer server, long millis, Runnable end) throws Exception {
         try (EtcdClient client = new EtcdClient(server)) {
+            // The time counts from when a cold client and server have connected and written.
+            client.get("key/");
+            int before = acknowledged.size();
             List<Thread> writers = new ArrayList<>();
             for (int number = 0; number < WRITERS; number++) {
                 writers.add(Thread.ofVirtual().start(() -> write(client, server)));
             }
+            Await.until("the first writes", () -> acknowledged.size() > before + WRITERS);
             TimeUnit.MILLISECONDS.sleep(millis);
             end.run();
             for (Thread writer : writers) {

@@ -42,7 +42,10 @@ class SlowClientsIT {
         int writes = 100;
         try (EtcdClient slow = new EtcdClient(SERVER)) {
             RawCalls.Stream deaf = slow.calls().unreadStream(WATCH);
-            deaf.send(watch("load/", "load0").toByteArray());
+            // The test cannot wait for a watch that it does not read, so the first put may come before it.
+            long next = slow.get("load/").getHeader().getRevision() + 1;
+            WatchCreateRequest.Builder create = watch("load/", "load0").getCreateRequest().toBuilder().setStartRevision(next);
+            deaf.send(WatchRequest.newBuilder().setCreateRequest(create).build().toByteArray());
             RawCalls.Stream reader = CLIENT.calls().stream(WATCH);
             reader.send(watch("load/", "load0").toByteArray());
             reader.next();

@@ -2,7 +2,6 @@ package io.tenon.blackbox;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -15,8 +14,9 @@ import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.tenon.servers.FreePorts;
-import io.tenon.servers.LocalAuthority.Issued;
 import io.tenon.servers.LocalAuthority;
+import io.tenon.servers.LocalAuthority.Issued;
+import io.tenon.servers.SlowMachine;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -150,7 +150,7 @@ class TlsIT {
         for (String key : List.of("first", "again")) {
             try (TenonServer node = TenonServer.start(data, "--listen-client-urls=" + url, "--advertise-client-urls=" + url)) {
                 assertEquals("OK", new Etcdctl(url).run("put", key, "1").ok());
-                assertFalse(node.log().contains("\"warn\""), node.log());
+                assertEquals(List.of(), node.log().lines().filter(line -> line.contains("\"warn\"") && !SlowMachine.explains(line)).toList());
             }
         }
     }

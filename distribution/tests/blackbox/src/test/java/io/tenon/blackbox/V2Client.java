@@ -82,6 +82,15 @@ public final class V2Client implements AutoCloseable {
     }
 
     public Answer send(Call call) throws InterruptedException {
+        return send(call, CHANGE_TIMEOUT);
+    }
+
+    /** For a call that is known to be answered, even if it waits for a change. */
+    public Answer sendAndAwait(Call call) throws InterruptedException {
+        return send(call, ANSWER_TIMEOUT);
+    }
+
+    private Answer send(Call call, Duration changeTimeout) throws InterruptedException {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://" + endpoint + call.path))
                 .method(call.method, call.body.isEmpty() ? BodyPublishers.noBody() : BodyPublishers.ofString(call.body));
         if (!call.body.isEmpty()) {
@@ -97,7 +106,7 @@ public final class V2Client implements AutoCloseable {
         });
         try {
             CompletableFuture.anyOf(head, coming).get(ANSWER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-            HttpResponse<String> answer = coming.get((call.waitsForChange() ? CHANGE_TIMEOUT : ANSWER_TIMEOUT).toMillis(), TimeUnit.MILLISECONDS);
+            HttpResponse<String> answer = coming.get((call.waitsForChange() ? changeTimeout : ANSWER_TIMEOUT).toMillis(), TimeUnit.MILLISECONDS);
             StringBuilder headers = new StringBuilder();
             HEADERS.forEach(name -> answer.headers().firstValue(name).ifPresent(value -> headers.append(name).append(": ").append(value).append('\n')));
             return new Answer(answer.statusCode(), headers.toString(), answer.body());

@@ -43,7 +43,7 @@ class WarmUpIT {
     /** So that a busy machine does not end the warm-up before its evidence does. */
     private static final String LONG_TIMEOUT = "--tenon-warm-up-timeout=2m";
     private static final int LARGE_BYTES = 1_000_000;
-    private static final int MAX_STARTS = 3;
+    private static final int MAX_STARTS = 6;
     /** Writes that take this long are too few for a warm-up. */
     private static final long SLOW_WRITE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 

@@ -17,8 +17,10 @@ import io.tenon.servers.FileTree;
 import io.tenon.wire.etcdserverpb.RequestOp;
 import io.tenon.wire.etcdserverpb.TxnRequest;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
@@ -41,6 +43,12 @@ class ContinuousBackupIT {
     private List<Path> objects() throws IOException {
         try (Stream<Path> files = Files.walk(target())) {
             return files.filter(Files::isRegularFile).sorted().toList();
+        } catch (UncheckedIOException failure) {
+            if (failure.getCause() instanceof NoSuchFileException) {
+                // An upload has renamed its file meanwhile.
+                return objects();
+            }
+            throw failure;
         }
     }
 

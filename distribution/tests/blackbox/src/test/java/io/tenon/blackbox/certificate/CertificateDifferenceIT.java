@@ -43,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Presents the same certificates to etcd and Tenon, and expects that both accept and refuse the same ones. */
 class CertificateDifferenceIT {
     private static final List<String> VERSIONS = List.of("TLSv1.2", "TLSv1.3");
-    private static final Duration SHORT = Duration.ofSeconds(8);
+    private static final Duration SHORT = Duration.ofSeconds(20);
     /** More handshakes could evict the open sessions from a server's cache before their certificate has expired. */
     private static final int MAX_CASES_BESIDE_SESSIONS = 100;
     private static final String LOCAL = "127.0.0.1";

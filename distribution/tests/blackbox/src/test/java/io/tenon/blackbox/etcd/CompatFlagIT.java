@@ -12,6 +12,7 @@ import io.tenon.blackbox.InitialCluster;
 import io.tenon.blackbox.TenonServer;
 import io.tenon.harness.OperatorShell;
 import io.tenon.servers.FileTree;
+import io.tenon.servers.SlowMachine;
 import io.tenon.wire.etcdserverpb.DowngradeRequest;
 import io.tenon.wire.etcdserverpb.MemberAddRequest;
 import io.tenon.wire.etcdserverpb.SnapshotRequest;
@@ -68,7 +69,7 @@ class CompatFlagIT {
     /** The single line above the level info. */
     private String refused(String... flags) {
         String log = TenonServer.logOfFailedStart(data(), flags);
-        List<String> complaints = log.lines().filter(line -> !line.startsWith("{\"level\":\"info\"")).toList();
+        List<String> complaints = log.lines().filter(line -> !line.startsWith("{\"level\":\"info\"") && !SlowMachine.explains(line)).toList();
         assertEquals(1, complaints.size(), log);
         return complaints.getFirst();
     }

@@ -9,13 +9,13 @@ import io.tenon.blackbox.Etcdctl;
 import io.tenon.blackbox.GatewayClient;
 import io.tenon.blackbox.InitialCluster;
 import io.tenon.blackbox.TenonServer;
-import io.tenon.blackbox.V2Client.Call;
 import io.tenon.blackbox.V2Client;
+import io.tenon.blackbox.V2Client.Call;
 import io.tenon.servers.Await;
 import io.tenon.servers.CommandResult;
 import io.tenon.servers.FreePorts;
-import io.tenon.servers.LocalAuthority.Issued;
 import io.tenon.servers.LocalAuthority;
+import io.tenon.servers.LocalAuthority.Issued;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -60,7 +60,7 @@ class LongNamesIT {
         /** A command of the v2 API. */
         void run(String... words) {
             List<String> command = new ArrayList<>(List.of(EtcdPrograms.program("etcdctl").toString(), "--no-sync", "--ca-file=" + authority.certificate(),
-                    "--endpoints=" + url));
+                    "--endpoints=" + url, "--timeout=30s", "--total-timeout=60s"));
             command.addAll(List.of(words));
             CommandResult.of(command, Map.of("ETCDCTL_API", "2"), "").ok();
         }

@@ -42,9 +42,11 @@ class UndeleteIT {
     @Test
     void deletedKeysComeBackAfterCompactionAndRestart() throws Exception {
         InitialCluster members = InitialCluster.of("first", "second", "go");
-        try (TenonServer first = TenonServer.launch(folder.resolve("first"), members.flags("first"));
-                TenonServer second = TenonServer.launch(folder.resolve("second"), members.flags("second"));
-                EtcdServer go = EtcdServer.start(folder.resolve("go"), members.flags("go"));
+        // etcd loses writes in an election, which a pause of one second would cause.
+        String election = "--election-timeout=3000";
+        try (TenonServer first = TenonServer.launch(folder.resolve("first"), members.flags("first", election));
+                TenonServer second = TenonServer.launch(folder.resolve("second"), members.flags("second", election));
+                EtcdServer go = EtcdServer.start(folder.resolve("go"), members.flags("go", election));
                 EtcdClient client = new EtcdClient(go.endpoint())) {
             first.awaitReady();
             second.awaitReady();

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.tenon.servers.Await;
 import io.tenon.servers.CommandResult;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -97,6 +98,8 @@ final class UndoSeed {
     /** The present time, with a pause on each side that keeps the seed's writes on their side of it. */
     private Instant limit(long beforeMillis, long afterMillis) {
         cluster.awaitApplied();
+        // A revision gets its time when it is recorded.
+        Await.until("the record of the last revision", () -> !cluster.shell("deleted").output().contains("may be missing"));
         SeedObjects.pause(beforeMillis);
         Instant limit = Instant.now().truncatedTo(ChronoUnit.MILLIS);
         steps.add("limit of the span: " + limit);

@@ -40,7 +40,9 @@ class RecordedV2IT {
                     // In the recording, this node had expired at once.
                     client.send(Call.of("DELETE", "/v2/keys/ttl4", ""));
                 }
-                Answer answer = client.send(new Call(text(step, "method"), text(step, "path"), text(step, "body").replace("ttl=0", "ttl=1000"), login(step)));
+                // The wait for an expiry has to begin before it.
+                String body = text(step, "body").replace("ttl=0", "ttl=1000").replaceFirst("ttl=1$", "ttl=5");
+                Answer answer = client.sendAndAwait(new Call(text(step, "method"), text(step, "path"), body, login(step)));
                 check(step, answer, server.endpoint());
             }
         }

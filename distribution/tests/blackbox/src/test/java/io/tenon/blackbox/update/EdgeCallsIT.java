@@ -228,6 +228,7 @@ class EdgeCallsIT {
     void slowShowsAReadWithItsSender() throws Exception {
         Await.until("the bundle top", () -> json(server.shell().run("slow --forget --json").output()).get("callsRecorded").getAsBoolean());
         assertEquals(404, v2("GET", "keys/slow/delayed", ""));
+        Await.until("the end of the read", () -> server.shell().run("slow").output().contains("/slow/delayed"));
         JsonObject read = json(console("GET", "slow", "").body()).getAsJsonArray("calls").asList().stream().map(JsonElement::getAsJsonObject)
                 .filter(call -> call.get("call").getAsString().equals("v2 get")).findFirst().orElseThrow();
         assertEquals("root", read.get("client").getAsString());

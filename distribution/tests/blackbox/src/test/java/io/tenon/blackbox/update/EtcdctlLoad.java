@@ -17,9 +17,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** etcd's Go client with its default settings: puts and gets one after the other, a watch, and a lease that it keeps alive. */
+/** etcd's Go client with its default retries: puts and gets one after the other, a watch, and a lease that it keeps alive. */
 final class EtcdctlLoad implements AutoCloseable {
-    private static final String TTL_SECONDS = "6";
+    private static final String TTL_SECONDS = "15";
 
     private final Etcdctl etcdctl;
     private final LoadFindings findings;

@@ -31,8 +31,9 @@ import java.util.concurrent.locks.LockSupport;
 public final class JetcdLoad implements AutoCloseable {
     static final String PREFIX = "edge/";
     private static final String RENEWALS = "jetcd keep-alive";
-    private static final long TTL_SECONDS = 6;
-    private static final int MOST_UNDER_WAY = 2_000;
+    private static final long TTL_SECONDS = 15;
+    /** Renewals wait behind these requests in the client, for seconds if there are thousands. */
+    private static final int MOST_UNDER_WAY = 100;
 
     /** Revision of every acknowledged put; each key is used once. */
     final Map<String, Long> acknowledged = new ConcurrentHashMap<>();
@@ -45,6 +46,7 @@ public final class JetcdLoad implements AutoCloseable {
     private final Thread caller;
     private volatile boolean calling = true;
     private volatile boolean stopping;
+    private volatile boolean renewed;
     private long lastRevision;
 
     public JetcdLoad(String endpoint, int requestsPerSecond, LoadFindings findings) throws Exception {
@@ -56,7 +58,10 @@ public final class JetcdLoad implements AutoCloseable {
         client.getWatchClient().watch(bytes(PREFIX), option,
                 Watch.listener(this::events, failure -> interrupted("watch", failure), () -> ended("watch")));
         long lease = client.getLeaseClient().grant(TTL_SECONDS).get().getID();
+        // jetcd gives up if its first renewal takes 5 s, so that one meets neither cold code nor the load.
+        client.getLeaseClient().keepAliveOnce(lease).get();
         client.getLeaseClient().keepAlive(lease, new Renewals());
+        Await.until("the first renewal", () -> renewed);
         caller = Thread.ofPlatform().daemon().name("jetcd-load").start(this::call);
     }
 
@@ -79,6 +84,7 @@ public final class JetcdLoad implements AutoCloseable {
             if (renewal.getTTL() <= 0) {
                 findings.wrong("jetcd's lease is gone");
             }
+            renewed = true;
             findings.progressed(RENEWALS);
         }
 

@@ -10,11 +10,16 @@ import io.tenon.wire.etcdserverpb.RangeRequest;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
-/** Starts a fixed number of operations per second, alternating puts and linearizable reads, whether earlier ones are answered or not. */
+/** Starts a fixed number of operations per second, alternating puts and linearizable reads, unless too many earlier ones are unanswered. */
 final class PacedLoad implements AutoCloseable {
+    /** Without a limit, the backlog grows until calls time out on a machine that is too slow for the rate. */
+    private static final int MAX_OPEN = 200;
+
+    private final Semaphore room = new Semaphore(MAX_OPEN);
     private final RawCalls calls;
     private final ExecutorService each = Executors.newVirtualThreadPerTaskExecutor();
     private final AtomicLong begun = new AtomicLong();
@@ -30,7 +35,15 @@ final class PacedLoad implements AutoCloseable {
     private void run(long betweenNanos) {
         long next = System.nanoTime();
         while (!stopping) {
-            each.execute(this::operation);
+            if (room.tryAcquire()) {
+                each.execute(() -> {
+                    try {
+                        operation();
+                    } finally {
+                        room.release();
+                    }
+                });
+            }
             next += betweenNanos;
             LockSupport.parkNanos(next - System.nanoTime());
         }

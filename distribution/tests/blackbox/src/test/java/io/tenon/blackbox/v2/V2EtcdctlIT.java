@@ -95,7 +95,8 @@ class V2EtcdctlIT {
 
     /** The output and exit code, without the parts that differ between servers. */
     private static String run(String endpoint, String words) {
-        List<String> command = new ArrayList<>(List.of(EtcdPrograms.program("etcdctl").toString(), "--endpoints", "http://" + endpoint));
+        List<String> command = new ArrayList<>(List.of(EtcdPrograms.program("etcdctl").toString(), "--endpoints", "http://" + endpoint,
+                "--timeout=30s", "--total-timeout=60s"));
         command.addAll(List.of(words.split(" ")));
         CommandResult result = CommandResult.of(command, Map.of("ETCDCTL_API", "2"), "");
         return result.exitCode() + " " + result.output().replace(endpoint, "HOST:PORT").replaceAll("[0-9a-f]{15,16}\\b", "ID")
