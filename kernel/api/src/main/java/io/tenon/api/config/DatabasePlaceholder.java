@@ -1,5 +1,7 @@
 package io.tenon.api.config;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** The file that is at {@code member/snap/db} while the store has another format (docs/formats/data-directory.md). */
@@ -12,6 +14,10 @@ public final class DatabasePlaceholder {
 
     /** Compares only the length: no database is that short, and closing one would release this process's lock on it. */
     public static boolean isAt(Path file) {
-        return file.toFile().length() == TEXT.length() && file.toFile().isFile();
+        try {
+            return Files.isRegularFile(file) && Files.size(file) == TEXT.length();
+        } catch (IOException removedMeanwhile) {
+            return false;
+        }
     }
 }

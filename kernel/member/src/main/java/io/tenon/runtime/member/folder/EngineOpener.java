@@ -239,7 +239,7 @@ public final class EngineOpener {
 
     /** True if there is a database of etcd, which a start may have to read. */
     public boolean needsDatabaseForm() {
-        return databaseFiles.anyInherited();
+        return databaseFiles.inherited(0).isPresent();
     }
 
     /** Log and engine agree: no other generation is needed, and {@link #openFor} has refused a database that is not this member's. */

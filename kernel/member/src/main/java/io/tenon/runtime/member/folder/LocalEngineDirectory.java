@@ -94,10 +94,6 @@ public final class LocalEngineDirectory implements EngineDirectory {
     @Override
     public void create(Path folder) throws IOException {
         Files.createDirectories(folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-        syncNames();
-    }
-
-    private void syncNames() throws IOException {
         DurableFiles.sync(data.engines());
     }
 
@@ -111,7 +107,7 @@ public final class LocalEngineDirectory implements EngineDirectory {
     @Override
     public void remove(Path folder) throws IOException {
         DurableFiles.deleteTree(folder, GradualDeletion::delete);
-        syncNames();
+        DurableFiles.sync(data.engines());
     }
 
     @Override

@@ -153,11 +153,6 @@ public final class EtcdDatabaseFiles {
         }
     }
 
-    /** True when etcd's own database is there. */
-    public boolean anyInherited() {
-        return allInherited(0).findAny().isPresent();
-    }
-
     /**
      * For an engine that continues with etcd's database: if etcd crashed before it installed a snapshot's database, installs it as etcd would
      * have done next.
