@@ -26,7 +26,7 @@ public final class ImportBatch implements SealedBatch {
         change(bucket, key, Optional.of(value));
     }
 
-    /** An empty value deletes the row. */
+    /** An absent value deletes the row. */
     void change(Bucket bucket, byte[] key, Optional<byte[]> value) {
         rows.add(new Row(bucket, key, value));
         sizeBytes += key.length + (value.isPresent() ? value.get().length : 0);
