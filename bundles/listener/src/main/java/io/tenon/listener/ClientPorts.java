@@ -322,7 +322,7 @@ public final class ClientPorts implements AutoCloseable {
     /** Returns whether all gRPC connections have ended. A client that only fails to close its connection is not waited for beyond {@link #DRAIN_NANOS}. */
     private boolean awaitCalls(long begunNanos, BooleanSupplier keepWaiting) throws InterruptedException {
         while (!awaitTermination(DRAIN_POLL_MILLIS)) {
-            // A throttled connection has moments in which all complete requests are answered, and the next ones are still being sent.
+            // A connection with a backlog has moments in which all complete requests are answered, and the next ones are still being sent.
             if (!continueDrain(begunNanos, () -> (services.hasShortCalls() || shares.expectsRequests()) && keepWaiting.getAsBoolean())) {
                 return false;
             }

@@ -4,10 +4,13 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.BindableService;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
 import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
@@ -46,9 +49,11 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
@@ -353,6 +358,31 @@ class ClientPortsTest {
             return true;
         });
         assertArrayEquals(new byte[] {7}, call.get(10, TimeUnit.SECONDS));
+    }
+
+    /** The backlog of a slow link or a busy member lasts longer than the drain's first second, and each request is answered before the next is complete. */
+    @Test
+    void drainWaitsWhileRequestsKeepArriving() throws Exception {
+        var ends = new LinkedBlockingQueue<Status.Code>();
+        var calls = Stream.generate(() -> channel.newCall(BytesServiceClient.ECHO, CallOptions.DEFAULT)).limit(40).toList();
+        BytesServiceClient.echo(channel, new byte[0]);
+        calls.forEach(call -> call.start(new ClientCall.Listener<>() {
+            @Override
+            public void onClose(Status status, Metadata trailers) {
+                ends.add(status.getCode());
+            }
+        }, new Metadata()));
+        // This call flushes the headers of the others.
+        BytesServiceClient.echo(channel, new byte[0]);
+        var drained = CompletableFuture.runAsync(() -> ports.drain(() -> true), Thread::startVirtualThread);
+        for (var call : calls) {
+            assertNull(ends.poll(50, TimeUnit.MILLISECONDS), "a call has ended before its request");
+            call.request(1);
+            call.sendMessage(new byte[] {7});
+            call.halfClose();
+            assertEquals(Status.Code.OK, ends.take());
+        }
+        drained.get(10, TimeUnit.SECONDS);
     }
 
     @Test

@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.LongAdder;
 public final class RequestShares {
     /** A connection whose requests wait this long, and none is admitted, gets a new share. */
     public static final Duration STALL_TIMEOUT = Duration.ofSeconds(3);
-    /** The time for a client to send the rest of a request that has waited. */
+    /** The time for a client to send the rest of a request, or the next one of its backlog. */
     private static final long UPLOAD_TIMEOUT_NANOS = Duration.ofSeconds(1).toNanos();
     /** A connection may always have this much in requests of up to {@link RequestMemory#FREE_BYTES}, also beside large ones of its own that wait. */
     private static final int LIGHT_BYTES = 128 << 10;
@@ -33,7 +33,7 @@ public final class RequestShares {
     private final AtomicInteger holders = new AtomicInteger();
     private final AtomicLong waitingBytes = new AtomicLong();
     private final LongAdder delayed = new LongAdder();
-    private volatile long lastAdmittedNanos = System.nanoTime() - UPLOAD_TIMEOUT_NANOS;
+    private volatile long lastProgressNanos = System.nanoTime() - UPLOAD_TIMEOUT_NANOS;
 
     /** @param limitBytes of the node's {@link RequestMemory} */
     public RequestShares(long limitBytes, Duration stallTimeout) {
@@ -47,13 +47,13 @@ public final class RequestShares {
         sink.gauge("tenon_requests_throttled_bytes", "Heap that the beginnings of delayed requests take now.", waitingBytes.get());
     }
 
-    /** True shortly after a request that had to wait was admitted. It may be incomplete without a fault of its client, and further ones may wait. */
+    /** True shortly after a request began or ended its wait. It may be incomplete without a fault of its client, and further ones may be on their way. */
     public boolean expectsRequests() {
-        return System.nanoTime() - lastAdmittedNanos < UPLOAD_TIMEOUT_NANOS;
+        return System.nanoTime() - lastProgressNanos < UPLOAD_TIMEOUT_NANOS;
     }
 
-    void recordAdmission() {
-        lastAdmittedNanos = System.nanoTime();
+    void recordProgress() {
+        lastProgressNanos = System.nanoTime();
     }
 
     Duration stallTimeout() {

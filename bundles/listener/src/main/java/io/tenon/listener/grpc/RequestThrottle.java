@@ -107,6 +107,7 @@ public final class RequestThrottle extends Http2FrameListenerDecorator {
 
     /** Decides about a stream by the length of its first message. The guard refuses one that is too large. */
     private void begin(ChannelHandlerContext ctx, Http2Stream stream, long sizeBytes) {
+        shares.recordProgress();
         if (sizeBytes <= FREE_BYTES || sizeBytes > guard.maxMessageBytes()) {
             stream.setProperty(state, UNCOUNTED);
             return;
@@ -198,7 +199,7 @@ public final class RequestThrottle extends Http2FrameListenerDecorator {
         admissionScheduled = false;
         while (!waiting.isEmpty() && account.fits(waiting.getFirst().sizeBytes)) {
             admittedSinceReview = true;
-            shares.recordAdmission();
+            shares.recordProgress();
             try {
                 waiting.removeFirst().admit();
             } catch (Http2Exception failure) {
