@@ -6,8 +6,8 @@ import io.tenon.spi.storage.EngineClosedException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -18,14 +18,25 @@ final class RetryingHistory implements KeyHistory {
     /** As long as a compaction waits. */
     private static final Duration ENGINE_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(50);
+    /** A failure that comes later than this after the previous one begins another outage. */
+    private static final Duration MAX_FAILURE_GAP = Duration.ofSeconds(5);
 
     private final KeyHistory history;
-    /** The first failure since the last success. All reads share the timeout, so that a queue of them does not wait many times. */
-    private volatile OptionalLong awaySinceNanos = OptionalLong.empty();
+    private final LongSupplier nanoClock;
+    /** Empty after a success. All reads share the timeout, so that a queue of them does not wait many times. */
+    private volatile Optional<Outage> outage = Optional.empty();
     private volatile boolean isStopped;
 
+    private record Outage(long firstFailureNanos, long lastFailureNanos) {
+    }
+
     RetryingHistory(KeyHistory history) {
+        this(history, System::nanoTime);
+    }
+
+    RetryingHistory(KeyHistory history, LongSupplier nanoClock) {
         this.history = history;
+        this.nanoClock = nanoClock;
     }
 
     /** Ends all waiting, so that the bundle stops without a delay. */
@@ -37,12 +48,14 @@ final class RetryingHistory implements KeyHistory {
         while (true) {
             try {
                 T result = read.get();
-                awaySinceNanos = OptionalLong.empty();
+                outage = Optional.empty();
                 return result;
             } catch (EngineClosedException away) {
-                long sinceNanos = awaySinceNanos.orElseGet(System::nanoTime);
-                awaySinceNanos = OptionalLong.of(sinceNanos);
-                if (isStopped || System.nanoTime() - sinceNanos > ENGINE_TIMEOUT.toNanos() || Thread.currentThread().isInterrupted()) {
+                long nowNanos = nanoClock.getAsLong();
+                long sinceNanos = outage.filter(last -> nowNanos - last.lastFailureNanos <= MAX_FAILURE_GAP.toNanos())
+                        .map(Outage::firstFailureNanos).orElse(nowNanos);
+                outage = Optional.of(new Outage(sinceNanos, nowNanos));
+                if (isStopped || nowNanos - sinceNanos > ENGINE_TIMEOUT.toNanos() || Thread.currentThread().isInterrupted()) {
                     throw away;
                 }
                 LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
