@@ -31,6 +31,7 @@ enum Quantity {
     private static final int PARTS = 4;
     /** Half of the default code cache. */
     private static final double MAX_CODE_MIB = 120;
+    private static final double MAX_LOCKS_MIB_PER_UPDATE = 48.0 / 1024;
 
     private final String title;
     private final double tolerance;
@@ -47,8 +48,10 @@ enum Quantity {
     /**
      * Describes growth that does not end. The first quarter of the values is a warm-up. Each other quarter counts with its lower quartile, which ignores the
      * peaks of events. A leak raises that twice, and by more than the tolerance in all; a single step, such as a library that is loaded, does not.
+     *
+     * @param updates of bundles in the whole run. Half of them lie between the quarters that are compared.
      */
-    Optional<String> growth(List<Double> values) {
+    Optional<String> growth(List<Double> values, long updates) {
         if (this == CODE && values.stream().anyMatch(mib -> mib > MAX_CODE_MIB)) {
             return Optional.of(String.format(Locale.ROOT, "%s: more than %.0f", title, MAX_CODE_MIB));
         }
@@ -59,7 +62,8 @@ enum Quantity {
             List<Double> sorted = values.subList(part * values.size() / PARTS, (part + 1) * values.size() / PARTS).stream().sorted().toList();
             return sorted.get(sorted.size() / 4);
         }).toArray();
-        boolean grows = levels[2] - levels[0] > tolerance && Math.min(levels[1] - levels[0], levels[2] - levels[1]) > tolerance / 4;
+        double limit = tolerance + (this == LOCKS ? MAX_LOCKS_MIB_PER_UPDATE * (double) updates / 2 : 0);
+        boolean grows = levels[2] - levels[0] > limit && Math.min(levels[1] - levels[0], levels[2] - levels[1]) > limit / 4;
         return grows ? Optional.of(String.format(Locale.ROOT, "%s: %.1f, %.1f and %.1f in the last three quarters of the run", title, levels[0], levels[1],
                 levels[2])) : Optional.empty();
     }

@@ -40,7 +40,7 @@ import java.util.stream.IntStream;
 final class SoakOperator {
     static final String HEAVY_USER = "batch";
 
-    private static final List<String> BUNDLES = List.of("raft", "wal", "transport-http", "mvcc", "lease", "auth", "watch", "cluster", "storage-mvstore",
+    static final List<String> BUNDLES = List.of("raft", "wal", "transport-http", "mvcc", "lease", "auth", "watch", "cluster", "storage-mvstore",
             "corruption", "listener", "api-grpc", "history", "kubernetes", "backup", "backup-s3", "audit", "fairness", "top", "membership", "metrics");
     private static final List<FaultKind> PARTITIONS = List.of(FaultKind.ISOLATE, FaultKind.ISOLATE_LEADER, FaultKind.MUTE_LEADER, FaultKind.DEAF_LEADER,
             FaultKind.ONE_WAY, FaultKind.BRIDGE);

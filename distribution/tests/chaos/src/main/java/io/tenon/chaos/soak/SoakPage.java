@@ -24,10 +24,10 @@ final class SoakPage {
         series.computeIfAbsent(quantity, _ -> new TreeMap<>()).computeIfAbsent(line, _ -> new TreeMap<>()).put(minute, value);
     }
 
-    /** The quantities whose line of this name keeps growing. */
-    List<String> growthOf(String line) {
+    /** The quantities whose line of this name keeps growing, in a member that has had this many updates of bundles. */
+    List<String> growthOf(String line, long updates) {
         return series.entrySet().stream().filter(chart -> chart.getValue().containsKey(line))
-                .flatMap(chart -> chart.getKey().growth(List.copyOf(chart.getValue().get(line).values())).stream()).toList();
+                .flatMap(chart -> chart.getKey().growth(List.copyOf(chart.getValue().get(line).values()), updates).stream()).toList();
     }
 
     String html(String verdict, List<Anomaly> anomalies, Map<String, Map<String, Long>> tables) {

@@ -273,12 +273,11 @@ final class SoakRun implements AutoCloseable {
         });
     }
 
-    /** The JVM itself leaks locks in the member that gets the updates. They still count in its resident memory. */
     private List<String> growth() {
+        long updates = events.getOrDefault(SoakEvent.UPDATE.name(), 0L) * SoakOperator.BUNDLES.size();
         return Stream.of(members.longLived().name(), members.maintained().name(), BUCKET_LINE)
-                .flatMap(line -> page.growthOf(line).stream()
-                        .filter(growth -> !(line.equals(members.maintained().name()) && growth.startsWith(Quantity.LOCKS.title())))
-                        .map(growth -> line + ": " + growth)).toList();
+                .flatMap(line -> page.growthOf(line, line.equals(members.maintained().name()) ? updates : 0).stream().map(growth -> line + ": " + growth))
+                .toList();
     }
 
     private void judgeWholeRun() {

@@ -33,7 +33,7 @@ class NativeMemoryTest {
     void leakIsFoundBesideAGrowingCodeCache() {
         List<Double> threeMibAnHour = IntStream.range(0, 120).mapToObj(minute -> 30 + minute / 20.0).toList();
         assertEquals(List.of(Quantity.LIBRARIES), Stream.of(Quantity.NATIVE_MEMORY, Quantity.CODE, Quantity.LIBRARIES)
-                .filter(quantity -> quantity.growth(threeMibAnHour).isPresent()).toList());
-        assertTrue(Quantity.CODE.growth(List.of(200.0)).isPresent());
+                .filter(quantity -> quantity.growth(threeMibAnHour, 0).isPresent()).toList());
+        assertTrue(Quantity.CODE.growth(List.of(200.0), 0).isPresent());
     }
 }

@@ -19,14 +19,23 @@ class SoakPageTest {
 
     @Test
     void slowLeakIsFoundBelowHighPeaks() {
-        assertEquals(1, heapOf(minute -> 50 + 0.2 * minute + (minute % 3 == 0 ? 200 : 0)).growthOf("m1").size());
+        assertEquals(1, heapOf(minute -> 50 + 0.2 * minute + (minute % 3 == 0 ? 200 : 0)).growthOf("m1", 0).size());
     }
 
     @Test
     void warmUpSawtoothAndOneStepAreNoGrowth() {
-        assertEquals(List.of(), heapOf(minute -> 5.0 * Math.min(minute, 30)).growthOf("m1"));
-        assertEquals(List.of(), heapOf(minute -> 20.0 * (minute % 7)).growthOf("m1"));
-        assertEquals(List.of(), heapOf(minute -> minute < 70 ? 50 : 90).growthOf("m1"));
+        assertEquals(List.of(), heapOf(minute -> 5.0 * Math.min(minute, 30)).growthOf("m1", 0));
+        assertEquals(List.of(), heapOf(minute -> 20.0 * (minute % 7)).growthOf("m1", 0));
+        assertEquals(List.of(), heapOf(minute -> minute < 70 ? 50 : 90).growthOf("m1", 0));
+    }
+
+    @Test
+    void updatesAllowLimitedGrowthOfLocksOnly() {
+        SoakPage page = new SoakPage();
+        IntStream.range(0, 120).forEach(minute -> page.add(Quantity.LOCKS, "m2", minute, 0.05 * minute));
+        assertEquals(List.of(), page.growthOf("m2", 200));
+        assertEquals(1, page.growthOf("m2", 20).size());
+        assertEquals(1, heapOf(minute -> 0.2 * minute).growthOf("m1", 2000).size());
     }
 
     @Test
