@@ -50,7 +50,7 @@ import java.util.stream.Stream;
  * handlers come and go while it serves.
  */
 public final class ClientPorts implements AutoCloseable {
-    /** Time for connections to end when the ports close. In {@link #drain} and {@link #leave}, calls that wait for their answer get more. */
+    /** Time for connections to end when the ports close. In {@link #drain} and {@link #leave}, calls that keep arriving or wait for their answer get more. */
     private static final long DRAIN_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long DRAIN_POLL_MILLIS = 20;
     /** Time to notify the calls that did not end. */
