@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The values of this namespace are more than a restore keeps in the heap. Prints the time that {@code docs/performance.md} has. */
+/** The values of this namespace are more than a restore keeps in the heap. Prints the time of the undo. */
 @Tag("long")
 @Tag("system")
 class LargeNamespaceIT {

@@ -43,7 +43,7 @@ class ObjectRevisionsIT {
         }
     }
 
-    /** Prints the time that {@code docs/performance.md} has. */
+    /** Prints the time of the undo. */
     @Test
     @Tag("long")
     void manyObjectsReturnOnThreeMembers() throws Exception {
