@@ -88,8 +88,7 @@ class RecoveryPageIT {
     private void recoverFromDamagedDisksAndLaggingBackup() {
         awaitBackupOf(put("in the backup"));
         cluster.member(2).stop();
-        // A copy of a target that is being written may lack objects at its end, which is a lag too.
-        Await.until("a copy of the backup", () -> terminal.attempt(folder, "rm -rf lagging; cp -a bucket lagging").exitCode() == 0);
+        copyBackup();
         long revision = put("only in a log");
         String keys = keys();
         cluster.killAll();
@@ -121,18 +120,31 @@ class RecoveryPageIT {
     }
 
     private void recoverManagedCluster() {
-        long revision = put("before the members were managed");
-        String keys = loseAllDisks(revision);
+        awaitBackupOf(put("in the backup"));
+        copyBackup();
+        long revision = put("only on the disks");
+        String keys = keys();
+        cluster.killAll();
+        terminal.run(folder, "rm -r bucket; mv lagging bucket");
+        terminal.run(cluster.host(1), "cp -a /var/lib/tenon data");
+        IntStream.rangeClosed(1, 3).forEach(number -> terminal.run(cluster.host(number),
+                "rm -rf /var/lib/tenon/member.*; mv /var/lib/tenon/member /var/lib/tenon/member.old"));
+        terminal.run(cluster.host(1), "cp -a /var/lib/tenon m1; scp -rp 10.0.0.2:/var/lib/tenon m2");
         IntStream.rangeClosed(1, 3).forEach(number -> terminal.run(cluster.host(number),
                 "sed -i 's/^initial-cluster: .*/tenon-peers: 10.0.0.1,10.0.0.2,10.0.0.3/' /etc/tenon/tenon.yml"));
         // No test here has pods. ChartKubeletIT recovers a pod on a real node.
         Terminal.check(page.take("With the Helm chart"),
                 "helm install tenon distribution/packages/helm --values my-values.yaml --set restore.from=s3://backups/prod");
-        String inPod = "tenon util recover s3://backups/prod --data-dir restored-$stamp --name tenon-0 --alone";
+        String inPod = "tenon util recover data s3://backups/prod --data-dir restored-$stamp --name tenon-0 --alone";
         Terminal.check(page.take("With the Helm chart"), "kubectl exec tenon-0 -- " + inPod + " &&");
-        terminal.run(cluster.workstation(), inPod);
+        terminal.run(cluster.host(1), inPod);
         terminal.run(cluster.host(1), page.take("With --tenon-peers"));
         assertComesBack(keys, revision);
+    }
+
+    /** A copy of a target that is being written may lack objects at its end, which is a lag too. */
+    private void copyBackup() {
+        Await.until("a copy of the backup", () -> terminal.attempt(folder, "rm -rf lagging; cp -a bucket lagging").exitCode() == 0);
     }
 
     private String loseAllDisks(long revision) {
