@@ -1,5 +1,5 @@
 # Three members of Tenon on one machine: docker compose up --detach --wait
-# The members found their cluster, and replace a member whose volume is empty. docs/clusters.md says how to change their number.
+# The members bootstrap their cluster, and replace a member whose volume is empty. docs/clusters.md says how to change their number.
 #
 # The ports have neither TLS nor authentication, so they are published on the loopback address only.
 name: tenon
@@ -72,5 +72,5 @@ volumes:
   data-1:
   data-2:
   data-3:
-  # Records that the cluster was founded, so that the loss of all data is an outage and not an empty store.
+  # Records that the cluster was bootstrapped, so that the loss of all data is an outage and not an empty store.
   state:

@@ -1,6 +1,6 @@
 apiVersion: v2
 name: tenon
-description: A cluster of Tenon, which is etcd to its clients, with members that found, join and replace themselves
+description: A cluster of Tenon, a key-value store that is compatible with etcd. Its members bootstrap and repair the cluster themselves
 type: application
 version: 0.3.0
 appVersion: 0.3.0

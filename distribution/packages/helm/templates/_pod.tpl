@@ -155,7 +155,7 @@ spec:
       emptyDir: {}
     - name: peers
       configMap: {name: {{ include "tenon.name" . }}-peers}
-    # This ConfigMap appears after the founding, and forbids another one.
+    # This ConfigMap appears after the bootstrap, and forbids another one.
     - name: state
       configMap: {name: {{ include "tenon.name" . }}-state, optional: true}
     {{- range $name, $map := $trusted }}

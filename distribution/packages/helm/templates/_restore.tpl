@@ -1,4 +1,4 @@
-{{/* The flags that found the cluster from restore.from. The members decide whether a cluster is founded at all, so the value may stay set. */}}
+{{/* The flags that bootstrap the cluster from restore.from. The members decide whether a cluster is bootstrapped, so the value may stay set. */}}
 {{- define "tenon.restoreFlags" -}}
 {{- $restore := .Values.restore | default dict -}}
 {{- if $restore.from -}}

@@ -29,7 +29,7 @@ So the API server refuses to replace their Secrets by a rendering that could not
 {{- with .root -}}
 {{- $setup := .Values.setup | default dict -}}
 {{- $labels := dict "app.kubernetes.io/name" "tenon-setup" "tenon.io/setup-of" $plan.name -}}
-{{- /* Other flags start a new Job, which records a cluster that was restored or founded again. */ -}}
+{{- /* Other flags start a new Job, which records a cluster that was restored or bootstrapped again. */ -}}
 {{- $flags := dict "tenon.io/flags" (include "tenon.flags" . | sha256sum | trunc 16) -}}
 metadata:
   labels: {{ merge $labels ($setup.podLabels | default dict) | toJson }}

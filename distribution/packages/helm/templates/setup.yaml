@@ -1,4 +1,4 @@
-{{- /* The Job that makes what a rendering cannot keep: Secrets, and the record that the cluster was founded (ADR 70). */ -}}
+{{- /* The Job that makes what a rendering cannot keep: Secrets, and the record that the cluster was bootstrapped (ADR 70). */ -}}
 {{- if include "tenon.setupEnabled" . }}
 {{- $name := include "tenon.name" . }}
 {{- $setup := .Values.setup | default dict }}

@@ -135,7 +135,7 @@ final class Setup {
         var owners = new JsonArray();
         owners.add(owner);
         state.part("metadata").add("ownerReferences", owners);
-        state.part("data").addProperty("founded", "A member was ready. While this file exists, pods with empty volumes found no cluster.\n");
+        state.part("data").addProperty("founded", "A member was ready. While this file exists, pods with empty volumes do not bootstrap a cluster.\n");
         state.part("data").addProperty("secrets",
                 Stream.concat(recorded.stream(), plan.secrets().stream().map(Generated::name)).distinct().collect(Collectors.joining("\n")));
         if (present.isEmpty()) {
