@@ -10,8 +10,16 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Compares this member with all others once, before it serves: the hash at its newest revision, which by then has all entries that were committed
- * when it started. Members that do not answer, lag behind, or have another compaction are ignored; one other hash of the same revision and
- * compaction stops the node.
+ * when it started. Members that do not answer, lag behind, or have another compaction are ignored.
+ *
+ * <pre>
+ * state      event                                        next
+ * waiting    begin()                                      comparing
+ * comparing  no hash of the same compaction differs       passed
+ * comparing  a hash differs, but this member has no keys  passed, with a warning
+ * comparing  a hash differs otherwise                     the node stops
+ * comparing  this member cannot compute its hash          the node stops
+ * </pre>
  *
  * <p>Runs as a loop of its own; {@link #begin} and {@link #passed} are called on any thread.
  */
@@ -21,7 +29,7 @@ final class InitialCheck implements Loop {
     private final HashRequests hashRequests;
     private final Duration limit;
     private final Consumer<String> fail;
-    // Owned by the loop.
+    /** Owned by the loop. It implies {@link #begun}, and {@link #passed} implies it. None of the three is reset. */
     private boolean asked;
     private volatile boolean begun;
     private volatile boolean passed;

@@ -60,6 +60,7 @@ final class WatchCall extends StreamCall<WatchRequest> implements WatchSink {
     private final WatchBuffers buffers;
     /** The first one waits for {@link #buffers}, and the others keep their order. They count in {@link #queuedBytes}. */
     private final Queue<Sending> delayed = new ArrayDeque<>(1);
+    /** True from taking buffers until the transport is ready again. */
     private boolean holdsBuffers;
     private boolean requestOwed;
     private int requestsInTurn;

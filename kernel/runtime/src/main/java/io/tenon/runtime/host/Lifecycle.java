@@ -106,6 +106,7 @@ final class Lifecycle implements ProviderTracker.Listener {
     private final List<Seat<?>> registries;
     /** Written only by the lifecycle thread. */
     private volatile NodeState state;
+    /** True once the peer URLs have been compared, or if the start updates them itself. */
     private boolean peerUrlsChecked;
 
     /** The kernel's own services that the lifecycle fills. */

@@ -3,7 +3,7 @@ package io.tenon.runtime.member.loop;
 import io.tenon.api.loop.LoopRole;
 import java.util.Locale;
 
-/** Which loops share a thread. Measured: with two cores a hand-off costs more than the parallelism brings (docs/performance.md). */
+/** Which loops share a thread. Measured: with two cores a hand-off costs more than the parallelism brings (ADR 3). */
 public enum ThreadPlan {
     /** Consensus, log and apply on one thread. */
     SHARED,
