@@ -12,6 +12,8 @@ final class NativeMemory {
 
     private static final double KIB = 1024;
     private static final Pattern CATEGORY = Pattern.compile("(?m)^- +([\\w ]+) \\(reserved=\\d+KB, committed=(\\d+)KB");
+    /** The committed but unused part of the metaspace. Unloaded classes leave such gaps, which grow for some hundred updates and are then reused. */
+    private static final Pattern METASPACE_GAPS = Pattern.compile("(?m)^ +\\( +waste=(\\d+)KB");
     /** The heap has a figure of its own. The compilers' arenas last only seconds, and the tracking's own memory follows the other categories. */
     private static final Set<String> IGNORED = Set.of("Java Heap", "Arena Chunk", "Compiler", "Native Memory Tracking");
     private static final Map<String, Quantity> QUANTITIES = Map.of("Code", Quantity.CODE, "Class", Quantity.CLASSES, "Metaspace", Quantity.CLASSES,
@@ -26,6 +28,8 @@ final class NativeMemory {
         Map<Quantity, Double> mib = new EnumMap<>(Quantity.class);
         CATEGORY.matcher(printed).results().filter(found -> !IGNORED.contains(found.group(1)))
                 .forEach(found -> mib.merge(QUANTITIES.getOrDefault(found.group(1), Quantity.OTHER_JVM), Long.parseLong(found.group(2)) / KIB, Double::sum));
+        mib.put(Quantity.METASPACE_GAPS, METASPACE_GAPS.matcher(printed).results().mapToLong(found -> Long.parseLong(found.group(1))).sum() / KIB);
+        mib.merge(Quantity.CLASSES, -mib.get(Quantity.METASPACE_GAPS), Double::sum);
         long allocatedBytes = mallocBytes(printed, "current") + mallocBytes(printed, "mmap") - mallocBytes(printed, "fast") - mallocBytes(printed, "rest");
         mib.put(Quantity.LIBRARIES, Math.max(0, allocatedBytes / KIB - (double) lastNumber(printed, "(?m)^ +malloc: (\\d+)KB")) / KIB);
         return mib;

@@ -9,10 +9,11 @@ import java.util.stream.IntStream;
 enum Quantity {
     HEAP("Heap after a full collection, MiB", 8),
     NATIVE_MEMORY("Resident memory outside the heap, MiB", 32),
-    /** The JVM compiles rarely used code for hours, but its code cache has a fixed size. So this has {@link #MAX_CODE_MIB} in the place of a tolerance. */
+    /** The JVM compiles rarely used code for hours, but its code cache has a fixed size. So this has a {@link #maximum} in the place of a tolerance. */
     CODE("Native memory: compiled code, MiB", Double.POSITIVE_INFINITY),
     CLASSES("Native memory: classes and their profiles, MiB", 3),
-    /** Java 25 does not free the lock of a method's profile when it unloads the class, so each update of a bundle adds to this (ADR 77). */
+    /** This levels off only after more updates than a run of hours has, so it has a {@link #maximum} too. */
+    METASPACE_GAPS("Native memory: gaps between classes, MiB", Double.POSITIVE_INFINITY),
     LOCKS("Native memory: locks of the JVM, MiB", 1),
     COLLECTOR("Native memory: garbage collector, MiB", 2),
     STACKS("Native memory: stacks, MiB", 2),
@@ -31,7 +32,9 @@ enum Quantity {
     private static final int PARTS = 4;
     /** Half of the default code cache. */
     private static final double MAX_CODE_MIB = 120;
-    private static final double MAX_LOCKS_MIB_PER_UPDATE = 48.0 / 1024;
+    /** About twice the classes of all bundles that a run updates. */
+    private static final double MAX_GAPS_MIB = 32;
+    private static final double KIB = 1024;
 
     private final String title;
     private final double tolerance;
@@ -45,6 +48,28 @@ enum Quantity {
         return title;
     }
 
+    private double maximum() {
+        return switch (this) {
+            case CODE -> MAX_CODE_MIB;
+            case METASPACE_GAPS -> MAX_GAPS_MIB;
+            default -> Double.POSITIVE_INFINITY;
+        };
+    }
+
+    /**
+     * Java 25 does not free the lock of a method's profile when it unloads the class (ADR 77). This allows about 470 such locks. Their names count as other
+     * parts of the JVM, and malloc's overhead for both counts as libraries. Resident memory also has the headers that the tracking adds.
+     */
+    private int maxKibPerUpdate() {
+        return switch (this) {
+            case LOCKS -> 48;
+            case OTHER_JVM -> 8;
+            case LIBRARIES -> 16;
+            case NATIVE_MEMORY -> 88;
+            default -> 0;
+        };
+    }
+
     /**
      * Describes growth that does not end. The first quarter of the values is a warm-up. Each other quarter counts with its lower quartile, which ignores the
      * peaks of events. A leak raises that twice, and by more than the tolerance in all; a single step, such as a library that is loaded, does not.
@@ -52,8 +77,8 @@ enum Quantity {
      * @param updates of bundles in the whole run. Half of them lie between the quarters that are compared.
      */
     Optional<String> growth(List<Double> values, long updates) {
-        if (this == CODE && values.stream().anyMatch(mib -> mib > MAX_CODE_MIB)) {
-            return Optional.of(String.format(Locale.ROOT, "%s: more than %.0f", title, MAX_CODE_MIB));
+        if (values.stream().anyMatch(value -> value > maximum())) {
+            return Optional.of(String.format(Locale.ROOT, "%s: more than %.0f", title, maximum()));
         }
         if (values.size() < PARTS) {
             return Optional.empty();
@@ -62,7 +87,7 @@ enum Quantity {
             List<Double> sorted = values.subList(part * values.size() / PARTS, (part + 1) * values.size() / PARTS).stream().sorted().toList();
             return sorted.get(sorted.size() / 4);
         }).toArray();
-        double limit = tolerance + (this == LOCKS ? MAX_LOCKS_MIB_PER_UPDATE * (double) updates / 2 : 0);
+        double limit = tolerance + maxKibPerUpdate() / KIB * (double) updates / 2;
         boolean grows = levels[2] - levels[0] > limit && Math.min(levels[1] - levels[0], levels[2] - levels[1]) > limit / 4;
         return grows ? Optional.of(String.format(Locale.ROOT, "%s: %.1f, %.1f and %.1f in the last three quarters of the run", title, levels[0], levels[1],
                 levels[2])) : Optional.empty();

@@ -30,7 +30,7 @@ class SoakPageTest {
     }
 
     @Test
-    void updatesAllowLimitedGrowthOfLocksOnly() {
+    void updatesAllowLimitedGrowthOfLocksAndNoneOfTheHeap() {
         SoakPage page = new SoakPage();
         IntStream.range(0, 120).forEach(minute -> page.add(Quantity.LOCKS, "m2", minute, 0.05 * minute));
         assertEquals(List.of(), page.growthOf("m2", 200));
