@@ -18,7 +18,7 @@ final class RetryingHistory implements KeyHistory {
     /** As long as a compaction waits. */
     private static final Duration ENGINE_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(50);
-    /** A failure that comes later than this after the previous one begins another outage. */
+    /** An attempt that starts later than this after the last failure belongs to another outage. */
     private static final Duration MAX_FAILURE_GAP = Duration.ofSeconds(5);
 
     private final KeyHistory history;
@@ -46,13 +46,14 @@ final class RetryingHistory implements KeyHistory {
 
     private <T> T retry(Supplier<T> read) {
         while (true) {
+            long attemptNanos = nanoClock.getAsLong();
             try {
                 T result = read.get();
                 outage = Optional.empty();
                 return result;
             } catch (EngineClosedException away) {
                 long nowNanos = nanoClock.getAsLong();
-                long sinceNanos = outage.filter(last -> nowNanos - last.lastFailureNanos <= MAX_FAILURE_GAP.toNanos())
+                long sinceNanos = outage.filter(last -> attemptNanos - last.lastFailureNanos <= MAX_FAILURE_GAP.toNanos())
                         .map(Outage::firstFailureNanos).orElse(nowNanos);
                 outage = Optional.of(new Outage(sinceNanos, nowNanos));
                 if (isStopped || nowNanos - sinceNanos > ENGINE_TIMEOUT.toNanos() || Thread.currentThread().isInterrupted()) {

@@ -2,6 +2,7 @@ package io.tenon.history;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.kv.KeyHistory;
@@ -15,11 +16,13 @@ import org.junit.jupiter.api.Timeout;
 class RetryingHistoryTest {
     private Duration now = Duration.ZERO;
     private int reads;
-    /** The engine is away, and each read takes four seconds. */
+    private int readSeconds = 4;
+    /** The engine is away. */
     private final RetryingHistory history = new RetryingHistory((KeyHistory) Proxy.newProxyInstance(getClass().getClassLoader(),
             new Class<?>[] {KeyHistory.class}, (_, _, _) -> {
                 reads++;
-                now = now.plusSeconds(4);
+                now = now.plusSeconds(readSeconds);
+                assertTrue(reads < 20, "the read is repeated without an end");
                 throw new EngineClosedException();
             }), () -> now.toNanos());
 
@@ -40,5 +43,11 @@ class RetryingHistoryTest {
         assertEquals(9, attemptsOfOneRead());
         now = now.plusHours(1);
         assertEquals(9, attemptsOfOneRead());
+    }
+
+    @Test
+    void slowAttemptsDoNotRestartTheTimeout() {
+        readSeconds = 20;
+        assertEquals(3, attemptsOfOneRead());
     }
 }
