@@ -143,7 +143,10 @@ record ImageCopy(Path home) {
                 for (ZipEntry entry : from.stream().toList()) {
                     byte[] content = change.apply(entry.getName(), from.getInputStream(entry).readAllBytes());
                     if (content.length > 0 || entry.isDirectory()) {
-                        to.putNextEntry(new ZipEntry(entry.getName()));
+                        // With the current time, the same change would give another digest two seconds later.
+                        ZipEntry copy = new ZipEntry(entry.getName());
+                        copy.setTime(entry.getTime());
+                        to.putNextEntry(copy);
                         to.write(content);
                     }
                 }
