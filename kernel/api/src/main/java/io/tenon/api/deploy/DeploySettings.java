@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The settings in {@code conf/deploy.conf}. A line is {@code name = value} or a comment.
+ * The settings in {@code conf/deploy.conf}. A line is {@code name = value}, and {@code #} starts a comment.
  *
  * @param owners    users whose files are trusted; {@value #SELF} is the server's own
  * @param watches   whether the folder is watched
@@ -31,8 +31,8 @@ public record DeploySettings(Set<String> owners, boolean watches, Duration poll,
         List<String> lines = SmallTextFile.read(file).lines().toList();
         Map<String, String> values = new HashMap<>();
         for (int number = 1; number <= lines.size(); number++) {
-            String line = lines.get(number - 1).strip();
-            if (line.isEmpty() || line.startsWith("#")) {
+            String line = lines.get(number - 1).split("#", 2)[0].strip();
+            if (line.isEmpty()) {
                 continue;
             }
             String[] halves = line.split("=", 2);

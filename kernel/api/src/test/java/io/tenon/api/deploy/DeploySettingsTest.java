@@ -34,6 +34,13 @@ class DeploySettingsTest {
     }
 
     @Test
+    void commentAfterAValueIsIgnored() throws IOException {
+        assertEquals(Set.of("self", "root"), read("owners = self root  # but not nobody").owners());
+        assertEquals(Set.of("root"), read("owners = root# but not nobody").owners());
+        assertEquals(DeploySettings.DEFAULT.withoutFolder(), read("folder = off\t# was: folder = on"));
+    }
+
+    @Test
     void fileMayHaveAByteOrderMark() throws IOException {
         assertEquals(Duration.ofMinutes(2), read("\ufeffpoll = 2 minutes\r\n").poll());
     }
