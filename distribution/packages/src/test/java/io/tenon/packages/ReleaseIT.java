@@ -118,7 +118,7 @@ class ReleaseIT {
                 mkdir stranger; cd stranger
                 eval "$(sed -n '/^<!-- install:/,/^<!-- end/p' ../checkout/README.md | grep -E '^(curl|tar) ' | sed "s/tenon-[^ ]*x64.tar.gz/$3/")"
                 bin/tenon --version; cmp README.md ../../checkout/README.md; cd ../..
-                grep -F "$1/releases/download/" served/site/index.html; test -z "$(grep -l oci://HOST served/site/*.html)"
+                grep -F "$1/releases/download/" served/site/index.html; grep -F "oci://$2/charts/tenon" served/site/installing.html
                 skopeo inspect --tls-verify=false "docker://$2/tenon:v3.6.14" | jq -e --arg url "$1" '.Labels["org.opencontainers.image.source"] == $url'
                 test "$(dpkg-deb --field downloads/*.deb Homepage)" = "$1"
                 dpkg-deb --fsys-tarfile downloads/*.deb | tar -xO ./usr/share/doc/tenon/changelog.gz | zgrep -F '<tenon@example.org>'
