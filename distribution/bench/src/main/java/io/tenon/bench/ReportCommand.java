@@ -39,7 +39,7 @@ final class ReportCommand implements Callable<Integer> {
                     "control-plane --pods 30000 --load 0.2 --seconds 15 --compact-every 5 --rounds %1$d"),
             new Section("Clusters of three", "CPU is that of all three members, which share the machine with the load.",
                     "cluster --seconds 5 --warmup 4 --rounds %1$d"),
-            new Section("A heavy client, three members", "The latencies of a quiet user, who calls a follower. The heavy client has a low priority and calls\n"
+            new Section("A heavy client, three members", "The latencies of a quiet user, who calls a follower. The heavy client runs under `nice` and calls\n"
                     + "the leader.",
                     "noisy --tls --members 3 --follower --seconds 8 --warmup 30 --loads small-puts,large-puts,none,lists --rounds %1$d"),
             new Section("Cost of top, fairness and audit", "One client that is alone. The ratios are to a member without these bundles.",
@@ -58,7 +58,7 @@ final class ReportCommand implements Callable<Integer> {
                     "ordinary --windows 10,20 --warmup 5 --rounds %1$d"),
             new Section("Control plane, 1 GB", "One member, with half of the requests of 5,000 nodes. Lower is better.",
                     "control-plane --members 1 --pods 100000 --load 0.5 --seconds 15 --compact-every 5 --rounds %1$d"),
-            new Section("A heavy client, one member", "The latencies of a quiet client beside another user, whose process has a low priority.",
+            new Section("A heavy client, one member", "The latencies of a quiet client beside another user, whose process runs under `nice`.",
                     "noisy --seconds 8 --warmup 10 --rounds %1$d"),
             new Section("A heavy client, same user", "One member. The heavy client has 32 connections, another prefix, and a normal priority.",
                     "noisy --identities 1 --connections 32 --priority normal --seconds 8 --warmup 10 --rounds %1$d"),
