@@ -42,6 +42,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -64,6 +65,7 @@ public final class ClientPorts implements AutoCloseable {
 
     private final ServiceRegistry services;
     private final PortSettings settings;
+    private final Timing timing;
     private final EventLoops loops;
     private final HttpHandlers http;
     private final KeptPorts sockets;
@@ -81,8 +83,17 @@ public final class ClientPorts implements AutoCloseable {
     /** Used only by the thread that opens the ports. */
     private boolean probesOpen;
 
+    /** The clock that limits a drain, and the timeouts that run on real time. Tests replace them. */
+    record Timing(LongSupplier clockNanos, Duration stallTimeout, Duration goodbyeTimeout) {
+        static final Timing SYSTEM = new Timing(System::nanoTime, RequestShares.STALL_TIMEOUT, Duration.ofMillis(GOODBYE_MILLIS));
+    }
+
     /** The services and handlers that the ports serve, and their sockets. */
-    record Parts(ServiceRegistry services, HttpHandlers http, KeptPorts sockets, Optional<ClientTls> tls) {
+    record Parts(ServiceRegistry services, HttpHandlers http, KeptPorts sockets, Optional<ClientTls> tls, Timing timing) {
+
+        Parts(ServiceRegistry services, HttpHandlers http, KeptPorts sockets, Optional<ClientTls> tls) {
+            this(services, http, sockets, tls, Timing.SYSTEM);
+        }
 
         /** Without TLS. */
         Parts(ServiceRegistry services, HttpHandlers http, KeptPorts sockets) {
@@ -114,12 +125,13 @@ public final class ClientPorts implements AutoCloseable {
     private ClientPorts(PortSettings settings, Parts parts, Optional<KeptPorts> lent, RequestMemory messages) {
         this.tls = parts.tls();
         this.settings = settings;
+        this.timing = parts.timing();
         this.ownSockets = lent.isPresent() ? Optional.empty() : Optional.of(parts.sockets());
         this.services = parts.services();
         this.http = parts.http();
         this.sockets = parts.sockets();
         this.metadata = new MetadataBudget(Runtime.getRuntime().maxMemory(), settings.eventLoopThreads());
-        this.shares = new RequestShares(messages.limitBytes(), RequestShares.STALL_TIMEOUT);
+        this.shares = new RequestShares(messages.limitBytes(), timing.stallTimeout, timing.clockNanos);
         this.protocols = new SharedPortNegotiator(http, new MessageSizeGuard.Budget(settings.maxMessageBytes(), messages, shares), services.calls(), metadata);
         this.loops = EventLoops.start(settings.eventLoopThreads());
         Map<Boolean, List<SocketAddress>> byProbes = settings.listen().stream().collect(Collectors.partitioningBy(
@@ -276,11 +288,11 @@ public final class ClientPorts implements AutoCloseable {
      * the threads. Idempotent.
      */
     public void leave() {
-        long deadlineNanos = System.nanoTime() + WaitingCalls.DRAIN_TIMEOUT.toNanos();
+        long deadlineNanos = timing.clockNanos.getAsLong() + WaitingCalls.DRAIN_TIMEOUT.toNanos();
         served.forEach(KeptPortChannel::rest);
         reserved.forEach(KeptPort::rest);
         awaitDecided();
-        end(() -> System.nanoTime() - deadlineNanos < 0);
+        end(() -> timing.clockNanos.getAsLong() - deadlineNanos < 0);
     }
 
     /** Waits for connections without a protocol yet: they cannot be told to reconnect, and their clients would see a failure. */
@@ -288,8 +300,8 @@ public final class ClientPorts implements AutoCloseable {
         // Twice: the loop that accepts a connection hands it to another one.
         loops.settle();
         loops.settle();
-        long deadlineNanos = System.nanoTime() + DECIDE_NANOS;
-        while (protocols.undecided() > 0 && System.nanoTime() - deadlineNanos < 0) {
+        long deadlineNanos = timing.clockNanos.getAsLong() + DECIDE_NANOS;
+        while (protocols.undecided() > 0 && timing.clockNanos.getAsLong() - deadlineNanos < 0) {
             LockSupport.parkNanos(POLL_NANOS);
         }
     }
@@ -299,16 +311,16 @@ public final class ClientPorts implements AutoCloseable {
         servers().forEach(Server::shutdown);
         services.endWaiting(STOPPED);
         services.endStreams(STOPPED);
-        long begunNanos = System.nanoTime();
+        long begunNanos = timing.clockNanos.getAsLong();
         // A JSON call with a chunked body is known to be complete only by its gRPC call.
         http.close(DRAIN_IDLE_TIMEOUT,
                 waiting -> continueDrain(begunNanos, () -> (waiting.getAsBoolean() || services.hasShortCalls()) && keepWaiting.getAsBoolean()));
         try {
             if (!awaitCalls(begunNanos, keepWaiting)) {
                 services.endCalls(STOPPED);
-                if (!awaitTermination(GOODBYE_MILLIS)) {
+                if (!awaitTermination(timing.goodbyeTimeout.toMillis())) {
                     servers().forEach(Server::shutdownNow);
-                    awaitTermination(GOODBYE_MILLIS);
+                    awaitTermination(timing.goodbyeTimeout.toMillis());
                 }
             }
         } catch (InterruptedException e) {
@@ -333,7 +345,7 @@ public final class ClientPorts implements AutoCloseable {
     /** Ends the streams that clients have opened before they learned of the stop, and returns whether to wait on. */
     private boolean continueDrain(long begunNanos, BooleanSupplier answersExpected) {
         services.endStreams(STOPPED);
-        return System.nanoTime() - begunNanos < DRAIN_NANOS || answersExpected.getAsBoolean();
+        return timing.clockNanos.getAsLong() - begunNanos < DRAIN_NANOS || answersExpected.getAsBoolean();
     }
 
     /** Returns whether all servers have ended within this time. */

@@ -107,7 +107,14 @@ class BusyConnectionTest {
     @Test
     void otherConnectionsAreServedInBetween() throws Exception {
         try (var ports = new ClientPorts(TestSettings.at(TestSettings.ANY_PORT, 1))) {
-            ports.addService(BytesServiceClient.service(this::onCall));
+            var servedBefore = new CompletableFuture<Integer>();
+            ports.addService(BytesServiceClient.service(() -> {
+                if (served.get() == MOST_AT_ONCE - 1) {
+                    // The answer has to be written by now, but the client may not have had a core to read it.
+                    servedBefore.completeOnTimeout(MOST_AT_ONCE, 30, TimeUnit.SECONDS).join();
+                }
+                return onCall();
+            }));
             ports.open();
             ManagedChannel busy = connect(ports);
             ManagedChannel other = connect(ports);
@@ -117,7 +124,6 @@ class BusyConnectionTest {
                 call(busy);
             }
             ListenableFuture<byte[]> last = call(busy);
-            var servedBefore = new CompletableFuture<Integer>();
             call(other).addListener(() -> servedBefore.complete(served.get()), Runnable::run);
             // All calls are on their way once the clients' event loop has nothing left to do.
             clients.submit(() -> { }).get();

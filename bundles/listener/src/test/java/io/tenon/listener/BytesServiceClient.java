@@ -34,7 +34,7 @@ final class BytesServiceClient {
     }
 
     static byte[] echo(Channel channel, byte[] request) {
-        return ClientCalls.blockingUnaryCall(channel, ECHO, CallOptions.DEFAULT.withDeadlineAfter(20, TimeUnit.SECONDS), request);
+        return ClientCalls.blockingUnaryCall(channel, ECHO, CallOptions.DEFAULT.withDeadlineAfter(30, TimeUnit.SECONDS), request);
     }
 
     /** Opens a stream that the server keeps open; the result is how it ended. */

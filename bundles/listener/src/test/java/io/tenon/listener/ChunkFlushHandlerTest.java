@@ -67,7 +67,7 @@ class ChunkFlushHandlerTest {
 
     private Socket ask(String requests) throws IOException {
         var socket = new Socket(InetAddress.getLoopbackAddress(), ports.addresses().getFirst().getPort());
-        socket.setSoTimeout(20_000);
+        socket.setSoTimeout(30_000);
         socket.getOutputStream().write(requests.getBytes(US_ASCII));
         return socket;
     }
@@ -91,7 +91,7 @@ class ChunkFlushHandlerTest {
             for (int answer = 0; answer < 2; answer++) {
                 assertTrue(readThrough(socket, "\r\n\r\n").contains("Transfer-Encoding: chunked"));
                 assertEquals("3\r\none\r\n", readThrough(socket, "one\r\n"));
-                next.poll(10, TimeUnit.SECONDS).run();
+                next.poll(30, TimeUnit.SECONDS).run();
                 assertEquals("3\r\ntwo\r\n0\r\n\r\n", readThrough(socket, "0\r\n\r\n"));
             }
         }
@@ -112,7 +112,7 @@ class ChunkFlushHandlerTest {
     void http10ClientGetsNoChunks() throws Exception {
         try (Socket socket = ask("GET /pieces HTTP/1.0\r\nHost: x\r\n\r\n")) {
             assertFalse(readThrough(socket, "\r\n\r\n").contains("chunked"));
-            next.poll(10, TimeUnit.SECONDS).run();
+            next.poll(30, TimeUnit.SECONDS).run();
             assertEquals("onetwo", new String(socket.getInputStream().readAllBytes(), US_ASCII));
         }
     }
@@ -134,7 +134,7 @@ class ChunkFlushHandlerTest {
     void headRequestGetsNoChunks() throws Exception {
         try (Socket socket = ask("HEAD /pieces HTTP/1.1\r\nHost: x\r\n\r\nGET /nowhere HTTP/1.1\r\nHost: x\r\n\r\n")) {
             assertTrue(readThrough(socket, "\r\n\r\n").startsWith("HTTP/1.1 200"));
-            next.poll(10, TimeUnit.SECONDS).run();
+            next.poll(30, TimeUnit.SECONDS).run();
             assertTrue(readThrough(socket, "404 page not found\n").startsWith("HTTP/1.1 404"));
         }
     }

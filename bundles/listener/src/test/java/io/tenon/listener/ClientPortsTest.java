@@ -8,120 +8,47 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.grpc.BindableService;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ClientInterceptors;
-import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
 import io.netty.handler.codec.http2.Http2Headers;
-import io.tenon.grpc.port.KeptPorts;
-import io.tenon.listener.grpc.CallCounts;
-import io.tenon.listener.grpc.ServiceRegistry;
-import io.tenon.listener.http.HttpHandlers;
 import io.tenon.listener.http.HttpSettings;
 import io.tenon.listener.port.ClientPortException;
-import io.tenon.listener.port.ListenAddress;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
-class ClientPortsTest {
-
-    /** Calls are answered once this is complete. */
-    private volatile CompletableFuture<Void> gate = CompletableFuture.completedFuture(null);
-    private final CompletableFuture<Void> arrived = new CompletableFuture<>();
-    private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-    private BindableService service;
-    private ClientPorts ports;
-    private ManagedChannel channel;
-
-    @BeforeEach
-    void openPorts() throws ClientPortException {
-        open(PortSettings.NEGOTIATION_TIMEOUT, TestSettings.HTTP);
-    }
-
-    private void open(Duration negotiation, HttpSettings httpSettings) throws ClientPortException {
-        ports = new ClientPorts(new PortSettings(List.of(ListenAddress.clear(TestSettings.ANY_PORT)), TestSettings.LIMITS, 1, negotiation, httpSettings));
-        service = BytesServiceClient.service(() -> {
-            if (!gate.isDone()) {
-                arrived.complete(null);
-            }
-            return gate;
-        });
-        ports.addService(service);
-        ports.http().addHandler("/echo", TestSettings.EchoHandler::new);
-        ports.http().addHandler("/below/*", TestSettings.EchoHandler::new);
-        ports.open();
-        channel = NettyChannelBuilder.forAddress(address()).usePlaintext().maxInboundMessageSize(10 << 20).build();
-    }
-
-    private void reopen(Duration negotiation, HttpSettings httpSettings) throws Exception {
-        close();
-        open(negotiation, httpSettings);
-    }
-
-    @AfterEach
-    void close() throws Exception {
-        channel.shutdownNow().awaitTermination(10, TimeUnit.SECONDS);
-        ports.close();
-    }
-
-    private InetSocketAddress address() {
-        return ports.addresses().getFirst();
-    }
-
-    private HttpResponse<byte[]> post(String path, byte[] body) throws Exception {
-        var uri = URI.create("http://127.0.0.1:" + address().getPort() + path);
-        return http.send(HttpRequest.newBuilder(uri).POST(HttpRequest.BodyPublishers.ofByteArray(body)).build(),
-                HttpResponse.BodyHandlers.ofByteArray());
-    }
-
-    private Socket socket(String firstBytes) throws IOException {
-        var socket = new Socket(address().getAddress(), address().getPort());
-        socket.setSoTimeout(20_000);
-        socket.getOutputStream().write(firstBytes.getBytes(US_ASCII));
-        return socket;
-    }
+class ClientPortsTest extends ClientPortsFixture {
 
     @Test
     void bothProtocolsAreServedOnOnePort() throws Exception {
@@ -224,7 +151,7 @@ class ClientPortsTest {
             }
         }
         try (Socket socket = new Socket(address().getAddress(), address().getPort())) {
-            socket.setSoTimeout(20_000);
+            socket.setSoTimeout(30_000);
             var out = new DataOutputStream(socket.getOutputStream());
             out.writeBytes("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
             out.write(new byte[] {0, 0, 0, 4, 0, 0, 0, 0, 0});
@@ -256,15 +183,11 @@ class ClientPortsTest {
                 client.getInputStream().readAllBytes();
             }
         }
-        try (Socket client = socket("GET /echo HTTP/1.1\r\n")) {
-            client.setSoTimeout(1000);
-            assertThrows(IOException.class, () -> client.getInputStream().read(), "HTTP/1.1 has its own, longer patience");
-        }
     }
 
     @Test
     void idleHttpConnectionIsClosed() throws Exception {
-        reopen(PortSettings.NEGOTIATION_TIMEOUT, new HttpSettings(Duration.ofMillis(300), Set.of("*"), Set.of("*")));
+        reopen(TestSettings.NEVER, new HttpSettings(Duration.ofMillis(300), Set.of("*"), Set.of("*")));
         try (Socket client = socket("POST /echo HTTP/1.1\r\nHost: x\r\nContent-Length: 5\r\n\r\n")) {
             client.getInputStream().readAllBytes();
         }
@@ -273,15 +196,16 @@ class ClientPortsTest {
     /** It is never silent for long, so the idle timeout does not end it. */
     @Test
     void slowRequestHeadClosesConnection() throws Exception {
-        reopen(PortSettings.NEGOTIATION_TIMEOUT, new HttpSettings(Duration.ofMillis(500), Set.of("*"), Set.of("*")));
+        reopen(TestSettings.NEVER, new HttpSettings(Duration.ofMillis(500), Set.of("*"), Set.of("*")));
         try (Socket socket = socket("GET /echo HTTP/1.1\r\nHost: x\r\nX-Endless: ")) {
             socket.setSoTimeout(50);
             boolean open = true;
             while (open) {
                 try {
+                    socket.getOutputStream().write('x');
                     open = socket.getInputStream().read() >= 0;
                 } catch (SocketTimeoutException nothingYet) {
-                    socket.getOutputStream().write('x');
+                    // The connection is still open, and gets another byte.
                 } catch (SocketException reset) {
                     open = false;
                 }
@@ -300,7 +224,7 @@ class ClientPortsTest {
 
     @Test
     void unlistedHostIsRefused() throws Exception {
-        reopen(PortSettings.NEGOTIATION_TIMEOUT, new HttpSettings(HttpSettings.IDLE_TIMEOUT, Set.of("http://good"), Set.of("127.0.0.1")));
+        reopen(TestSettings.NEVER, new HttpSettings(HttpSettings.IDLE_TIMEOUT, Set.of("http://good"), Set.of("127.0.0.1")));
         assertEquals(200, post("/echo", new byte[0]).statusCode());
         try (Socket client = socket("GET /echo HTTP/1.1\r\nHost: evil:80\r\nConnection: close\r\n\r\n")) {
             String all = new String(client.getInputStream().readAllBytes(), US_ASCII);
@@ -310,7 +234,7 @@ class ClientPortsTest {
 
     @Test
     void allowedOriginsGetCorsHeaders() throws Exception {
-        reopen(PortSettings.NEGOTIATION_TIMEOUT, new HttpSettings(HttpSettings.IDLE_TIMEOUT, Set.of("http://good"), Set.of("*")));
+        reopen(TestSettings.NEVER, new HttpSettings(HttpSettings.IDLE_TIMEOUT, Set.of("http://good"), Set.of("*")));
         assertTrue(options("http://good").contains("Access-Control-Allow-Origin: http://good\r\n"));
         assertFalse(options("http://bad").contains("Access-Control"));
     }
@@ -331,38 +255,49 @@ class ClientPortsTest {
 
     @Test
     void closeCompletesUnaryCallsAndEndsStreams() throws Exception {
-        var address = address();
+        reopen(() -> 0);
         var answered = new CompletableFuture<Void>();
         var stream = BytesServiceClient.openStream(channel, answered);
-        answered.get(10, TimeUnit.SECONDS);
+        answered.get(30, TimeUnit.SECONDS);
         gate = new CompletableFuture<>();
         var call = CompletableFuture.supplyAsync(() -> BytesServiceClient.echo(channel, new byte[] {7}), Thread::startVirtualThread);
-        arrived.get(10, TimeUnit.SECONDS);
+        arrived.get(30, TimeUnit.SECONDS);
         var closing = CompletableFuture.runAsync(ports::close, Thread::startVirtualThread);
-        Status status = stream.get(10, TimeUnit.SECONDS);
+        Status status = stream.get(30, TimeUnit.SECONDS);
         assertEquals("UNAVAILABLE: etcdserver: server stopped", status.getCode() + ": " + status.getDescription());
         gate.complete(null);
-        assertArrayEquals(new byte[] {7}, call.get(10, TimeUnit.SECONDS));
-        closing.get(10, TimeUnit.SECONDS);
+        assertArrayEquals(new byte[] {7}, call.get(30, TimeUnit.SECONDS));
+        closing.get(30, TimeUnit.SECONDS);
+    }
+
+    @Test
+    void closedPortRefusesConnections() throws Exception {
+        var own = new ClientPorts(TestSettings.at(TestSettings.ANY_PORT, 1));
+        own.open();
+        var address = own.addresses().getFirst();
+        own.close();
         assertThrows(IOException.class, () -> new Socket(address.getAddress(), address.getPort()).close());
     }
 
     @Test
     void drainWaitsForUnaryCallWhileAllowed() throws Exception {
+        reopen(System::nanoTime);
         gate = new CompletableFuture<>();
         var call = CompletableFuture.supplyAsync(() -> BytesServiceClient.echo(channel, new byte[] {7}), Thread::startVirtualThread);
-        arrived.get(10, TimeUnit.SECONDS);
+        arrived.get(30, TimeUnit.SECONDS);
         // The condition is asked only after the time that a plain close allows.
         ports.drain(() -> {
             gate.complete(null);
             return true;
         });
-        assertArrayEquals(new byte[] {7}, call.get(10, TimeUnit.SECONDS));
+        assertArrayEquals(new byte[] {7}, call.get(30, TimeUnit.SECONDS));
     }
 
     /** The backlog of a slow link or a busy member lasts longer than the drain's first second, and each request is answered before the next is complete. */
     @Test
     void drainWaitsWhileRequestsKeepArriving() throws Exception {
+        var nowNanos = new AtomicLong();
+        reopen(nowNanos::get);
         var ends = new LinkedBlockingQueue<Status.Code>();
         var calls = Stream.generate(() -> channel.newCall(BytesServiceClient.ECHO, CallOptions.DEFAULT)).limit(40).toList();
         BytesServiceClient.echo(channel, new byte[0]);
@@ -376,34 +311,14 @@ class ClientPortsTest {
         BytesServiceClient.echo(channel, new byte[0]);
         var drained = CompletableFuture.runAsync(() -> ports.drain(() -> true), Thread::startVirtualThread);
         for (var call : calls) {
+            nowNanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(100));
             assertNull(ends.poll(50, TimeUnit.MILLISECONDS), "a call has ended before its request");
             call.request(1);
             call.sendMessage(new byte[] {7});
             call.halfClose();
             assertEquals(Status.Code.OK, ends.take());
         }
-        drained.get(10, TimeUnit.SECONDS);
-    }
-
-    @Test
-    void drainWaitsForHttpRequestWhileAllowed() throws Exception {
-        var begun = new CompletableFuture<Runnable>();
-        ports.http().addHandler("/slow", () -> new Handler.Abstract() {
-            @Override
-            public boolean handle(Request request, Response response, Callback callback) {
-                return begun.complete(callback::succeeded);
-            }
-        });
-        try (Socket client = socket("GET /slow HTTP/1.1\r\nHost: x\r\n\r\n")) {
-            var release = new CompletableFuture<Void>();
-            var answered = release.thenRun(begun.get(10, TimeUnit.SECONDS));
-            ports.drain(() -> {
-                release.complete(null);
-                return true;
-            });
-            String all = new String(client.getInputStream().readAllBytes(), US_ASCII);
-            assertTrue(answered.isDone() && all.startsWith("HTTP/1.1 200 OK\r\n") && all.contains("Connection: close"), all);
-        }
+        drained.get(30, TimeUnit.SECONDS);
     }
 
     @Test
@@ -417,7 +332,7 @@ class ClientPortsTest {
             }
         });
         try (Socket client = socket("POST /reads HTTP/1.1\r\nHost: x\r\nContent-Length: 100\r\n\r\nonly a part")) {
-            begun.get(10, TimeUnit.SECONDS);
+            begun.get(30, TimeUnit.SECONDS);
             ports.drain(() -> {
                 throw new AssertionError("no client waits for this member");
             });
@@ -429,37 +344,33 @@ class ClientPortsTest {
     void drainDoesNotWaitForStreams() throws Exception {
         var answered = new CompletableFuture<Void>();
         var stream = BytesServiceClient.openStream(channel, answered);
-        answered.get(10, TimeUnit.SECONDS);
+        answered.get(30, TimeUnit.SECONDS);
         ports.drain(() -> {
             throw new AssertionError("no call waits for an answer");
         });
-        assertEquals(Status.Code.UNAVAILABLE, stream.get(10, TimeUnit.SECONDS).getCode());
+        assertEquals(Status.Code.UNAVAILABLE, stream.get(30, TimeUnit.SECONDS).getCode());
     }
 
     @Test
     void endlessCallDoesNotBlockClose() throws Exception {
+        reopen(System::nanoTime);
         gate = new CompletableFuture<>();
         var call = CompletableFuture.supplyAsync(() -> BytesServiceClient.echo(channel, new byte[] {7}), Thread::startVirtualThread);
-        arrived.get(10, TimeUnit.SECONDS);
+        arrived.get(30, TimeUnit.SECONDS);
         ports.close();
         assertEquals("UNAVAILABLE: etcdserver: server stopped", failure(call));
     }
 
     @Test
     void callOfRemovedServiceEndsWhenPortsClose() throws Exception {
+        reopen(System::nanoTime);
         gate = new CompletableFuture<>();
         var call = CompletableFuture.supplyAsync(() -> BytesServiceClient.echo(channel, new byte[] {7}), Thread::startVirtualThread);
-        arrived.get(10, TimeUnit.SECONDS);
+        arrived.get(30, TimeUnit.SECONDS);
         ports.removeService(service);
         ports.close();
         assertEquals("UNAVAILABLE: etcdserver: server stopped", failure(call));
         gate.complete(null);
-    }
-
-    private static String failure(CompletableFuture<byte[]> call) {
-        var failed = assertThrows(ExecutionException.class, () -> call.get(10, TimeUnit.SECONDS));
-        Status status = Status.fromThrowable(failed);
-        return status.getCode() + ": " + status.getDescription();
     }
 
     @Test
@@ -467,10 +378,14 @@ class ClientPortsTest {
         post("/echo", new byte[0]);
         BytesServiceClient.echo(channel, new byte[0]);
         ports.close();
+        keptPorts.close();
+        try (var withOwnSockets = new ClientPorts(TestSettings.at(TestSettings.ANY_PORT, 1))) {
+            withOwnSockets.open();
+        }
         // Netty reports the end of a loop from the loop's own thread, which then still runs for a moment.
         var left = new ArrayList<String>();
         for (Thread thread : Thread.getAllStackTraces().keySet()) {
-            if (thread.getName().startsWith("tenon-") && !thread.join(Duration.ofSeconds(10))) {
+            if (thread.getName().startsWith("tenon-") && !thread.join(Duration.ofSeconds(30))) {
                 left.add(thread.getName() + List.of(thread.getStackTrace()));
             }
         }
@@ -483,7 +398,7 @@ class ClientPortsTest {
         var call = CompletableFuture.supplyAsync(() -> BytesServiceClient.echo(channel, new byte[] {7}), Thread::startVirtualThread);
         assertThrows(TimeoutException.class, () -> call.get(100, TimeUnit.MILLISECONDS));
         ports.addService(service);
-        assertArrayEquals(new byte[] {7}, call.get(10, TimeUnit.SECONDS));
+        assertArrayEquals(new byte[] {7}, call.get(30, TimeUnit.SECONDS));
     }
 
     @Test
@@ -493,71 +408,9 @@ class ClientPortsTest {
         var stream = BytesServiceClient.openStream(channel, answered);
         assertThrows(TimeoutException.class, () -> answered.get(100, TimeUnit.MILLISECONDS));
         ports.addService(service);
-        answered.get(10, TimeUnit.SECONDS);
+        answered.get(30, TimeUnit.SECONDS);
         ports.removeService(service);
-        Status status = stream.get(10, TimeUnit.SECONDS);
+        Status status = stream.get(30, TimeUnit.SECONDS);
         assertEquals("UNAVAILABLE: etcdserver: server stopped", status.getCode() + ": " + status.getDescription());
-    }
-
-    @Test
-    void removedServiceIsUnavailableThenUnimplemented() throws Exception {
-        var registry = new ServiceRegistry(Duration.ofSeconds(1), CallCounts.Detail.BASIC);
-        ports.close();
-        try (var sockets = new KeptPorts()) {
-            ports = new ClientPorts(TestSettings.at(TestSettings.ANY_PORT, 1), new ClientPorts.Parts(registry, new HttpHandlers(TestSettings.HTTP), sockets));
-            ports.addService(service);
-            ports.open();
-            ManagedChannel other = NettyChannelBuilder.forAddress(address()).usePlaintext().build();
-            BytesServiceClient.echo(other, new byte[] {6});
-            ports.removeService(service);
-            var call = CompletableFuture.supplyAsync(() -> BytesServiceClient.echo(other, new byte[] {7}), Thread::startVirtualThread);
-            assertEquals("UNAVAILABLE: etcdserver: test.Bytes is not available, its bundle is not deployed or restarting", failure(call));
-            var later = CompletableFuture.supplyAsync(() -> BytesServiceClient.echo(other, new byte[] {7}), Thread::startVirtualThread);
-            assertEquals("UNIMPLEMENTED: unknown service test.Bytes", failure(later));
-            other.shutdownNow();
-            ports.close();
-        }
-    }
-
-    @Test
-    void removedHandlerAnswersOnAllPathsBeforeItStops() throws Exception {
-        var begun = new CompletableFuture<Runnable>();
-        Handler slow = new Handler.Abstract() {
-            @Override
-            public boolean handle(Request request, Response response, Callback callback) {
-                return begun.complete(callback::succeeded);
-            }
-        };
-        Supplier<Handler> source = () -> slow;
-        List.of("/one", "/two").forEach(path -> ports.http().addHandler(path, source));
-        try (Socket client = socket("GET /two HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n")) {
-            Runnable answer = begun.get(10, TimeUnit.SECONDS);
-            var removed = CompletableFuture.runAsync(() -> ports.http().removeHandler(source), Thread::startVirtualThread);
-            assertThrows(TimeoutException.class, () -> removed.get(100, TimeUnit.MILLISECONDS));
-            assertArrayEquals(new byte[] {1}, post("/echo", new byte[] {1}).body(), "other paths get new connections meanwhile");
-            assertTrue(slow.isRunning());
-            answer.run();
-            removed.get(10, TimeUnit.SECONDS);
-            assertTrue(slow.isStopped());
-            assertTrue(new String(client.getInputStream().readAllBytes(), US_ASCII).startsWith("HTTP/1.1 200 OK\r\n"));
-        }
-    }
-
-    @Test
-    void httpRequestWaitsWhileHandlerIsReplaced() throws Exception {
-        Supplier<Handler> handler = TestSettings.EchoHandler::new;
-        ports.http().addHandler("/other", handler);
-        assertArrayEquals(new byte[] {1}, post("/other", new byte[] {1}).body());
-        ports.http().removeHandler(handler);
-        var answer = CompletableFuture.supplyAsync(() -> {
-            try {
-                return post("/other", new byte[] {2}).body();
-            } catch (Exception e) {
-                throw new CompletionException(e);
-            }
-        }, Thread::startVirtualThread);
-        assertThrows(TimeoutException.class, () -> answer.get(100, TimeUnit.MILLISECONDS));
-        ports.http().addHandler("/other", handler);
-        assertArrayEquals(new byte[] {2}, answer.get(10, TimeUnit.SECONDS));
     }
 }

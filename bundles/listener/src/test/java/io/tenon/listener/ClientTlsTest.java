@@ -57,7 +57,7 @@ class ClientTlsTest {
     private static LocalAuthority.Issued server;
     private static LocalAuthority.Issued alice;
 
-    private Duration negotiation = PortSettings.NEGOTIATION_TIMEOUT;
+    private Duration negotiation = TestSettings.NEVER;
     private ClientPorts ports;
 
     @BeforeAll
@@ -105,7 +105,7 @@ class ClientTlsTest {
     }
 
     private HttpResponse<byte[]> post(HttpClient client, String path, byte[] body) throws Exception {
-        return client.send(HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + port() + path)).timeout(Duration.ofSeconds(10))
+        return client.send(HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + port() + path)).timeout(Duration.ofSeconds(30))
                 .POST(BodyPublishers.ofByteArray(body)).build(),
                 BodyHandlers.ofByteArray());
     }
@@ -195,7 +195,7 @@ class ClientTlsTest {
         byte[] helloBegins = {22, 3, 1, 2, 0, 1, 0, 1, (byte) 0xfc, 3, 3};
         for (byte[] start : List.of(new byte[0], new byte[] {22}, helloBegins)) {
             try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port())) {
-                socket.setSoTimeout(20_000);
+                socket.setSoTimeout(30_000);
                 socket.getOutputStream().write(start);
                 assertEquals(-1, socket.getInputStream().read(), "the server closes the connection");
             }

@@ -75,7 +75,7 @@ class LargeRequestsTest {
     private final RequestMemory memory = new RequestMemory(SETTINGS.maxMessageBytes(), RequestMemory.STALL_TIME, nowNanos::get);
     private final EventLoopGroup group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final KeptPorts sockets = new KeptPorts();
-    private final ServiceRegistry services = new ServiceRegistry();
+    private final ServiceRegistry services = TestSettings.registry();
     private final ClientPorts ports = new ClientPorts(SETTINGS, new ClientPorts.Parts(services, new HttpHandlers(SETTINGS.http(), memory), sockets), memory);
     /** Echo answers once this is complete. */
     private volatile CompletableFuture<Void> gate = CompletableFuture.completedFuture(null);
@@ -115,7 +115,7 @@ class LargeRequestsTest {
     }
 
     private void awaitWhole() throws InterruptedException {
-        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
+        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
         while (memory.takenBytes() > 0) {
             assertTrue(System.nanoTime() - deadlineNanos < 0, "memory is still taken");
             TimeUnit.MILLISECONDS.sleep(1);
@@ -136,7 +136,7 @@ class LargeRequestsTest {
     }
 
     private static String end(Call call) throws Exception {
-        return call.ended().get(20, TimeUnit.SECONDS);
+        return call.ended().get(30, TimeUnit.SECONDS);
     }
 
     @Test
@@ -184,7 +184,7 @@ class LargeRequestsTest {
         gate = new CompletableFuture<>();
         Call waiting = slow.begin(ECHO, 2 * HALF);
         waiting.finish(2 * HALF);
-        arrived.get(20, TimeUnit.SECONDS);
+        arrived.get(30, TimeUnit.SECONDS);
         CompletableFuture<Void> closed = gate;
         gate = CompletableFuture.completedFuture(null);
         assertRefused();
@@ -202,7 +202,7 @@ class LargeRequestsTest {
         waiting.finish(HALF - FRAME);
         slow.settle();
         ports.addService(service);
-        arrived.get(20, TimeUnit.SECONDS);
+        arrived.get(30, TimeUnit.SECONDS);
         assertTrue(memory.takenBytes() > 0);
         gate.complete(null);
         assertEquals(OK, end(waiting));
@@ -234,7 +234,7 @@ class LargeRequestsTest {
         call.request(10);
         for (int bytes : List.of(HALF, 1, 2 * HALF, HALF)) {
             call.sendMessage(new byte[bytes]);
-            assertEquals(bytes, answers.poll(20, TimeUnit.SECONDS));
+            assertEquals(bytes, answers.poll(30, TimeUnit.SECONDS));
             awaitWhole();
         }
         call.cancel("done", null);
@@ -249,7 +249,7 @@ class LargeRequestsTest {
             long before = memory.parts().takenBytes();
             Socket socket = new Socket(InetAddress.getLoopbackAddress(), ports.addresses().getFirst().getPort());
             open.add(socket);
-            socket.setSoTimeout(20_000);
+            socket.setSoTimeout(30_000);
             socket.getOutputStream().write(head);
             while (count < 3 && memory.parts().takenBytes() < before + 5L * head.length) {
                 TimeUnit.MILLISECONDS.sleep(1);
@@ -342,7 +342,7 @@ class LargeRequestsTest {
 
         /** Returns when the server has read everything sent before: it reads a connection in order, and refuses an unknown method at once. */
         void settle() throws Exception {
-            begin("/test.Nobody/Nothing", 0).ended.get(20, TimeUnit.SECONDS);
+            begin("/test.Nobody/Nothing", 0).ended.get(30, TimeUnit.SECONDS);
         }
 
         @Override

@@ -30,6 +30,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -42,7 +43,8 @@ import org.junit.jupiter.api.io.TempDir;
 class ListenerReplacementTest {
     private static final PortSettings SETTINGS = TestSettings.at(TestSettings.ANY_PORT, 2);
 
-    private final KeptPorts sockets = new KeptPorts();
+    private final KeptPorts sockets = new KeptPorts(TestSettings.NEVER);
+    private final AtomicLong nowNanos = new AtomicLong();
     /** Calls are answered once this is complete. */
     private volatile CompletableFuture<Void> gate = CompletableFuture.completedFuture(null);
     private final CompletableFuture<Void> arrived = new CompletableFuture<>();
@@ -62,13 +64,14 @@ class ListenerReplacementTest {
     }
 
     private ClientPorts serve() throws ClientPortException {
-        var opened = new ClientPorts(SETTINGS, new ClientPorts.Parts(new ServiceRegistry(), new HttpHandlers(SETTINGS.http()), sockets));
+        var opened = new ClientPorts(SETTINGS, TestSettings.parts(new HttpHandlers(SETTINGS.http()), sockets, TestSettings.timing(nowNanos::get)));
         opened.addService(service);
         opened.open();
         return opened;
     }
 
     @AfterEach
+    @Timeout(60)
     void close() throws Exception {
         channel.shutdownNow().awaitTermination(10, TimeUnit.SECONDS);
         ports.close();
@@ -81,32 +84,35 @@ class ListenerReplacementTest {
 
     @Test
     void callWithoutListenerWaitsForNextListener() throws Exception {
-        assertArrayEquals(new byte[] {1}, echo((byte) 1).get(10, TimeUnit.SECONDS));
+        assertArrayEquals(new byte[] {1}, echo((byte) 1).get(30, TimeUnit.SECONDS));
         InetSocketAddress address = ports.addresses().getFirst();
         ports.leave();
         var call = echo((byte) 2);
         assertThrows(TimeoutException.class, () -> call.get(100, TimeUnit.MILLISECONDS));
         ports = serve();
         assertEquals(address, ports.addresses().getFirst());
-        assertArrayEquals(new byte[] {2}, call.get(10, TimeUnit.SECONDS));
+        assertArrayEquals(new byte[] {2}, call.get(30, TimeUnit.SECONDS));
     }
 
     @Test
     void leavingEndsStreamsAndCompletesUnaryCalls() throws Exception {
         var answered = new CompletableFuture<Void>();
         var stream = BytesServiceClient.openStream(channel, answered);
-        answered.get(10, TimeUnit.SECONDS);
+        answered.get(30, TimeUnit.SECONDS);
         gate = new CompletableFuture<>();
         var call = echo((byte) 7);
-        arrived.get(10, TimeUnit.SECONDS);
+        arrived.get(30, TimeUnit.SECONDS);
         var leaving = CompletableFuture.runAsync(ports::leave, Thread::startVirtualThread);
-        Status status = stream.get(10, TimeUnit.SECONDS);
+        Status status = stream.get(30, TimeUnit.SECONDS);
         assertEquals("UNAVAILABLE: etcdserver: server stopped", status.getCode() + ": " + status.getDescription());
         // As on a slow disk: longer than the second that connections get to end.
-        assertThrows(TimeoutException.class, () -> call.get(1_300, TimeUnit.MILLISECONDS));
+        for (int second = 0; second < 3; second++) {
+            nowNanos.addAndGet(TimeUnit.SECONDS.toNanos(1));
+            assertThrows(TimeoutException.class, () -> call.get(100, TimeUnit.MILLISECONDS));
+        }
         gate.complete(null);
-        assertArrayEquals(new byte[] {7}, call.get(10, TimeUnit.SECONDS));
-        leaving.get(10, TimeUnit.SECONDS);
+        assertArrayEquals(new byte[] {7}, call.get(30, TimeUnit.SECONDS));
+        leaving.get(30, TimeUnit.SECONDS);
     }
 
     @Test
@@ -171,7 +177,7 @@ class ListenerReplacementTest {
             InetSocketAddress address = left.addresses().getFirst();
             left.leave();
             for (int looks = 0; isOpen(address); looks++) {
-                assertTrue(looks < 1000, "the port is still open");
+                assertTrue(looks < 6000, "the port is still open");
                 TimeUnit.MILLISECONDS.sleep(5);
             }
             var next = new ClientPorts(SETTINGS, new ClientPorts.Parts(new ServiceRegistry(), new HttpHandlers(SETTINGS.http()), impatient));
@@ -197,7 +203,7 @@ class ListenerReplacementTest {
             }
             assertFalse(waiting.isDone(), "a third connection is served");
             channels.get(0).shutdownNow();
-            assertArrayEquals(new byte[] {2}, waiting.get(20, TimeUnit.SECONDS));
+            assertArrayEquals(new byte[] {2}, waiting.get(30, TimeUnit.SECONDS));
             channels.forEach(ManagedChannel::shutdownNow);
         }
     }

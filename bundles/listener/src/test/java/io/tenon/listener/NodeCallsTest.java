@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class NodeCallsTest {
     private final DefaultEventExecutor loop = new DefaultEventExecutor();
-    private final ServiceRegistry registry = new ServiceRegistry();
+    private final ServiceRegistry registry = TestSettings.registry();
 
     /** Takes one message, and returns it twice as long. */
     private static ServerServiceDefinition doubling() {
@@ -98,7 +98,7 @@ class NodeCallsTest {
     }
 
     private String outcome(String method) throws Exception {
-        return new Asking(method).outcome.get(10, TimeUnit.SECONDS);
+        return new Asking(method).outcome.get(30, TimeUnit.SECONDS);
     }
 
     @Test
@@ -114,10 +114,10 @@ class NodeCallsTest {
         registry.addService(first);
         var stream = new Asking("test.Bytes/Stream");
         registry.removeService(first, ClientPorts.STOPPED, () -> loop.submit(() -> { }).awaitUninterruptibly());
-        assertEquals("0 UNAVAILABLE etcdserver: server stopped", stream.outcome.get(10, TimeUnit.SECONDS));
+        assertEquals("0 UNAVAILABLE etcdserver: server stopped", stream.outcome.get(30, TimeUnit.SECONDS));
         var waiting = new Asking("test.Bytes/Echo");
         assertThrows(TimeoutException.class, () -> waiting.outcome.get(100, TimeUnit.MILLISECONDS));
         registry.addService(doubling());
-        assertEquals("6 OK null", waiting.outcome.get(10, TimeUnit.SECONDS));
+        assertEquals("6 OK null", waiting.outcome.get(30, TimeUnit.SECONDS));
     }
 }

@@ -40,7 +40,7 @@ class ReservedPortsTest {
     @Test
     void nextListenerServesTheConnectionsThatWait(@TempDir Path folder) throws Exception {
         for (SocketAddress address : List.of(freePort(), UnixDomainSocketAddress.of(folder.resolve("socket")))) {
-            try (KeptPorts sockets = new KeptPorts(); ClientPorts next = ports(address, sockets)) {
+            try (KeptPorts sockets = new KeptPorts(TestSettings.NEVER); ClientPorts next = ports(address, sockets)) {
                 ClientPorts first = ports(address, sockets);
                 first.reserve();
                 try (SocketChannel client = SocketChannel.open(address)) {

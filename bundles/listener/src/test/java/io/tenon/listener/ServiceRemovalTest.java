@@ -14,7 +14,10 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
+import io.tenon.grpc.port.KeptPorts;
+import io.tenon.listener.grpc.CallCounts;
 import io.tenon.listener.grpc.ServiceRegistry;
+import io.tenon.listener.http.HttpHandlers;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -22,23 +25,23 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A stopped bundle cannot load classes any more, so an event that still reached its service would fail a client. */
-@Timeout(60)
+@Timeout(180)
 class ServiceRemovalTest {
     private static final int ROUNDS = 100;
     private static final int CLIENTS = 4;
-    /** How long a service may take to end its calls once it is removed. */
-    private static final long LONGEST_GOODBYE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     /** Events that arrived after the service was removed. */
     private final Collection<String> late = new ConcurrentLinkedQueue<>();
     /** Streams that the service has begun and of whose end it was not notified. */
     private final AtomicInteger begun = new AtomicInteger();
     private final AtomicInteger messages = new AtomicInteger();
+    private final ServiceRegistry registry = new ServiceRegistry(TestSettings.NEVER, TestSettings.NEVER, CallCounts.Detail.BASIC);
 
     /** One registration of the service. */
     private final class Life implements BindableService {
@@ -105,7 +108,8 @@ class ServiceRemovalTest {
 
     @Test
     void removedServiceReceivesNoEvents() throws Exception {
-        var ports = new ClientPorts(TestSettings.at(TestSettings.ANY_PORT, 2));
+        var sockets = new KeptPorts();
+        var ports = new ClientPorts(TestSettings.at(TestSettings.ANY_PORT, 2), new ClientPorts.Parts(registry, new HttpHandlers(TestSettings.HTTP), sockets));
         ports.open();
         ManagedChannel channel = NettyChannelBuilder.forAddress(ports.addresses().getFirst()).usePlaintext().build();
         var over = new AtomicBoolean();
@@ -117,26 +121,20 @@ class ServiceRemovalTest {
         for (int round = 0; round < ROUNDS; round++) {
             int heard = messages.get();
             while (messages.get() < heard + CLIENTS && !clients.isDone()) {
-                Thread.onSpinWait();
+                LockSupport.parkNanos(100_000);
             }
-            long fromNanos = System.nanoTime();
             ports.removeService(life);
-            if (System.nanoTime() - fromNanos >= LONGEST_GOODBYE_NANOS) {
-                // On a very busy machine, calls may outlive their service for a moment; they still end.
-                while (begun.get() > 0) {
-                    Thread.onSpinWait();
-                }
-            }
             life.gone = true;
             assertEquals(0, begun.get(), "streams whose end was not reported to their service");
             life = new Life();
             ports.addService(life);
         }
         over.set(true);
-        clients.get(20, TimeUnit.SECONDS);
+        clients.get(30, TimeUnit.SECONDS);
         assertEquals(List.of(), List.copyOf(late));
         channel.shutdownNow().awaitTermination(10, TimeUnit.SECONDS);
         ports.close();
+        sockets.close();
     }
 
     /** A call whose output is ignored. */
@@ -172,7 +170,6 @@ class ServiceRemovalTest {
     @Test
     @SuppressWarnings("unchecked")
     void removalWaitsForCallThatHasFoundItsMethod() {
-        var registry = new ServiceRegistry();
         var answered = new AtomicBoolean();
         var definition = ServerServiceDefinition.builder("test.Bytes").addMethod(BytesServiceClient.ECHO, (_, _) -> new ServerCall.Listener<>() {
             @Override

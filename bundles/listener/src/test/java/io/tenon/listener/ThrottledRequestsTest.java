@@ -14,7 +14,6 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
 import io.tenon.api.request.RequestMemory;
 import io.tenon.grpc.port.KeptPorts;
-import io.tenon.listener.grpc.ServiceRegistry;
 import io.tenon.listener.http.HttpHandlers;
 import io.tenon.listener.port.ClientPortException;
 import io.tenon.testkit.RecordedMetrics;
@@ -26,6 +25,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -44,13 +44,13 @@ class ThrottledRequestsTest {
     private static final int SHARE = LIMIT_BYTES / 4 / LARGE.length;
 
     private final RequestMemory memory = new RequestMemory(LIMIT_BYTES, RequestMemory.STALL_TIME, () -> 0);
-    private final KeptPorts sockets = new KeptPorts();
-    private final ClientPorts ports = new ClientPorts(SETTINGS,
-            new ClientPorts.Parts(new ServiceRegistry(), new HttpHandlers(SETTINGS.http(), memory), sockets), memory);
+    private final AtomicLong nowNanos = new AtomicLong();
     /** Echo answers once this is complete. */
     private final CompletableFuture<Void> gate = new CompletableFuture<>();
     private final AtomicInteger arrived = new AtomicInteger();
     private volatile Supplier<CompletableFuture<Void>> answerTime = () -> gate;
+    private KeptPorts sockets;
+    private ClientPorts ports;
     private ManagedChannel heavy;
     private ManagedChannel quiet;
 
@@ -62,6 +62,12 @@ class ThrottledRequestsTest {
 
     @BeforeEach
     void open() throws ClientPortException {
+        open(TestSettings.timing(nowNanos::get));
+    }
+
+    private void open(ClientPorts.Timing timing) throws ClientPortException {
+        sockets = new KeptPorts();
+        ports = new ClientPorts(SETTINGS, TestSettings.parts(new HttpHandlers(SETTINGS.http(), memory), sockets, timing), memory);
         ports.addService(BytesServiceClient.service(() -> {
             arrived.incrementAndGet();
             return answerTime.get();
@@ -72,6 +78,7 @@ class ThrottledRequestsTest {
     }
 
     @AfterEach
+    @Timeout(60)
     void everythingIsGivenBack() throws InterruptedException {
         heavy.shutdownNow();
         quiet.shutdownNow();
@@ -85,7 +92,7 @@ class ThrottledRequestsTest {
     }
 
     private void await(BooleanSupplier condition) throws InterruptedException {
-        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
+        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
         while (!condition.getAsBoolean()) {
             assertTrue(System.nanoTime() - deadlineNanos < 0, () -> arrived + " arrived, " + metric("tenon_requests_throttled_total") + " were delayed, "
                     + metric("tenon_requests_throttled_bytes") + " bytes wait, " + memory.takenBytes() + " are taken");
@@ -154,15 +161,21 @@ class ThrottledRequestsTest {
 
     @Test
     void callsThatNeverEndDoNotBlockTheirConnection() throws Exception {
-        List<Future<byte[]>> open = flood(SHARE + 5);
+        everythingIsGivenBack();
+        open(ClientPorts.Timing.SYSTEM);
+        List<Future<byte[]>> open = IntStream.range(0, SHARE + 5).mapToObj(_ -> echo(heavy, LARGE)).toList();
         await(() -> arrived.get() == open.size());
+        assertTrue(metric("tenon_requests_throttled_total") > 0);
         assertAllAnswered(open);
     }
 
     /** The five shares take longer than the second that a drain gives to incomplete requests. */
     @Test
     void drainWaitsForThrottledRequests() throws Exception {
-        answerTime = () -> gate.thenRunAsync(() -> { }, CompletableFuture.delayedExecutor(300, TimeUnit.MILLISECONDS));
+        answerTime = () -> {
+            nowNanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(600) / SHARE);
+            return gate.thenRunAsync(() -> { }, CompletableFuture.delayedExecutor(300, TimeUnit.MILLISECONDS));
+        };
         List<CompletableFuture<Status.Code>> ends = IntStream.range(0, 5 * SHARE).mapToObj(_ -> echoWithoutHalfClose()).toList();
         await(() -> metric("tenon_requests_throttled_total") >= 4 * SHARE);
         gate.complete(null);

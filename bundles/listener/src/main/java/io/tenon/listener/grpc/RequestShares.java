@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
 
 /**
  * Divides memory for open requests among the connections, for their {@link RequestThrottle}. The pool is smaller than the limits at which the node refuses
@@ -28,18 +29,21 @@ public final class RequestShares {
     private final long poolBytes;
     private final long maxWaitingBytes;
     private final Duration stallTimeout;
+    private final LongSupplier clockNanos;
     private final AtomicLong countedBytes = new AtomicLong();
     /** The accounts that are not empty. */
     private final AtomicInteger holders = new AtomicInteger();
     private final AtomicLong waitingBytes = new AtomicLong();
     private final LongAdder delayed = new LongAdder();
-    private volatile long lastProgressNanos = System.nanoTime() - UPLOAD_TIMEOUT_NANOS;
+    private volatile long lastProgressNanos;
 
     /** @param limitBytes of the node's {@link RequestMemory} */
-    public RequestShares(long limitBytes, Duration stallTimeout) {
+    public RequestShares(long limitBytes, Duration stallTimeout, LongSupplier clockNanos) {
         poolBytes = Math.max(MIN_POOL_BYTES, limitBytes / POOL_PART);
         maxWaitingBytes = Math.max(MIN_POOL_BYTES, limitBytes / WAITING_PART);
         this.stallTimeout = stallTimeout;
+        this.clockNanos = clockNanos;
+        lastProgressNanos = clockNanos.getAsLong() - UPLOAD_TIMEOUT_NANOS;
     }
 
     public void report(MetricSink sink) {
@@ -49,11 +53,11 @@ public final class RequestShares {
 
     /** True shortly after a request began or ended its wait. It may be incomplete without a fault of its client, and further ones may be on their way. */
     public boolean expectsRequests() {
-        return System.nanoTime() - lastProgressNanos < UPLOAD_TIMEOUT_NANOS;
+        return clockNanos.getAsLong() - lastProgressNanos < UPLOAD_TIMEOUT_NANOS;
     }
 
     void recordProgress() {
-        lastProgressNanos = System.nanoTime();
+        lastProgressNanos = clockNanos.getAsLong();
     }
 
     Duration stallTimeout() {

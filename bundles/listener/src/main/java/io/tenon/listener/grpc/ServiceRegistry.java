@@ -56,6 +56,7 @@ public final class ServiceRegistry extends HandlerRegistry implements NodeCalls,
     /** Unary calls of all services: such a call may outlive its service, and ends with the ports at the latest. */
     private final CallTracker single;
     private final WaitingCalls waiting;
+    private final Duration goodbyeTimeout;
     private volatile Table table = new Table(Map.of(), Map.of());
 
     public ServiceRegistry() {
@@ -64,6 +65,12 @@ public final class ServiceRegistry extends HandlerRegistry implements NodeCalls,
 
     /** @param longestWait limit for calls that wait for a service that was removed */
     public ServiceRegistry(Duration longestWait, CallCounts.Detail detail) {
+        this(longestWait, LONGEST_GOODBYE, detail);
+    }
+
+    /** @param goodbyeTimeout replaces {@link #LONGEST_GOODBYE} */
+    public ServiceRegistry(Duration longestWait, Duration goodbyeTimeout, CallCounts.Detail detail) {
+        this.goodbyeTimeout = goodbyeTimeout;
         counts = new CallCounts(detail);
         calls = new CallStreamFinder(counts);
         single = new CallTracker(calls);
@@ -121,7 +128,7 @@ public final class ServiceRegistry extends HandlerRegistry implements NodeCalls,
         List<Entry> gone = takeOut(source);
         settle.run();
         gone.forEach(entry -> entry.streams.endAll(status));
-        long untilNanos = System.nanoTime() + LONGEST_GOODBYE.toNanos();
+        long untilNanos = System.nanoTime() + goodbyeTimeout.toNanos();
         try {
             for (Entry entry : gone) {
                 if (!entry.streams.awaitNone(entry, untilNanos) || !single.awaitNone(entry, untilNanos)) {

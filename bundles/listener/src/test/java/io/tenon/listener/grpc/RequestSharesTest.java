@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class RequestSharesTest {
     private static final int MIB = 1 << 20;
 
-    private final RequestShares shares = new RequestShares(32 * MIB, RequestShares.STALL_TIMEOUT);
+    private final RequestShares shares = new RequestShares(32 * MIB, RequestShares.STALL_TIMEOUT, () -> 0);
 
     private static int fill(RequestShares.Account account) {
         int added = 0;
@@ -39,7 +39,7 @@ class RequestSharesTest {
 
     @Test
     void shareOfLoneConnectionIsLimitedInLargeHeap() {
-        assertEquals(RequestShares.MAX_SHARE_BYTES / MIB, fill(new RequestShares(1024 * MIB, RequestShares.STALL_TIMEOUT).account()));
+        assertEquals(RequestShares.MAX_SHARE_BYTES / MIB, fill(new RequestShares(1024 * MIB, RequestShares.STALL_TIMEOUT, () -> 0).account()));
     }
 
     @Test
