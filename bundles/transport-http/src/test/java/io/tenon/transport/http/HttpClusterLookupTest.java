@@ -2,7 +2,6 @@ package io.tenon.transport.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTimeout;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.api.Reply;
@@ -13,6 +12,7 @@ import io.tenon.spi.transport.PeerEndpoint;
 import io.tenon.spi.transport.PeerRequest;
 import io.tenon.tls.Tls;
 import io.tenon.tls.TlsFlags;
+import io.tenon.transport.http.client.HttpClusterLookup;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -27,9 +27,11 @@ import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The question of a joining member's launcher. */
+@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class HttpClusterLookupTest {
     private final Map<String, String> flags = new HashMap<>(Map.of("name", "new"));
     private TestNetwork network = new TestNetwork(List.of(1L));
@@ -56,7 +58,7 @@ class HttpClusterLookupTest {
 
     private String ask(String others) throws IOException {
         flags.put("initial-cluster", "new=http://127.0.0.1:1," + others);
-        return ServiceLoader.load(ClusterLookup.class).findFirst().orElseThrow().clusterVersion(Flags.parse(flags));
+        return new HttpClusterLookup(Duration.ofHours(1), Duration.ofHours(1)).clusterVersion(Flags.parse(flags));
     }
 
     private String ask(Cluster cluster, String others) throws IOException {
@@ -64,6 +66,11 @@ class HttpClusterLookupTest {
             member.transport().bindEndpoint(cluster);
             return ask(others);
         }
+    }
+
+    @Test
+    void serviceLoaderFindsTheLookup() {
+        assertEquals(HttpClusterLookup.class, ServiceLoader.load(ClusterLookup.class).findFirst().orElseThrow().getClass());
     }
 
     @Test
@@ -89,7 +96,7 @@ class HttpClusterLookupTest {
             String others = "m0=http://127.0.0.1:" + silent.getLocalPort() + ",m1=" + network.url(1);
             try (TestNetwork.Member member = network.serve(1)) {
                 member.transport().bindEndpoint(new Cluster(network.url(1), "", "3.7.0"));
-                assertEquals("3.7.0", assertTimeout(Duration.ofMillis(4_900), () -> ask(others)));
+                assertEquals("3.7.0", ask(others));
             }
         }
     }

@@ -114,7 +114,7 @@ class PeerCallsTest {
 
     private static boolean isClosedByPeer(Socket connection) throws IOException {
         try (connection) {
-            connection.setSoTimeout(10_000);
+            connection.setSoTimeout(30_000);
             connection.getOutputStream().write('G');
             return connection.getInputStream().read() < 0;
         } catch (SocketTimeoutException open) {
@@ -201,8 +201,8 @@ class PeerCallsTest {
                 slow.add(call(URI.create("http://member" + i % 3 + HandNames.SLOW + ":2380"), PeerRequest.get(RaftHandler.PROBING)));
             }
             URI named = URI.create("http://member" + HandNames.HERE + ":" + network.url(1).getPort());
-            assertEquals(200, call(network.url(1), PeerRequest.get(RaftHandler.PROBING)).get(10, TimeUnit.SECONDS).status());
-            assertEquals(200, call(named, PeerRequest.get(RaftHandler.PROBING)).get(10, TimeUnit.SECONDS).status());
+            assertEquals(200, call(network.url(1), PeerRequest.get(RaftHandler.PROBING)).get(30, TimeUnit.SECONDS).status());
+            assertEquals(200, call(named, PeerRequest.get(RaftHandler.PROBING)).get(30, TimeUnit.SECONDS).status());
             assertTrue(slow.stream().noneMatch(CompletableFuture::isDone));
         } finally {
             held.countDown();

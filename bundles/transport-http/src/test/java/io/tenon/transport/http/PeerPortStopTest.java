@@ -2,7 +2,6 @@ package io.tenon.transport.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.tenon.testkit.state.FailingNodeControl;
 import io.tenon.testkit.transport.RecordingInbox;
@@ -13,11 +12,11 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A member that stops while its peers dial it, as they do when it has just closed their streams. */
@@ -29,7 +28,9 @@ class PeerPortStopTest {
     @TempDir
     private Path folder;
 
+    /** A connection that is left open blocks the test. The deadline comes before the port's idle timeout could close it. */
     @Test
+    @Timeout(120)
     void socketFileIsRemovedAndEveryConnectionIsClosed() throws Exception {
         TestNetwork network = new TestNetwork(List.of(1L), folder);
         Path file = folder.resolve("m1");
@@ -43,7 +44,7 @@ class PeerPortStopTest {
             assertFalse(Files.exists(file), "The file was left at stop " + stop);
             for (SocketChannel connection : dialed.get()) {
                 try (connection) {
-                    assertTimeoutPreemptively(Duration.ofSeconds(10), () -> awaitEnd(connection));
+                    awaitEnd(connection);
                 }
             }
         }

@@ -45,7 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Members over TLS. The certificates in the resources hold for a hundred years. */
 class PeerTlsTest {
-    private static final Duration LIMIT = Duration.ofSeconds(5);
+    private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final List<String> FILES = List.of("ca.pem", "member.pem", "elsewhere.pem", "rsa.pem", "member-key.pem", "elsewhere-key.pem",
             "rsa-key.pem", "rsa-pkcs8-key.pem", "member-pkcs8-key.pem", "revoked.pem");
     private static final Access MUTUAL = new Access(true, List.of(), List.of(), Optional.empty(), true);

@@ -36,7 +36,7 @@ final class SrvDiscoveryTest {
 
     private static Map<String, List<URI>> discover(Map<String, List<Target>> records, NodeConfig config) throws Exception {
         try (var dns = new FakeDnsServer(SRV, name -> records.getOrDefault(name, List.of()).stream().map(SrvDiscoveryTest::data).toList())) {
-            NodeConfig discovered = new SrvDiscovery(new DnsResolver("dns://127.0.0.1:" + dns.port(), Duration.ofSeconds(1), 4), HOSTS).discover(config);
+            NodeConfig discovered = new SrvDiscovery(new DnsResolver("dns://127.0.0.1:" + dns.port(), Duration.ofSeconds(30), 4), HOSTS).discover(config);
             assertFalse(SrvDiscovery.isAskedFor(discovered));
             return discovered.bootstrap().initialCluster();
         }

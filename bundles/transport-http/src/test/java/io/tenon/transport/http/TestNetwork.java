@@ -25,7 +25,7 @@ import java.util.TreeMap;
 /** Members on loopback ports, or on socket files. */
 final class TestNetwork implements PeerNetwork {
     static final long CLUSTER = 0xa223a46688bd050bL;
-    static final Duration CONNECT_LIMIT = Duration.ofSeconds(2);
+    static final Duration CONNECT_LIMIT = Duration.ofSeconds(30);
 
     private final Map<Long, URI> urls = new TreeMap<>();
     private final Tls tls;

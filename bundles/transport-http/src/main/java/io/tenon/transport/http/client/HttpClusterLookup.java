@@ -36,6 +36,19 @@ public final class HttpClusterLookup implements ClusterLookup {
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
     private static final int OK = 200;
 
+    private final Duration timeout;
+    private final Duration readTimeout;
+
+    public HttpClusterLookup() {
+        this(TIMEOUT, READ_TIMEOUT);
+    }
+
+    /** The first timeout limits the whole question, and the second one each read from a peer. */
+    public HttpClusterLookup(Duration timeout, Duration readTimeout) {
+        this.timeout = timeout;
+        this.readTimeout = readTimeout;
+    }
+
     @Override
     public NodeConfig withMembers(NodeConfig config) {
         return SrvDiscovery.isAskedFor(config) ? new SrvDiscovery(DnsResolver.forStart(), UrlAddress::lookUp).discover(config) : config;
@@ -54,7 +67,7 @@ public final class HttpClusterLookup implements ClusterLookup {
     }
 
     /** The calls of one question, with a thread for each address. Closing aborts those that still wait. */
-    private static final class Round implements AutoCloseable {
+    private final class Round implements AutoCloseable {
         private final PeerDialer dialer;
         private final ExecutorService threads = Executors.newThreadPerTaskExecutor(Thread.ofPlatform().daemon().name("tenon-peer-version").factory());
         private final Queue<Socket> sockets = new ConcurrentLinkedQueue<>();
@@ -66,11 +79,11 @@ public final class HttpClusterLookup implements ClusterLookup {
 
         String firstVersion(List<URI> bases) throws IOException {
             try {
-                return threads.invokeAny(bases.stream().<Callable<String>>map(base -> () -> versionAt(base)).toList(), TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+                return threads.invokeAny(bases.stream().<Callable<String>>map(base -> () -> versionAt(base)).toList(), timeout.toNanos(), TimeUnit.NANOSECONDS);
             } catch (ExecutionException allFailed) {
                 throw new IOException(String.join("; ", failures), allFailed);
             } catch (TimeoutException late) {
-                failures.add("no voter has answered within " + TIMEOUT.toSeconds() + " s");
+                failures.add("no voter has answered within " + timeout.toSeconds() + " s");
                 throw new IOException(String.join("; ", failures), late);
             } catch (InterruptedException stopped) {
                 Thread.currentThread().interrupt();
@@ -122,7 +135,7 @@ public final class HttpClusterLookup implements ClusterLookup {
                 if (threads.isShutdown()) {
                     throw new IOException("the answer is no longer needed");
                 }
-                PeerAnswer answer = HttpCalls.ask(dialer.connect(socket, base), PeerRequest.get(path), READ_TIMEOUT);
+                PeerAnswer answer = HttpCalls.ask(dialer.connect(socket, base), PeerRequest.get(path), readTimeout);
                 if (answer.status() != OK) {
                     throw new IOException(path + " has status " + answer.status());
                 }
