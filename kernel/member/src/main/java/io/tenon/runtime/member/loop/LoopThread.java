@@ -29,7 +29,7 @@ final class LoopThread implements Runnable {
     /** Directories of the v2 API may be nested as deep as a path is long, and are walked recursively. Unused stack costs nothing. */
     private static final long STACK_BYTES = 64L << 20;
     /** A bound for sleeping, so that a wrong deadline can delay a loop but not hang it. */
-    private static final long LONGEST_PARK_NANOS = TimeUnit.SECONDS.toNanos(10);
+    static final long LONGEST_PARK_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private static final long LONGEST_STOP_MILLIS = 5_000;
     /** Looks that may find the same round, before other loops stop waiting for its step. */
@@ -41,6 +41,7 @@ final class LoopThread implements Runnable {
 
     private final String name;
     private final ThreadFactory factory;
+    private final long maxParkNanos;
     /** The current thread, and those that still are in a step that did not end in time. Guarded by this. */
     private final List<Thread> running = new ArrayList<>();
     /** The loop that {@link #thread} steps now. The thread and {@link #look} both take it out; the one that succeeds has the other loops. */
@@ -60,17 +61,21 @@ final class LoopThread implements Runnable {
     private long roundLookedAt;
     private int looks;
 
-    /** @param blocking runs work on another thread, for {@link LoopHandle#lend} */
-    LoopThread(String name, BiConsumer<String, Throwable> onFailure, BiConsumer<String, Runnable> blocking) {
-        this(name, onFailure, blocking, Thread.ofPlatform().name(name).stackSize(STACK_BYTES).factory());
+    record Options(ThreadFactory factory, long maxParkNanos) {
     }
 
-    /** As above, with threads of this factory. */
-    LoopThread(String name, BiConsumer<String, Throwable> onFailure, BiConsumer<String, Runnable> blocking, ThreadFactory factory) {
+    /** @param blocking runs work on another thread, for {@link LoopHandle#lend} */
+    LoopThread(String name, BiConsumer<String, Throwable> onFailure, BiConsumer<String, Runnable> blocking, long maxParkNanos) {
+        this(name, onFailure, blocking, new Options(Thread.ofPlatform().name(name).stackSize(STACK_BYTES).factory(), maxParkNanos));
+    }
+
+    /** As above, with threads of another factory. */
+    LoopThread(String name, BiConsumer<String, Throwable> onFailure, BiConsumer<String, Runnable> blocking, Options options) {
         this.onFailure = onFailure;
         this.blocking = blocking;
         this.name = name;
-        this.factory = factory;
+        this.factory = options.factory;
+        this.maxParkNanos = options.maxParkNanos;
         thread = factory.newThread(this);
         running.add(thread);
         thread.start();
@@ -289,7 +294,7 @@ final class LoopThread implements Runnable {
         for (AttachedLoop attached : loops) {
             wakeAt = Loop.earlier(wakeAt, attached.away ? Loop.NEVER : attached.wakeAtNanos);
         }
-        return wakeAt == Loop.NEVER ? LONGEST_PARK_NANOS : Math.clamp(wakeAt - System.nanoTime(), 1, LONGEST_PARK_NANOS);
+        return wakeAt == Loop.NEVER ? maxParkNanos : Math.clamp(wakeAt - System.nanoTime(), 1, maxParkNanos);
     }
 
     private record Loan(String name, Runnable work) {

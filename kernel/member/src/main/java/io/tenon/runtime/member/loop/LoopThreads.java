@@ -24,6 +24,7 @@ public final class LoopThreads implements LoopHost, AutoCloseable {
     private static final double NANOS = 1e9;
 
     private final ThreadPlan plan;
+    private final long maxParkNanos;
     private final BiConsumer<String, Throwable> onFailure;
     private final Map<String, LoopThread> threads = new HashMap<>();
     /** Members on one machine start at different times, so their periodic work, and the elections that it starts, do not coincide. */
@@ -33,7 +34,13 @@ public final class LoopThreads implements LoopHost, AutoCloseable {
 
     /** @param onFailure called once when a loop's step threw: its thread has stopped, and the node must stop */
     public LoopThreads(ThreadPlan plan, BiConsumer<String, Throwable> onFailure) {
+        this(plan, LoopThread.LONGEST_PARK_NANOS, onFailure);
+    }
+
+    /** @param maxParkNanos a thread that is not woken looks at its loops after this time */
+    LoopThreads(ThreadPlan plan, long maxParkNanos, BiConsumer<String, Throwable> onFailure) {
         this.plan = plan;
+        this.maxParkNanos = maxParkNanos;
         this.onFailure = onFailure;
     }
 
@@ -42,7 +49,8 @@ public final class LoopThreads implements LoopHost, AutoCloseable {
         if (closed) {
             throw new IllegalStateException("the node is stopped; loop " + name + " has no thread");
         }
-        return threads.computeIfAbsent(plan.threadOf(role), thread -> new LoopThread(thread, onFailure, this::runBlocking)).attach(role, name, loop);
+        return threads.computeIfAbsent(plan.threadOf(role), thread -> new LoopThread(thread, onFailure, this::runBlocking, maxParkNanos))
+                .attach(role, name, loop);
     }
 
     /**

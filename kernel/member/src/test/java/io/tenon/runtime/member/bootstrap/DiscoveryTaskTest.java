@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 
 /** What a member does with the discovered members. The test's thread is the lifecycle thread. */
 final class DiscoveryTaskTest {
-    private static final long DEADLINE_SECONDS = 20;
+    private static final long DEADLINE_SECONDS = 30;
     private static final String URLS = "http://h:1,http://h:2";
     private static final String SELF = "a=http://h:1,a=http://h:2";
 

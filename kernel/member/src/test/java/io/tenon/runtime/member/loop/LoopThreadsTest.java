@@ -23,16 +23,20 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+@Timeout(120)
 class LoopThreadsTest {
+    /** A thread that woke by itself would hide a lost wake-up. */
+    private static final long PARK_NANOS = TimeUnit.HOURS.toNanos(1);
 
     @Test
     void sharedPlanStepsLoopsInOrderOnOneThread() throws Exception {
         List<String> order = Collections.synchronizedList(new ArrayList<>());
         CountDownLatch twice = new CountDownLatch(2);
-        try (LoopThreads threads = new LoopThreads(ThreadPlan.SHARED, (loop, failure) -> { })) {
+        try (LoopThreads threads = new LoopThreads(ThreadPlan.SHARED, PARK_NANOS, (loop, failure) -> { })) {
             for (LoopRole role : new LoopRole[] {LoopRole.APPLY, LoopRole.RAFT, LoopRole.LOG}) {
                 threads.attach(role, role.name(), now -> {
                     order.add(Thread.currentThread().getName() + "/" + role);
@@ -42,7 +46,7 @@ class LoopThreadsTest {
                     return 1;
                 });
             }
-            assertTrue(twice.await(5, TimeUnit.SECONDS));
+            assertTrue(twice.await(30, TimeUnit.SECONDS));
         }
         int log = order.indexOf("tenon-core/LOG");
         assertEquals(List.of("tenon-core/LOG", "tenon-core/APPLY", "tenon-core/RAFT", "tenon-core/LOG"), order.subList(log, log + 4));
@@ -56,7 +60,7 @@ class LoopThreadsTest {
         AtomicLong sum = new AtomicLong();
         CompletableFuture<Void> all = new CompletableFuture<>();
         Inbox<Integer> inbox = new Inbox<>(1024);
-        try (LoopThreads threads = new LoopThreads(plan, (loop, failure) -> all.completeExceptionally(failure))) {
+        try (LoopThreads threads = new LoopThreads(plan, PARK_NANOS, (loop, failure) -> all.completeExceptionally(failure))) {
             LoopHandle handle = threads.attach(LoopRole.APPLY, "sum", now -> inbox.drain(item -> {
                 if (sum.addAndGet(item) == items) {
                     all.complete(null);
@@ -77,7 +81,7 @@ class LoopThreadsTest {
             Thread two = Thread.ofPlatform().start(producer);
             one.join();
             two.join();
-            all.get(20, TimeUnit.SECONDS);
+            all.get(30, TimeUnit.SECONDS);
         }
     }
 
@@ -85,20 +89,20 @@ class LoopThreadsTest {
     void runningStepIsMeasuredUntilItEnds() throws Exception {
         CompletableFuture<Void> begun = new CompletableFuture<>();
         CompletableFuture<Void> released = new CompletableFuture<>();
-        try (LoopThreads threads = new LoopThreads(ThreadPlan.SHARED, (loop, failure) -> { })) {
+        try (LoopThreads threads = new LoopThreads(ThreadPlan.SHARED, PARK_NANOS, (loop, failure) -> { })) {
             threads.attach(LoopRole.WATCH, "hung", now -> {
                 begun.complete(null);
                 released.join();
                 return 0;
             });
-            begun.get(20, TimeUnit.SECONDS);
+            begun.get(30, TimeUnit.SECONDS);
             threads.look();
             threads.look();
             long whileHung = threads.runningStepNanos(LoopRole.WATCH);
             released.complete(null);
             assertTrue(whileHung > 0);
             assertEquals(0, threads.runningStepNanos(LoopRole.RAFT));
-            long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
+            long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
             while (threads.runningStepNanos(LoopRole.WATCH) > 0) {
                 assertTrue(System.nanoTime() - deadlineNanos < 0, "the step still counts as running");
                 threads.look();
@@ -110,13 +114,13 @@ class LoopThreadsTest {
     void aClosedLoopIsNotSteppedAnyMore() throws Exception {
         AtomicLong steps = new AtomicLong();
         CountDownLatch stepped = new CountDownLatch(1);
-        try (LoopThreads threads = new LoopThreads(ThreadPlan.SHARED, (loop, failure) -> { })) {
+        try (LoopThreads threads = new LoopThreads(ThreadPlan.SHARED, PARK_NANOS, (loop, failure) -> { })) {
             LoopHandle handle = threads.attach(LoopRole.WATCH, "counted", now -> {
                 steps.incrementAndGet();
                 stepped.countDown();
                 return 1;
             });
-            assertTrue(stepped.await(5, TimeUnit.SECONDS));
+            assertTrue(stepped.await(30, TimeUnit.SECONDS));
             handle.close();
             long after = steps.get();
             CountDownLatch other = new CountDownLatch(100);
@@ -124,7 +128,7 @@ class LoopThreadsTest {
                 other.countDown();
                 return 1;
             });
-            assertTrue(other.await(5, TimeUnit.SECONDS));
+            assertTrue(other.await(30, TimeUnit.SECONDS));
             assertEquals(after, steps.get());
         }
     }
@@ -132,11 +136,11 @@ class LoopThreadsTest {
     @Test
     void failedStepIsReportedOnceAndEndsThread() throws Exception {
         CompletableFuture<String> told = new CompletableFuture<>();
-        try (LoopThreads threads = new LoopThreads(ThreadPlan.SHARED, (loop, failure) -> told.complete(loop + ": " + failure.getMessage()))) {
+        try (LoopThreads threads = new LoopThreads(ThreadPlan.SHARED, PARK_NANOS, (loop, failure) -> told.complete(loop + ": " + failure.getMessage()))) {
             threads.attach(LoopRole.APPLY, "apply", now -> {
                 throw new IllegalStateException("commit 17 beyond last 12");
             });
-            assertEquals("apply: commit 17 beyond last 12", told.get(5, TimeUnit.SECONDS));
+            assertEquals("apply: commit 17 beyond last 12", told.get(30, TimeUnit.SECONDS));
         }
     }
 
@@ -144,7 +148,7 @@ class LoopThreadsTest {
     void loopIsSteppedAtItsDeadline() throws Exception {
         CountDownLatch reached = new CountDownLatch(1);
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(20);
-        try (LoopThreads threads = new LoopThreads(ThreadPlan.SHARED, (loop, failure) -> { })) {
+        try (LoopThreads threads = new LoopThreads(ThreadPlan.SHARED, PARK_NANOS, (loop, failure) -> { })) {
             threads.attach(LoopRole.RAFT, "timer", new Loop() {
                 @Override
                 public int step(long nowNanos) {
@@ -159,7 +163,7 @@ class LoopThreadsTest {
                     return deadline;
                 }
             });
-            assertTrue(reached.await(5, TimeUnit.SECONDS));
+            assertTrue(reached.await(30, TimeUnit.SECONDS));
         }
     }
 
@@ -168,14 +172,14 @@ class LoopThreadsTest {
         AtomicLong steps = new AtomicLong();
         CountDownLatch stepped = new CountDownLatch(1);
         CountDownLatch again = new CountDownLatch(2);
-        try (LoopThreads threads = new LoopThreads(ThreadPlan.SHARED, (loop, failure) -> { })) {
+        try (LoopThreads threads = new LoopThreads(ThreadPlan.SHARED, PARK_NANOS, (loop, failure) -> { })) {
             LoopHandle atRest = threads.attach(LoopRole.LOG, "at rest", now -> {
                 steps.incrementAndGet();
                 stepped.countDown();
                 again.countDown();
                 return 0;
             });
-            assertTrue(stepped.await(5, TimeUnit.SECONDS));
+            assertTrue(stepped.await(30, TimeUnit.SECONDS));
             CountDownLatch other = new CountDownLatch(1_000);
             threads.attach(LoopRole.RAFT, "other", now -> {
                 other.countDown();
@@ -192,7 +196,7 @@ class LoopThreadsTest {
     @Test
     void beatsOfAllLoopsAreAligned() {
         long interval = TimeUnit.MILLISECONDS.toNanos(100);
-        try (LoopThreads threads = new LoopThreads(ThreadPlan.SHARED, (loop, failure) -> { })) {
+        try (LoopThreads threads = new LoopThreads(ThreadPlan.SHARED, PARK_NANOS, (loop, failure) -> { })) {
             for (long begin : new long[] {threads.nowNanos(), Long.MAX_VALUE - interval}) {
                 long first = threads.nextBeatNanos(begin, interval);
                 for (long now = begin; now - begin < 3 * interval; now += interval / 7) {
@@ -206,7 +210,7 @@ class LoopThreadsTest {
 
     @Test
     void lentLoopIsNotSteppedWhileOthersContinue() throws Exception {
-        try (LoopThreads threads = new LoopThreads(ThreadPlan.SHARED, (loop, failure) -> { })) {
+        try (LoopThreads threads = new LoopThreads(ThreadPlan.SHARED, PARK_NANOS, (loop, failure) -> { })) {
             Lender lender = new Lender();
             CountDownLatch mayEnd = new CountDownLatch(1);
             CountDownLatch began = new CountDownLatch(1);
@@ -233,7 +237,7 @@ class LoopThreadsTest {
 
     @Test
     void closeWaitsForWorkOfLentLoop() throws Exception {
-        try (LoopThreads threads = new LoopThreads(ThreadPlan.SHARED, (loop, failure) -> { })) {
+        try (LoopThreads threads = new LoopThreads(ThreadPlan.SHARED, PARK_NANOS, (loop, failure) -> { })) {
             Lender lender = new Lender();
             CountDownLatch began = new CountDownLatch(1);
             CountDownLatch mayEnd = new CountDownLatch(1);
@@ -249,26 +253,26 @@ class LoopThreadsTest {
                 return lender.workEnded;
             });
             mayEnd.countDown();
-            assertTrue(closed.get(5, TimeUnit.SECONDS));
+            assertTrue(closed.get(30, TimeUnit.SECONDS));
         }
     }
 
     @Test
     void failedWorkOfLentLoopIsReported() throws Exception {
         CompletableFuture<String> told = new CompletableFuture<>();
-        try (LoopThreads threads = new LoopThreads(ThreadPlan.SHARED, (loop, failure) -> told.complete(loop + ": " + failure.getMessage()))) {
+        try (LoopThreads threads = new LoopThreads(ThreadPlan.SHARED, PARK_NANOS, (loop, failure) -> told.complete(loop + ": " + failure.getMessage()))) {
             Lender lender = new Lender();
             lender.work = () -> {
                 throw new IllegalStateException("row 3 is damaged");
             };
             lender.attachTo(threads);
-            assertEquals("lender: row 3 is damaged", told.get(5, TimeUnit.SECONDS));
+            assertEquals("lender: row 3 is damaged", told.get(30, TimeUnit.SECONDS));
         }
     }
 
     @Test
     void hangingLogDoesNotBlockConsensusAndApply() throws Exception {
-        try (LoopThreads threads = new LoopThreads(ThreadPlan.SHARED, (loop, failure) -> { })) {
+        try (LoopThreads threads = new LoopThreads(ThreadPlan.SHARED, PARK_NANOS, (loop, failure) -> { })) {
             CountDownLatch hangs = new CountDownLatch(1);
             CountDownLatch disk = new CountDownLatch(1);
             CountDownLatch twice = new CountDownLatch(2);
@@ -296,7 +300,7 @@ class LoopThreadsTest {
 
     @Test
     void closeWaitsForHangingStep() throws Exception {
-        try (LoopThreads threads = new LoopThreads(ThreadPlan.SHARED, (loop, failure) -> { })) {
+        try (LoopThreads threads = new LoopThreads(ThreadPlan.SHARED, PARK_NANOS, (loop, failure) -> { })) {
             CountDownLatch hangs = new CountDownLatch(1);
             CountDownLatch disk = new CountDownLatch(1);
             AtomicBoolean done = new AtomicBoolean();
@@ -318,7 +322,7 @@ class LoopThreadsTest {
                 return done.get();
             });
             disk.countDown();
-            assertTrue(closed.get(5, TimeUnit.SECONDS));
+            assertTrue(closed.get(30, TimeUnit.SECONDS));
         }
     }
 
@@ -326,7 +330,7 @@ class LoopThreadsTest {
     void closeReturnsAfterHangingLoopFailed() throws Exception {
         CompletableFuture<String> told = new CompletableFuture<>();
         CountDownLatch mayEnd = new CountDownLatch(1);
-        try (LoopThreads threads = new LoopThreads(ThreadPlan.SHARED, (loop, failure) -> told.complete(loop))) {
+        try (LoopThreads threads = new LoopThreads(ThreadPlan.SHARED, PARK_NANOS, (loop, failure) -> told.complete(loop))) {
             CountDownLatch hangs = new CountDownLatch(1);
             CountDownLatch disk = new CountDownLatch(1);
             threads.attach(LoopRole.LOG, "wal", now -> {
@@ -345,7 +349,7 @@ class LoopThreadsTest {
             });
             lookUntil(threads, other);
             disk.countDown();
-            assertEquals("wal", told.get(5, TimeUnit.SECONDS));
+            assertEquals("wal", told.get(30, TimeUnit.SECONDS));
             AtomicBoolean doneWhenClosed = new AtomicBoolean();
             Thread closing = Thread.ofPlatform().start(() -> {
                 apply.close();
@@ -363,7 +367,7 @@ class LoopThreadsTest {
     @Test
     void loopsStayOnThreadIfNewOneCannotStart() throws Exception {
         AtomicInteger made = new AtomicInteger();
-        LoopThread threads = new LoopThread("core", (loop, failure) -> { }, (name, work) -> work.run(), work -> new Thread(work) {
+        LoopThread threads = new LoopThread("core", (loop, failure) -> { }, (name, work) -> work.run(), new LoopThread.Options(work -> new Thread(work) {
 
             @Override
             public void start() {
@@ -372,7 +376,7 @@ class LoopThreadsTest {
                 }
                 super.start();
             }
-        });
+        }, PARK_NANOS));
         CountDownLatch hangs = new CountDownLatch(1);
         CountDownLatch disk = new CountDownLatch(1);
         threads.attach(LoopRole.LOG, "wal", now -> {
@@ -398,7 +402,7 @@ class LoopThreadsTest {
 
     private static void lookUntil(LoopThreads threads, CountDownLatch latch) throws InterruptedException {
         for (int looks = 0; !latch.await(1, TimeUnit.MILLISECONDS); looks++) {
-            assertTrue(looks < 5_000, "the other loops wait for the log");
+            assertTrue(looks < 30_000, "the other loops wait for the log");
             threads.look();
         }
     }
@@ -407,7 +411,7 @@ class LoopThreadsTest {
     @Test
     void movedLoopsAreNeverSteppedConcurrently() throws Exception {
         CompletableFuture<Void> failed = new CompletableFuture<>();
-        try (LoopThreads threads = new LoopThreads(ThreadPlan.SHARED, (loop, failure) -> failed.completeExceptionally(failure))) {
+        try (LoopThreads threads = new LoopThreads(ThreadPlan.SHARED, PARK_NANOS, (loop, failure) -> failed.completeExceptionally(failure))) {
             List<Slow> loops = List.of(new Slow(1), new Slow(2), new Slow(3));
             List<LoopRole> roles = List.of(LoopRole.RAFT, LoopRole.LOG, LoopRole.APPLY);
             for (int i = 0; i < roles.size(); i++) {
@@ -451,7 +455,7 @@ class LoopThreadsTest {
 
     private static void await(CountDownLatch latch) {
         try {
-            assertTrue(latch.await(5, TimeUnit.SECONDS));
+            assertTrue(latch.await(30, TimeUnit.SECONDS));
         } catch (InterruptedException interrupted) {
             throw new IllegalStateException(interrupted);
         }

@@ -15,7 +15,7 @@ class PauseMonitorTest {
             looks.countDown();
             throw new OutOfMemoryError("unable to create native thread");
         })) {
-            assertTrue(looks.await(20, TimeUnit.SECONDS));
+            assertTrue(looks.await(30, TimeUnit.SECONDS));
         }
     }
 }

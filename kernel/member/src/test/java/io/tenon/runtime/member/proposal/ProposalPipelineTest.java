@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 class ProposalPipelineTest {
     private static final int MOST_BYTES = 10_000;
     private final ProposalPipeline pipeline = TestPipeline.of(
-            new ProposalPipeline.Bounds(1 << 20, 1_000_000_000, 100, MOST_BYTES, Duration.ofDays(1)), System::nanoTime);
+            new ProposalPipeline.Bounds(1 << 20, 1_000_000_000, 100, MOST_BYTES, Duration.ofDays(1)), () -> 0);
     private final List<Refusal> refusals = new ArrayList<>();
     private final Reply<Object> reply = new Reply<>() {
         @Override
@@ -56,7 +56,7 @@ class ProposalPipelineTest {
         assertEquals(List.of(Refusals.TOO_MANY_REQUESTS), refusals);
         propose(100);
         assertEquals(1, refusals.size());
-        pipeline.tick(System.nanoTime() + 2_000_000_000L, LogMark.ZERO);
+        pipeline.tick(2_000_000_000L, LogMark.ZERO);
         refusals.clear();
         propose(4000);
         propose(4000);
@@ -71,7 +71,7 @@ class ProposalPipelineTest {
 
     @Test
     void tinyRequestLimitAdmitsOnlyTheEntriesOfAStart() {
-        ProposalPipeline tiny = TestPipeline.of(0, 1_000_000_000, 100, System::nanoTime);
+        ProposalPipeline tiny = TestPipeline.of(0, 1_000_000_000, 100, () -> 0);
         tiny.propose(InternalRaftRequest.newBuilder().setClusterMemberAttrSet(ClusterMemberAttrSetRequest.newBuilder().setMemberID(1)).build(), reply);
         tiny.propose(InternalRaftRequest.newBuilder().setClusterVersionSet(ClusterVersionSetRequest.newBuilder().setVer("3.5.0")).build(), reply);
         tiny.propose(v2Put("/0/members/1/attributes"), reply);
@@ -97,7 +97,7 @@ class ProposalPipelineTest {
     }
 
     private void tick(long appliedIndex) {
-        pipeline.tick(System.nanoTime(), new LogMark(2, appliedIndex));
+        pipeline.tick(0, new LogMark(2, appliedIndex));
     }
 
     @Test
@@ -121,8 +121,8 @@ class ProposalPipelineTest {
         given.getFirst().forwarded(2);
         tick(1000);
         assertEquals(1, given.size(), "its leader may still log it");
-        pipeline.tick(System.nanoTime(), new LogMark(3, 1001));
-        pipeline.tick(System.nanoTime(), new LogMark(3, 1002));
+        pipeline.tick(0, new LogMark(3, 1001));
+        pipeline.tick(0, new LogMark(3, 1002));
         assertEquals(2, given.size());
     }
 
@@ -131,7 +131,7 @@ class ProposalPipelineTest {
         List<Proposal> given = consensus();
         propose(10);
         given.getFirst().accepted(LogMark.ZERO);
-        pipeline.tick(System.nanoTime(), new LogMark(3, 1001));
+        pipeline.tick(0, new LogMark(3, 1001));
         assertEquals(1, given.size());
     }
 
@@ -141,7 +141,7 @@ class ProposalPipelineTest {
         List<Proposal> given = consensus();
         propose(10);
         given.getFirst().accepted(new LogMark(2, 7));
-        pipeline.tick(System.nanoTime(), new LogMark(3, 5));
+        pipeline.tick(0, new LogMark(3, 5));
         assertEquals(2, given.size());
     }
 
@@ -153,7 +153,7 @@ class ProposalPipelineTest {
         given.get(0).forwarded(2);
         given.get(1).forwarded(3);
         pipeline.overtaken(new LogMark(2, 20));
-        pipeline.tick(System.nanoTime(), new LogMark(4, 21));
+        pipeline.tick(0, new LogMark(4, 21));
         assertEquals(List.of(given.get(1)), given.subList(2, given.size()));
     }
 
@@ -164,7 +164,7 @@ class ProposalPipelineTest {
         given.getFirst().forwarded(2);
         tick(10);
         assertEquals(1, given.size());
-        pipeline.tick(System.nanoTime(), new LogMark(3, 11));
+        pipeline.tick(0, new LogMark(3, 11));
         assertEquals(2, given.size());
     }
 
@@ -176,7 +176,7 @@ class ProposalPipelineTest {
         pipeline.overtaken(new LogMark(2, 20));
         tick(20);
         assertEquals(1, given.size());
-        pipeline.tick(System.nanoTime() + 2_000_000_000L, new LogMark(3, 21));
+        pipeline.tick(2_000_000_000L, new LogMark(3, 21));
         assertEquals(List.of(Refusals.REQUEST_TIMED_OUT), refusals);
     }
 
