@@ -56,7 +56,7 @@ public final class FilterChain implements ClientCalls {
 
     /** Adds a filter. Before this returns, the filter gets the state and the ends that were kept for it. */
     public void add(CallFilter filter) {
-        GuardedFilter added = new GuardedFilter(filter);
+        GuardedFilter added = new GuardedFilter(filter, clockNanos);
         added.takeOver(Objects.requireNonNullElse(handovers.remove(added.name()), CompletableFuture.completedStage(Optional.empty())));
         receiverFor(added).handTo(added);
         takePredecessors(added).forEach(old -> old.successorQueue().orElseThrow().handTo(added));

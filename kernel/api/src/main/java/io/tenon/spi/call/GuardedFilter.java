@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,6 +24,7 @@ final class GuardedFilter {
     private static final long POLL_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
 
     private final CallFilter filter;
+    private final LongSupplier clockNanos;
     private final String name;
     private final CallFilter.Stage stage;
     private final boolean mandatory;
@@ -37,7 +39,8 @@ final class GuardedFilter {
     /** The result of calling a method of the filter. */
     enum Result { RETURNED, THREW, CLOSED }
 
-    GuardedFilter(CallFilter filter) {
+    GuardedFilter(CallFilter filter, LongSupplier clockNanos) {
+        this.clockNanos = clockNanos;
         this.filter = filter;
         name = filter.name();
         stage = filter.stage();
@@ -139,8 +142,8 @@ final class GuardedFilter {
     /** Waits for the running methods, because an end that reached the filter after its bundle has stopped would be lost. */
     void close() {
         closed = true;
-        long deadlineNanos = System.nanoTime() + CLOSE_TIMEOUT_NANOS;
-        while (running.get() > 0 && System.nanoTime() - deadlineNanos < 0) {
+        long deadlineNanos = clockNanos.getAsLong() + CLOSE_TIMEOUT_NANOS;
+        while (running.get() > 0 && clockNanos.getAsLong() - deadlineNanos < 0) {
             LockSupport.parkNanos(POLL_NANOS);
         }
         unanswered.forEach(FilteredCall.Question::onClosed);

@@ -282,7 +282,7 @@ class FilterChainTest {
     @Timeout(120)
     void everyEndIsCountedOnceAcrossConcurrentUpdates() {
         int calls = 2_000;
-        FilterChain real = new FilterChain();
+        FilterChain real = new FilterChain(1 << 20, nowNanos::get);
         AtomicLong ends = new AtomicLong();
         CountingFilter filter = new CountingFilter(ends, new AtomicBoolean());
         real.add(filter);
