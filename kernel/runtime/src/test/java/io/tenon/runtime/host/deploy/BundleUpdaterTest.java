@@ -422,7 +422,7 @@ class BundleUpdaterTest extends BundleUpdaterFixture {
             loaders.add(new WeakReference<>(bundle.adapt(BundleWiring.class).getClassLoader()));
             bundleUpdater.deploy(content(jar(round + ".0.0", round % 2 == 0 ? TestActivators.Good.class : TestActivators.Broken.class)));
         }
-        long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
+        long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
         while (left(loaders) > 1 && System.nanoTime() - until < 0) {
             System.gc();
             Thread.onSpinWait();

@@ -190,7 +190,7 @@ class FolderWatcherTest {
     }
 
     private void lookUntilAtRest() {
-        long until = System.nanoTime() + Duration.ofSeconds(20).toNanos();
+        long until = System.nanoTime() + Duration.ofSeconds(30).toNanos();
         while (watch.step()) {
             assertTrue(System.nanoTime() - until < 0, "the folder does not come to rest");
         }

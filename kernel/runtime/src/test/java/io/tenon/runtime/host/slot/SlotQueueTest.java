@@ -51,8 +51,9 @@ class SlotQueueTest {
     @Test
     void expiredCallIsUnavailable() {
         RecordedReply<Void> reply = new RecordedReply<>();
+        long beforeNanos = System.nanoTime();
         slotQueue.call(list -> list.add("late"), reply);
-        slotQueue.expire(System.nanoTime());
+        slotQueue.expire(beforeNanos + SlotQueue.LONGEST_WAIT_NANOS - 1);
         assertFalse(reply.done());
         slotQueue.expire(System.nanoTime() + SlotQueue.LONGEST_WAIT_NANOS);
         assertEquals(StatusCode.UNAVAILABLE, reply.refusal().code());

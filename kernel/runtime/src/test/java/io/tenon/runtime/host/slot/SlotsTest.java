@@ -70,8 +70,9 @@ class SlotsTest {
     @Test
     void callsWithoutProviderTimeOut() {
         for (int round = 0; round < 2; round++) {
+            long beforeNanos = System.nanoTime();
             RecordedReply<LeaseLeasesResponse> reply = ask();
-            slots.expire(System.nanoTime());
+            slots.expire(beforeNanos + SlotQueue.LONGEST_WAIT_NANOS - 1);
             assertFalse(reply.done());
             slots.expire(System.nanoTime() + TimeUnit.MINUTES.toNanos(1));
             assertEquals(StatusCode.UNAVAILABLE, reply.refusal().code());

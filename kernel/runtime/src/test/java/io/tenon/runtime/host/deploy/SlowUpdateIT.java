@@ -11,7 +11,7 @@ import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleException;
 
 /** The time limits of an update find a version that hangs, and spare one that is only slow. */
-class SlowUpdateTest extends BundleUpdaterFixture {
+class SlowUpdateIT extends BundleUpdaterFixture {
 
     @Test
     void startThatComputesMayExceedLimit() throws BundleException, IOException {
