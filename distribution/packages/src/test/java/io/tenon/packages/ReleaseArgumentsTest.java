@@ -3,12 +3,15 @@ package io.tenon.packages;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.tenon.servers.CommandResult;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Mistakes that the release script refuses at once. The folder "missing" does not exist, so nothing could be sent even without the checks. */
+@Tag("full")
 class ReleaseArgumentsTest {
 
     @ParameterizedTest
@@ -30,6 +33,7 @@ class ReleaseArgumentsTest {
             set-version v1                                        | a version has three numbers
             """)
     void mistakeIsRefusedWithoutShowingAPassword(String arguments, String message) {
+        assumeTrue(!arguments.startsWith("build") || CommandResult.of("sh", "-c", "command -v jq").exitCode() == 0, "jq is not installed");
         CommandResult refused = CommandResult.of(("../release/release " + arguments).split(" "));
         assertEquals(1, refused.exitCode(), refused.output());
         assertTrue(refused.err().contains(message), refused.output());
