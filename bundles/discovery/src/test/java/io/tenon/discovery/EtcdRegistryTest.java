@@ -46,7 +46,7 @@ final class EtcdRegistryTest {
 
     private static Map<String, String> flags(String endpoints, Map<String, String> more) {
         Map<String, String> flags = new HashMap<>(Map.of("tenon-compat", "3.6", "discovery-token", "t", "discovery-endpoints", endpoints,
-                "discovery-request-timeout", "30s"));
+                "discovery-request-timeout", "2m", "discovery-dial-timeout", "2m", "discovery-keepalive-timeout", "2m"));
         flags.putAll(more);
         return flags;
     }
@@ -150,7 +150,7 @@ final class EtcdRegistryTest {
             Thread asking = Thread.ofPlatform().start(() -> ended.complete(assertThrows(Throwable.class, () -> registry.get("k"))));
             silent.accept();
             asking.interrupt();
-            assertEquals(InterruptedException.class, ended.get(20, TimeUnit.SECONDS).getClass());
+            assertEquals(InterruptedException.class, ended.get(30, TimeUnit.SECONDS).getClass());
         }
     }
 

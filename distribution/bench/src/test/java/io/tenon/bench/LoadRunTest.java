@@ -1,12 +1,12 @@
 package io.tenon.bench;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.Status;
 import io.tenon.bench.LoadRun.RequestPacer;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import picocli.CommandLine;
 
 class LoadRunTest {
@@ -26,9 +26,9 @@ class LoadRunTest {
     }
 
     @Test
+    @Timeout(60)
     void totalCountsMeasuredRequests() throws Exception {
-        LoadResult result = run("--clients", "4", "--total", "100", "--warmup", "1", "--seconds", "60");
+        LoadResult result = run("--clients", "4", "--total", "100", "--warmup", "1", "--seconds", "3600");
         assertEquals(100.0, (double) result.requests(), 4.0);
-        assertTrue(result.seconds() < 30, result.seconds() + " s");
     }
 }

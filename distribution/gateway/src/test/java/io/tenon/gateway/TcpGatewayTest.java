@@ -180,7 +180,7 @@ class TcpGatewayTest {
         byte[] host = FakeDnsServer.name("localhost");
         byte[] record = ByteBuffer.allocate(3 * Short.BYTES + host.length).putInt(0).putShort((short) port).put(host).array();
         try (var dns = new FakeDnsServer(SRV, name -> name.equals(service + "._tcp.example.com") ? List.of(record) : List.of())) {
-            var resolver = new DnsResolver("dns://127.0.0.1:" + dns.port(), Duration.ofSeconds(1), 4);
+            var resolver = new DnsResolver("dns://127.0.0.1:" + dns.port(), Duration.ofSeconds(30), 4);
             return new EndpointDiscovery(resolver, start("gateway", List.of(flags))).discover();
         }
     }

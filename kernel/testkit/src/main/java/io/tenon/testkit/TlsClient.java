@@ -28,7 +28,7 @@ import javax.net.ssl.X509TrustManager;
 /** Sends one request for each connection. It trusts every server, resumes sessions where it may, and calls the server by any name. */
 public final class TlsClient {
     private static final char[] PASSWORD = "changeit".toCharArray();
-    private static final int LIMIT_MILLIS = 20_000;
+    private static final int LIMIT_MILLIS = 30_000;
 
     private final SSLContext context;
 

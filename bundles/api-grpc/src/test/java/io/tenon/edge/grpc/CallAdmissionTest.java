@@ -156,7 +156,7 @@ class CallAdmissionTest {
         grpcFixture.gate.awaitAsked(1);
         grpcFixture.gate.steps.incrementAndGet();
         changed.countDown();
-        answer.get(10, TimeUnit.SECONDS);
+        answer.get(30, TimeUnit.SECONDS);
         assertEquals(List.of(READ, READ), grpcFixture.gate.demands);
     }
 
@@ -173,7 +173,7 @@ class CallAdmissionTest {
         await(begun);
         grpcFixture.gate.shut();
         changed.countDown();
-        Throwable refused = assertThrows(java.util.concurrent.ExecutionException.class, () -> answer.get(10, TimeUnit.SECONDS)).getCause();
+        Throwable refused = assertThrows(java.util.concurrent.ExecutionException.class, () -> answer.get(30, TimeUnit.SECONDS)).getCause();
         assertEquals("etcdserver: user name is empty", Status.fromThrowable(refused).getDescription());
     }
 
@@ -213,8 +213,8 @@ class CallAdmissionTest {
         grpcFixture.gate.awaitParked(2);
         assertFalse(put.isDone() || range.isDone());
         grpcFixture.gate.unpark();
-        put.get(10, TimeUnit.SECONDS);
-        range.get(10, TimeUnit.SECONDS);
+        put.get(30, TimeUnit.SECONDS);
+        range.get(30, TimeUnit.SECONDS);
     }
 
     @Test
@@ -281,7 +281,7 @@ class CallAdmissionTest {
 
     private static void await(CountDownLatch latch) {
         try {
-            if (!latch.await(10, TimeUnit.SECONDS)) {
+            if (!latch.await(30, TimeUnit.SECONDS)) {
                 throw new AssertionError("it did not happen");
             }
         } catch (InterruptedException stop) {

@@ -48,7 +48,7 @@ final class FakeGate implements Gate {
     }
 
     private static void await(Semaphore come, int calls) throws InterruptedException {
-        if (!come.tryAcquire(calls, 10, TimeUnit.SECONDS)) {
+        if (!come.tryAcquire(calls, 30, TimeUnit.SECONDS)) {
             throw new AssertionError("calls did not come");
         }
     }

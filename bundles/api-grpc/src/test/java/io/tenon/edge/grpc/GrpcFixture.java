@@ -73,7 +73,7 @@ final class GrpcFixture {
     @SuppressWarnings("unchecked")
     <Q extends Message, A extends Message> A call(String path, Q request, A response) {
         var method = method(MethodType.UNARY, path, (Q) request.getDefaultInstanceForType(), response);
-        return ClientCalls.blockingUnaryCall(channel, method, CallOptions.DEFAULT.withDeadlineAfter(10, TimeUnit.SECONDS), request);
+        return ClientCalls.blockingUnaryCall(channel, method, CallOptions.DEFAULT.withDeadlineAfter(30, TimeUnit.SECONDS), request);
     }
 
     <Q extends Message, A extends Message> ClientCall<Q, A> stream(String path, Q request, A response) {

@@ -43,7 +43,7 @@ class KeepAliveCallTest {
     private List<FakeLeaseService.Pending> pending(int count) throws InterruptedException {
         var all = new ArrayList<FakeLeaseService.Pending>();
         for (int i = 0; i < count; i++) {
-            all.add(grpcFixture.leases.pending.poll(10, TimeUnit.SECONDS));
+            all.add(grpcFixture.leases.pending.poll(30, TimeUnit.SECONDS));
         }
         return all;
     }

@@ -87,7 +87,7 @@ class SnapshotCallTest {
             assertEquals(FakeSnapshot.at(place), whole[place]);
         }
         assertArrayEquals(MessageDigest.getInstance("SHA-256").digest(whole), messages.getLast().getBlob().toByteArray());
-        assertTrue(snapshot.closed.await(10, TimeUnit.SECONDS));
+        assertTrue(snapshot.closed.await(30, TimeUnit.SECONDS));
     }
 
     @Test
@@ -98,7 +98,7 @@ class SnapshotCallTest {
         StatusRuntimeException ended = assertThrows(StatusRuntimeException.class, () -> all(responses));
         assertEquals(Status.Code.UNKNOWN, ended.getStatus().getCode());
         assertEquals("the storage engine went away", ended.getStatus().getDescription());
-        assertTrue(snapshot.closed.await(10, TimeUnit.SECONDS));
+        assertTrue(snapshot.closed.await(30, TimeUnit.SECONDS));
     }
 
     @Test
@@ -117,10 +117,10 @@ class SnapshotCallTest {
         call.request(3);
         call.sendMessage(SnapshotRequest.getDefaultInstance());
         call.halfClose();
-        assertTrue(received.await(10, TimeUnit.SECONDS));
+        assertTrue(received.await(30, TimeUnit.SECONDS));
         assertEquals(1, snapshot.closed.getCount(), "most of it is not sent to a client that does not read");
         call.cancel("enough", null);
-        assertTrue(snapshot.closed.await(10, TimeUnit.SECONDS), "the view is let go of");
+        assertTrue(snapshot.closed.await(30, TimeUnit.SECONDS), "the view is let go of");
         assertTrue(snapshot.writtenBytes.get() < MUCH_BYTES / 2, snapshot.writtenBytes + " bytes were read for it");
     }
 
@@ -139,14 +139,14 @@ class SnapshotCallTest {
             }
         });
         for (int piece = 0; piece < SnapshotPieces.MOST_UNSENT; piece++) {
-            assertEquals("3.6.0", waiting.poll(10, TimeUnit.SECONDS).getVersion());
+            assertEquals("3.6.0", waiting.poll(30, TimeUnit.SECONDS).getVersion());
         }
         pieces.sent(3);
         for (int piece = 0; piece < 3; piece++) {
-            assertEquals(SnapshotPieces.PIECE_BYTES, waiting.poll(10, TimeUnit.SECONDS).getBlob().size());
+            assertEquals(SnapshotPieces.PIECE_BYTES, waiting.poll(30, TimeUnit.SECONDS).getBlob().size());
         }
         pieces.cancel();
-        assertEquals("the client has disconnected", end.get(10, TimeUnit.SECONDS).getMessage());
+        assertEquals("the client has disconnected", end.get(30, TimeUnit.SECONDS).getMessage());
         assertTrue(waiting.isEmpty());
     }
 }

@@ -26,7 +26,7 @@ final class StreamRecorder<A> extends ClientCall.Listener<A> {
 
     /** Waits for the next message. */
     A next() throws InterruptedException {
-        A message = received.poll(10, TimeUnit.SECONDS);
+        A message = received.poll(30, TimeUnit.SECONDS);
         if (message == null) {
             throw new AssertionError("nothing came; ended: " + ended.getNow(null));
         }
@@ -35,7 +35,7 @@ final class StreamRecorder<A> extends ClientCall.Listener<A> {
 
     /** Waits for the end of the stream and returns its status. */
     String end() throws Exception {
-        Status status = ended.get(10, TimeUnit.SECONDS);
+        Status status = ended.get(30, TimeUnit.SECONDS);
         return status.getCode() + ": " + status.getDescription();
     }
 

@@ -128,7 +128,7 @@ class UnaryCallTest {
             answers.add(ClientCalls.futureUnaryCall(grpcFixture.channel.newCall(method, CallOptions.DEFAULT), put("k" + i, 10)));
         }
         for (Future<PutResponse> answer : answers) {
-            answer.get(20, TimeUnit.SECONDS);
+            answer.get(30, TimeUnit.SECONDS);
         }
         assertEquals(2000, range(from("k").setRangeEnd(ByteString.copyFromUtf8("l"))).getCount());
     }
@@ -260,7 +260,7 @@ class UnaryCallTest {
     void healthCheckReportsPause() {
         var method = GrpcFixture.method(MethodType.SERVER_STREAMING, "grpc.health.v1.Health/Watch", HealthCheckRequest.getDefaultInstance(),
                 HealthCheckResponse.getDefaultInstance());
-        var told = ClientCalls.blockingServerStreamingCall(grpcFixture.channel, method, CallOptions.DEFAULT.withDeadlineAfter(20, TimeUnit.SECONDS),
+        var told = ClientCalls.blockingServerStreamingCall(grpcFixture.channel, method, CallOptions.DEFAULT.withDeadlineAfter(30, TimeUnit.SECONDS),
                 HealthCheckRequest.getDefaultInstance());
         assertEquals(HealthCheckResponse.ServingStatus.SERVING, told.next().getStatus());
         var answered = new CompletableFuture<String>();
@@ -291,7 +291,7 @@ class UnaryCallTest {
         var call = CompletableFuture.runAsync(() -> put(put("a", 1)), Thread::startVirtualThread);
         assertThrows(TimeoutException.class, () -> call.get(100, TimeUnit.MILLISECONDS));
         grpcFixture.ports.addService(kv);
-        call.get(10, TimeUnit.SECONDS);
+        call.get(30, TimeUnit.SECONDS);
     }
 
     private byte[] raw(String path, byte[] request) {

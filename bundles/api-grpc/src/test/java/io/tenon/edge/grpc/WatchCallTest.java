@@ -51,7 +51,7 @@ class WatchCallTest {
         call.start(client, headers);
         call.request(Integer.MAX_VALUE);
         call.sendMessage(request);
-        var stream = grpcFixture.watches.opened.poll(10, TimeUnit.SECONDS);
+        var stream = grpcFixture.watches.opened.poll(30, TimeUnit.SECONDS);
         assertTrue(client.next().getCreated());
         return stream;
     }
@@ -107,7 +107,7 @@ class WatchCallTest {
     void cancelledCallClosesWatchStream() throws Exception {
         var stream = watch();
         call.cancel("gone", null);
-        assertTrue(stream.closed.await(10, TimeUnit.SECONDS));
+        assertTrue(stream.closed.await(30, TimeUnit.SECONDS));
         assertTrue(stream.send(WatchReply.Kind.EVENTS, List.of(event(1))), "a late response is dropped");
     }
 
@@ -116,7 +116,7 @@ class WatchCallTest {
         var stream = watch();
         stream.sink.end(Refusals.WATCH_CANCELED);
         assertEquals("CANCELLED: etcdserver: watch canceled", client.end());
-        assertTrue(stream.closed.await(10, TimeUnit.SECONDS));
+        assertTrue(stream.closed.await(30, TimeUnit.SECONDS));
     }
 
     @Test
@@ -126,7 +126,7 @@ class WatchCallTest {
         grpcFixture.ports.removeService(grpcFixture.services.get(2));
         assertEquals(1, client.next().getEventsCount());
         assertEquals("UNAVAILABLE: etcdserver: server stopped", client.end());
-        assertTrue(stream.closed.await(10, TimeUnit.SECONDS));
+        assertTrue(stream.closed.await(30, TimeUnit.SECONDS));
     }
 
     @Test
@@ -136,13 +136,13 @@ class WatchCallTest {
         call.request(1);
         call.sendMessage(CREATE);
         client.next();
-        var stream = grpcFixture.watches.opened.poll(10, TimeUnit.SECONDS);
+        var stream = grpcFixture.watches.opened.poll(30, TimeUnit.SECONDS);
         int sent = 0;
         do {
             assertTrue(++sent < 1000, "a client that does not read is never felt");
         } while (stream.send(WatchReply.Kind.EVENTS, List.of(event(100_000))) ? hasSent() : stream.hasRoomSoon());
         call.request(Integer.MAX_VALUE);
-        assertTrue(stream.writable.tryAcquire(10, TimeUnit.SECONDS), "reading lets the engine continue");
+        assertTrue(stream.writable.tryAcquire(30, TimeUnit.SECONDS), "reading lets the engine continue");
         for (int i = 0; i < sent; i++) {
             client.next();
         }

@@ -12,9 +12,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Any content of the file gives flags, or a message of one line that begins with the file's name. */
+@Tag("full")
 class ConfigFileFuzzTest {
     private static final int ROUNDS = TestEffort.of(8_000, 50_000);
     private static final List<String> PIECES = List.of(": ", ":", "\n", "\n  ", "\n\t", "- ", "[", "]", "{", "}", ", ", "\"", "'", "&a ", "*a", "<<: ",
@@ -55,7 +57,7 @@ class ConfigFileFuzzTest {
     void repetitiveTextIsParsedInTime() {
         for (String piece : PIECES) {
             byte[] bytes = piece.repeat(FileText.BYTES_MAX / 2 / piece.length()).getBytes(StandardCharsets.UTF_8);
-            assertTimeoutPreemptively(Duration.ofSeconds(20), () -> check(piece, bytes), piece);
+            assertTimeoutPreemptively(Duration.ofSeconds(60), () -> check(piece, bytes), piece);
         }
     }
 

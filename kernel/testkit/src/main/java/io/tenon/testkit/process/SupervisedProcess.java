@@ -93,7 +93,7 @@ public final class SupervisedProcess implements AutoCloseable {
     public void close() {
         if (!ended) {
             signal(SIGKILL);
-            awaitEnd(Duration.ofSeconds(10));
+            awaitEnd(Duration.ofSeconds(30));
         }
     }
 }

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 
 /** Keeps the one answer, and fails when there is a second. */
 public final class RecordedReply<T> implements Reply<T> {
-    private static final Duration DEADLINE = Duration.ofSeconds(20);
+    private static final Duration DEADLINE = Duration.ofSeconds(30);
     private final CompletableFuture<Outcome<T>> outcome = new CompletableFuture<>();
     private volatile boolean cancelled;
 

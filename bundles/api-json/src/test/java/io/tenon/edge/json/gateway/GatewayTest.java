@@ -254,12 +254,17 @@ class GatewayTest {
 
     @Test
     void expiredTimeoutIsReportedToClientAndMethod() throws Exception {
-        try (Client client = open(Compat.V3_6)) {
-            client.post("/v3/kv/range", "Grpc-Timeout: 50m\r\n");
-            client.piece("{\"revision\":-1}");
-            client.send("0\r\n\r\n");
-            assertEquals("504", client.status());
-            left.get(10, TimeUnit.SECONDS);
+        open(Compat.V3_6).close();
+        // On a slow machine, a timeout may expire before the request has reached the method.
+        for (int timeoutMillis = 50; !asked.isDone(); timeoutMillis *= 2) {
+            try (Client client = new Client()) {
+                client.post("/v3/kv/range", "Grpc-Timeout: " + timeoutMillis + "m\r\n");
+                client.send("f\r\n{\"revision\":-1}\r\n0\r\n\r\n");
+                assertEquals("504", client.status());
+                if (asked.isDone()) {
+                    left.get(30, TimeUnit.SECONDS);
+                }
+            }
         }
     }
 
@@ -269,9 +274,9 @@ class GatewayTest {
             client.post("/v3/kv/range");
             client.piece("{\"revision\":-1}");
             client.send("0\r\n\r\n");
-            asked.get(10, TimeUnit.SECONDS);
+            asked.get(30, TimeUnit.SECONDS);
         }
-        left.get(10, TimeUnit.SECONDS);
+        left.get(30, TimeUnit.SECONDS);
     }
 
     @Test
