@@ -3,9 +3,15 @@ package io.tenon.blackbox.kubernetes;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.tenon.blackbox.EtcdServer;
+import io.tenon.blackbox.Etcdctl;
+import io.tenon.blackbox.InitialCluster;
+import io.tenon.blackbox.TenonServer;
 import io.tenon.testkit.process.TestPrograms;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
@@ -16,7 +22,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -27,8 +32,10 @@ import org.junit.jupiter.api.io.TempDir;
  * with its record. CONTRIBUTING.md describes the properties.
  *
  * <p>The seeds of a round run at the same time, phase by phase. Only the spans of unfiltered seeds have the cluster to themselves.
+ *
+ * <p>The tests with fixed {@link Accidents} cover cases that no seed generates: {@code undelete}, the deletion of all keys past kube-apiserver, an encrypted
+ * custom kind, exported manifests, and {@code restore} from a snapshot of etcd. They compare the whole cluster, so they cannot share it with seeds.
  */
-@Tag("system")
 class SeededUndoIT {
     private static final long FIRST = Long.getLong("tenon.undo.first", 1);
     private static final int SEEDS = Integer.getInteger("tenon.undo.seeds", 10);
@@ -69,6 +76,47 @@ class SeededUndoIT {
                 + failed.size() + " seeds found a fault " + failed);
         assertTrue(failed.isEmpty(), () -> "the seeds " + failed + " have failed; the logs are in " + folder + ". The first one:\n"
                 + done.stream().filter(seed -> !seed.hasPassed()).findFirst().orElseThrow().report());
+    }
+
+    /** kube-apiserver encrypts Secrets and a custom kind. Both have objects with finalizers, and the custom object owns many others. */
+    @Test
+    @Timeout(600)
+    void encryptedObjectsComeBackAndStay() throws Exception {
+        ControlPlane.assumePrograms();
+        Path configuration = Files.writeString(folder.resolve("encryption.yaml"), """
+                apiVersion: apiserver.config.k8s.io/v1
+                kind: EncryptionConfiguration
+                resources: [{resources: [secrets, widgets.example.com], providers: [{aescbc: {keys: [{name: one, secret: "%s"}]}}]}]
+                """.formatted(Base64.getEncoder().encodeToString(new byte[32])));
+        try (TenonServer tenon = TenonServer.start(folder.resolve("data"), "--profile=kubernetes");
+                ControlPlane plane = new ControlPlane(folder.resolve("plane"), tenon.endpoint(), List.of("--encryption-provider-config=" + configuration))) {
+            Accidents accidents = new Accidents(plane, tenon);
+            accidents.deleteAndRestoreByKubectl(Accidents.Watch.FULL);
+            String export = accidents.shell("history /registry/secrets/shop/db --yaml").output();
+            assertTrue(export.contains("has encrypted this object (aescbc)"), export);
+            accidents.deleteAndRestoreAllKeys(tenon.endpoint(), Accidents.Watch.SHORT);
+        }
+    }
+
+    /** Kubernetes runs on Go etcd, and knows nothing of the learner that undoes its accidents. */
+    @Test
+    @Timeout(600)
+    void learnerRestoresTheObjectsOfEtcd() throws Exception {
+        ControlPlane.assumePrograms();
+        InitialCluster first = InitialCluster.of("go");
+        InitialCluster both = first.with("learner");
+        try (EtcdServer etcd = EtcdServer.start(folder.resolve("go"), first.flags("go"))) {
+            Etcdctl.ok(etcd.endpoint(), "member", "add", "learner", "--learner", "--peer-urls=" + both.urls().get("learner"));
+            try (TenonServer learner = TenonServer.start(folder.resolve("learner"), both.flags("learner", "--initial-cluster-state=existing"));
+                    ControlPlane plane = new ControlPlane(folder.resolve("plane"), etcd.endpoint(), List.of())) {
+                Accidents accidents = new Accidents(plane, learner);
+                String snapshot = folder.resolve("snapshot.db").toString();
+                Etcdctl.ok(etcd.endpoint(), "snapshot", "save", snapshot);
+                accidents.deleteAndRestoreByKubectl(Accidents.Watch.SHORT);
+                accidents.deleteAndRestoreAllKeys(etcd.endpoint(), Accidents.Watch.FULL);
+                accidents.rollBack(snapshot);
+            }
+        }
     }
 
     private static void run(UndoCluster cluster, List<UndoSeed> round) {

@@ -279,7 +279,7 @@ final class UndoSeed {
                 .map(frame -> frame.getFileName() + ":" + frame.getLineNumber()).collect(Collectors.joining(" < "));
         return "FAILED " + title() + "\n  " + cause + "\n  at " + place + "\n  steps:\n" + String.join("\n", steps).indent(4)
                 + answer.map(result -> "  answer, with exit code " + result.exitCode() + ":\n" + result.output().indent(4)).orElse("")
-                + "  to repeat: distribution/tests/run SeededUndoIT -Dtenon.undo.first=" + seed + " -Dtenon.undo.seeds=1 -Dtenon.undo.variant="
+                + "  to repeat: distribution/tests/run 'SeededUndoIT#undo*' -Dtenon.undo.first=" + seed + " -Dtenon.undo.seeds=1 -Dtenon.undo.variant="
                 + cluster.variant().name().toLowerCase(Locale.ROOT);
     }
 }
