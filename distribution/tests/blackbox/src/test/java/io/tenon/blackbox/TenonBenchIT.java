@@ -24,7 +24,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code bin/tenon-bench}, whose loads a node has to serve without an error. */
-@Tag("system")
 class TenonBenchIT {
     @RegisterExtension
     private static final SharedServer SHARED = new SharedServer();
@@ -83,6 +82,21 @@ class TenonBenchIT {
         String said = CommandResult.of(image.resolve("tenon-bench").toString(), "control-plane", "--server", "tenon=" + image.resolve("tenon"), "--members",
                 "1", "--pods", "300", "--nodes", "300", "--load", "0.05", "--seconds", "1", "--warmup", "0", "--maintenance").ok();
         assertTrue(said.contains("| failures | 0 |") && said.contains("| swapping the engine under the load, s |"), said);
+    }
+
+    /** One round of each procedure on the leader. */
+    @Test
+    void noRequestFailsInARollingProcedure() {
+        Path image = ServerKind.image().resolve("bin");
+        CommandResult result = CommandResult.of(image.resolve("tenon-bench").toString(), "rolling", "--server", "tenon=" + image.resolve("tenon"),
+                "--procedure", "transfer,update,restart,kill", "--bundles", "raft,transport-http", "--together", "--leader", "--rounds", "1",
+                "--puts", "30", "--reads", "30", "--warmup", "1", "--pause", "200");
+        String said = result.ok();
+        for (String procedure : List.of("transfer", "update raft", "update transport-http", "restart", "kill")) {
+            assertTrue(said.lines().anyMatch(line -> line.matches("\\| tenon \\| " + procedure + " \\| 1 \\| 0 \\| [1-9][0-9,]* \\| 0 \\|.*")),
+                    result.output());
+        }
+        assertTrue(said.lines().anyMatch(line -> line.matches("tenon: [1-9][0-9,]* puts acknowledged, 0 lost, 0 applied more than once")), said);
     }
 
     @Test

@@ -17,12 +17,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three nodes in this process, each in a framework of its own, form one cluster, over {@code transport-local} or over HTTP. */
-@Tag("system")
 class EmbeddedClusterIT {
     private static final int ROUNDS = Integer.getInteger("tenon.swap.rounds", TestEffort.of(2, 10));
     /** Its members cannot reach each other over HTTP. */
@@ -181,7 +179,10 @@ class EmbeddedClusterIT {
         });
     }
 
-    /** Each member has clients of its own, which never pause in an update. A leader hands leadership over before it loses one of these bundles. */
+    /**
+     * Each member has clients of its own, which never pause in an update. A leader hands leadership over before it loses one of these bundles.
+     * Unlike the maintenance in {@code ChaosIT}, this also updates followers, no client can change to another member, and no stream may break.
+     */
     @Test
     void updatesOfEachMemberDoNotAffectClients() throws Exception {
         launchAll(InitialCluster.of("a", "b", "c"));
