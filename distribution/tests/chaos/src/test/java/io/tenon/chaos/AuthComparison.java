@@ -1,7 +1,5 @@
 package io.tenon.chaos;
 
-import static io.tenon.chaos.MixedCluster.ETCD;
-import static io.tenon.chaos.MixedCluster.TENON;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
@@ -55,19 +53,14 @@ import io.tenon.wire.etcdserverpb.TxnRequest;
 import io.tenon.wire.etcdserverpb.WatchCreateRequest;
 import io.tenon.wire.etcdserverpb.WatchRequest;
 import io.tenon.wire.etcdserverpb.WatchResponse;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.CleanupMode;
-import org.junit.jupiter.api.io.TempDir;
 
-/** A cluster of both kinds with users: members of both kinds give the same answers. Bob may use keys from k to m. */
-class MixedAuthIT {
-    private static final List<String> FLAGS = List.of("--bcrypt-cost", "4", MixedCluster.RARE_ELECTIONS);
+/** Sends every kind of request as each user to a member of etcd and to a member of Tenon in the same cluster. Bob may use keys from k to m. */
+final class AuthComparison {
     /**
      * Calls that the etcd of this test may be too old to check: Debian's 3.5.16 allows them to every user. The calls that were recorded from 3.5.30 are
      * refused as here; that the transaction inside of another one is looked at, and the token before a password is hashed, came later.
@@ -78,55 +71,51 @@ class MixedAuthIT {
     private static final Map<String, String> REFUSED = Map.of("nobody", "INVALID_ARGUMENT etcdserver: user name is empty",
             "a bad token", "UNAUTHENTICATED etcdserver: invalid auth token", "bob", "PERMISSION_DENIED etcdserver: permission denied", "root", "");
 
-    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    private Path folder;
-
     /** A call of some name. */
     private record Request(String name, MethodType type, String method, MessageLite request) {
     }
 
-    @Test
-    void refusalsMatchEtcdAndTokensAreShared() throws Exception {
-        try (MixedCluster mixed = MixedCluster.start(folder, FLAGS, ETCD, ETCD, TENON);
-             RawCalls etcd = mixed.calls(0); RawCalls tenon = mixed.calls(2)) {
-            mixed.cluster().awaitServing();
-            setUp(etcd);
-            String rootOfEtcd = MixedCluster.login(etcd, "root");
-            String rootOfTenon = MixedCluster.login(tenon, "root");
-            String bobOfEtcd = MixedCluster.login(etcd, "bob");
-            String bobOfTenon = MixedCluster.login(tenon, "bob");
-            for (RawCalls member : List.of(etcd, tenon)) {
-                for (String token : List.of(rootOfEtcd, rootOfTenon, bobOfEtcd, bobOfTenon)) {
-                    assertEquals("OK ", member.call("KV/Put", put("k").build(), token).verdict(),
-                            () -> (member == etcd ? "etcd was shown " : "Tenon was shown ") + token);
+    private AuthComparison() {
+    }
+
+    /** Needs a cluster without users. Afterwards authentication is disabled again, but the users and roles remain. */
+    static void assertSameAnswers(RawCalls etcd, RawCalls tenon) {
+        setUp(etcd);
+        String rootOfEtcd = MixedCluster.login(etcd, "root");
+        String rootOfTenon = MixedCluster.login(tenon, "root");
+        String bobOfEtcd = MixedCluster.login(etcd, "bob");
+        String bobOfTenon = MixedCluster.login(tenon, "bob");
+        for (RawCalls member : List.of(etcd, tenon)) {
+            for (String token : List.of(rootOfEtcd, rootOfTenon, bobOfEtcd, bobOfTenon)) {
+                assertEquals("OK ", member.call("KV/Put", put("k").build(), token).verdict(),
+                        () -> (member == etcd ? "etcd was shown " : "Tenon was shown ") + token);
+            }
+        }
+        Map<String, String> who = new LinkedHashMap<>();
+        who.put("nobody", "");
+        who.put("a bad token", "bad.1");
+        who.put("bob", bobOfEtcd);
+        who.put("root", rootOfTenon);
+        List<String> differences = new ArrayList<>();
+        who.forEach((name, token) -> {
+            for (Request asked : calls()) {
+                if (name.equals("root") && changesForGood(asked)) {
+                    continue;
+                }
+                String here = verdict(etcd, asked, token);
+                String there = verdict(tenon, asked, token);
+                String call = asked.name + " by " + name;
+                boolean newer = NEWER.contains(asked.name) && there.equals(REFUSED.get(name));
+                if (!here.equals(there) && !newer) {
+                    differences.add(call + ": etcd says '" + here + "', Tenon says '" + there + "'");
                 }
             }
-            Map<String, String> who = new LinkedHashMap<>();
-            who.put("nobody", "");
-            who.put("a bad token", "bad.1");
-            who.put("bob", bobOfEtcd);
-            who.put("root", rootOfTenon);
-            List<String> differences = new ArrayList<>();
-            who.forEach((name, token) -> {
-                for (Request asked : calls()) {
-                    if (name.equals("root") && changesForGood(asked)) {
-                        continue;
-                    }
-                    String here = verdict(etcd, asked, token);
-                    String there = verdict(tenon, asked, token);
-                    String call = asked.name + " by " + name;
-                    boolean newer = NEWER.contains(asked.name) && there.equals(REFUSED.get(name));
-                    if (!here.equals(there) && !newer) {
-                        differences.add(call + ": etcd says '" + here + "', Tenon says '" + there + "'");
-                    }
-                }
-            });
-            assertEquals(List.of(), differences);
-            passwordOfOneKindEndsTokensOfTheOther(etcd, tenon, rootOfTenon);
-            assertEquals("OK ", tenon.call("Auth/AuthDisable", AuthDisableRequest.getDefaultInstance(), rootOfEtcd).verdict());
-            assertEquals("OK ", etcd.call("KV/Range", range("z").build(), "").verdict());
-            assertEquals("OK ", tenon.call("KV/Range", range("z").build(), "").verdict());
-        }
+        });
+        assertEquals(List.of(), differences);
+        passwordOfOneKindEndsTokensOfTheOther(etcd, tenon, rootOfTenon);
+        assertEquals("OK ", tenon.call("Auth/AuthDisable", AuthDisableRequest.getDefaultInstance(), rootOfEtcd).verdict());
+        assertEquals("OK ", etcd.call("KV/Range", range("z").build(), "").verdict());
+        assertEquals("OK ", tenon.call("KV/Range", range("z").build(), "").verdict());
     }
 
     private static void passwordOfOneKindEndsTokensOfTheOther(RawCalls etcd, RawCalls tenon, String root) {
