@@ -28,7 +28,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -38,13 +37,18 @@ import org.junit.jupiter.api.io.TempDir;
  * Composes accidents from random changes to objects of every kind, and lets {@link UndoOracle} judge {@code undo --since}. The seeds of a round have their
  * accidents at the same time, and one command undoes them. CONTRIBUTING.md describes the properties.
  */
-@Tag("system")
 class GeneratedUndoIT {
     private static final long FIRST = Long.getLong("tenon.undo.first", 1);
     private static final int SEEDS = Integer.getInteger("tenon.undo.seeds", 6);
     private static final int ROUND_SEEDS = Integer.getInteger("tenon.undo.round", 25);
     private static final List<Variant> VARIANTS = Stream.of(System.getProperty("tenon.undo.variant", "prefixes").split(",", -1))
             .map(name -> Variant.valueOf(name.toUpperCase(Locale.ROOT))).toList();
+    /**
+     * These seeds must end without a conflict, unless a key is rotated. They only create and delete objects, and each volume or claim that they delete is in
+     * use, so no disk is destroyed. Of the other default seeds, 2 removes the labels of a ControllerRevision, 3 creates a Job again with another immutable
+     * selector, and 5 races with the garbage collector. Choose again if the steps change, as they do with a new kind in {@code samples.txt}.
+     */
+    private static final Set<Long> REVERSIBLE_SEEDS = Set.of(1L, 4L, 6L);
     /** The share of the seeds without a key rotation that may end with a conflict. Many accidents destroy a disk or change an immutable field. */
     private static final double MAX_REFUSED_SHARE = 0.5;
     /** A run of a few seeds may exceed that share by chance. */
@@ -123,6 +127,9 @@ class GeneratedUndoIT {
         if (cluster.variant() != Variant.ENCRYPTED) {
             counted++;
             refused += named.isEmpty() ? 0 : 1;
+            if (REVERSIBLE_SEEDS.contains(accident.seed())) {
+                named.forEach(conflict -> faults.add("the undo of seed " + accident.seed() + " must succeed, but it " + conflict));
+            }
         }
         // A new quota or limit stays, unless the operator deletes it.
         boolean isLimited = oracle.created(accident.seed(), oracle.damaged()).anyMatch(object -> object.resource().kind().matches("ResourceQuota|LimitRange"));
