@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.tenon.harness.ManyProcessors;
 import io.tenon.servers.CommandResult;
 import io.tenon.servers.FreePorts;
 import io.tenon.servers.ServerProcess;
@@ -28,7 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
  * at the path of the placeholder.
  */
 @Tag("long")
-@Tag("system")
 class ArchiveRollbackIT extends UpgradeStory {
     private static final List<String> ENGINES = List.of("mvstore", "rocksdb", "bolt");
 
@@ -71,7 +71,8 @@ class ArchiveRollbackIT extends UpgradeStory {
             command.addAll(List.of(side + "cert-file=" + folder + "/tls.crt", side + "key-file=" + folder + "/tls.key",
                     side + "trusted-ca-file=" + folder + "/ca.crt", side + "client-cert-auth"));
         }
-        return new Host(root, clientUrl, new ServerProcess(command, Map.of("TENON_JAVA_OPTS", JAVA_OPTIONS), root.resolve("log")));
+        Map<String, String> environment = ManyProcessors.addToFirst(ENGINES.indexOf(engine), Map.of("TENON_JAVA_OPTS", JAVA_OPTIONS));
+        return new Host(root, clientUrl, new ServerProcess(command, environment, root.resolve("log")));
     }
 
     @AfterEach

@@ -1,5 +1,6 @@
 package io.tenon.packages;
 
+import io.tenon.harness.ManyProcessors;
 import io.tenon.harness.ServerKind;
 import io.tenon.servers.Await;
 import io.tenon.servers.CommandResult;
@@ -24,7 +25,6 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,7 +32,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs the command lines that the chart renders as plain processes. This class plays the StatefulSet and the kubelet: folders stand for the volumes, a file
  * of hosts for DNS, and loopback addresses with free ports for the pods' networks.
  */
-@Tag("system")
 class ChartProcessesIT extends ChartStory {
     private static final int MAX_PODS = 5;
 
@@ -106,7 +105,7 @@ class ChartProcessesIT extends ChartStory {
                 .replaceFirst(":2381$", ":" + metricsPort).replace("/etc/tenon", folder + "/etc").replace("/var/lib/etcd", folder + "/volume-" + pod));
         String options = System.getenv().getOrDefault("TENON_JAVA_OPTS", "") + " -Djdk.net.hosts.file=" + folder.resolve("hosts");
         ServerProcess process = new ServerProcess(Stream.concat(Stream.of(ServerKind.image().resolve("bin/tenon").toString()), local).toList(),
-                Map.of("TENON_JAVA_OPTS", options), folder.resolve("tenon-" + pod + ".log"));
+                ManyProcessors.addToFirst(pod, Map.of("TENON_JAVA_OPTS", options)), folder.resolve("tenon-" + pod + ".log"));
         pods.put(pod, process);
         process.launch();
     }

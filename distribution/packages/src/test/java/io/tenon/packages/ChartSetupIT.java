@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.Gson;
+import io.tenon.harness.ManyProcessors;
 import io.tenon.harness.ServerKind;
 import io.tenon.servers.Await;
 import io.tenon.servers.CommandResult;
@@ -38,7 +39,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The chart's Job with its own Role, against kube-apiserver. This class plays the controllers and the kubelets. Each test has a namespace. */
-@Tag("system")
 class ChartSetupIT {
     private static final Gson JSON = new Gson();
     private static final AtomicInteger NAMESPACES = new AtomicInteger();
@@ -305,7 +305,7 @@ class ChartSetupIT {
         String options = System.getenv().getOrDefault("TENON_JAVA_OPTS", "") + " -XX:TieredStopAtLevel=1 -Djdk.net.hosts.file=" + folder.resolve("hosts");
         return launch(chart.arguments().stream().map(word -> withFreePorts(word).replace("$(POD_NAME)", "tenon-" + pod)
                 .replace("0.0.0.0", "127.0.0." + (pod + 1)).replace("/etc/tenon", folder + "/etc-" + pod).replace("/var/lib/etcd", folder + "/volume-" + pod)),
-                Map.of("TENON_JAVA_OPTS", options));
+                ManyProcessors.addToFirst(pod, Map.of("TENON_JAVA_OPTS", options)));
     }
 
     private void awaitWrite() {

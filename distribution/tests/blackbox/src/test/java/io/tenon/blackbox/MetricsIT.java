@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.tenon.harness.ManyProcessors;
 import io.tenon.harness.RawCalls;
 import io.tenon.servers.Await;
 import io.tenon.servers.FreePorts;
@@ -67,6 +68,13 @@ class MetricsIT {
         try (var in = MetricsIT.class.getResourceAsStream("/" + resource)) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().filter(line -> !line.startsWith("#")).toList();
         }
+    }
+
+    /** The first member of a test cluster has {@link ManyProcessors}. */
+    @Test
+    void memberWithManyProcessorsHasSeparateThreads() throws Exception {
+        List<String> threads = scrape().find("tenon_loop_cpu_seconds_total").stream().map(series -> series.labels().get("thread")).toList();
+        assertTrue(threads.containsAll(List.of("tenon-raft", "tenon-log", "tenon-apply")), threads.toString());
     }
 
     @Test

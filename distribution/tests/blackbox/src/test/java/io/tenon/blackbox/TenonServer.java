@@ -3,6 +3,7 @@ package io.tenon.blackbox;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.tenon.harness.EtcdVersion;
+import io.tenon.harness.ManyProcessors;
 import io.tenon.harness.OperatorShell;
 import io.tenon.harness.ServerKind;
 import io.tenon.servers.Await;
@@ -13,20 +14,44 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
 
 /** A server that is started from the image like by a user, on a free loopback port. */
 public final class TenonServer extends ServerProcess {
+    private static final Pattern CLUSTER_FLAG = Pattern.compile("--initial-cluster[= ]\\S*,|--tenon-peers[= ]|--discovery(-endpoints|-srv)?[= ]");
+    /** The latest server of each data directory. */
+    private static final Map<Path, TenonServer> LATEST = new ConcurrentHashMap<>();
+
     private final Path image;
     private final Path dataDirectory;
     private final int port;
     private final Map<String, String> environment;
+    private final boolean manyProcessors;
 
     private TenonServer(Path image, Path dataDirectory, int port, Map<String, String> environment, String... flags) {
-        super(command(image, dataDirectory, port, List.of(flags)), environment, dataDirectory.resolveSibling(dataDirectory.getFileName() + ".log"));
+        boolean many = getsManyProcessors(dataDirectory, flags);
+        super(command(image, dataDirectory, port, List.of(flags)), many ? ManyProcessors.addTo(environment) : environment,
+                dataDirectory.resolveSibling(dataDirectory.getFileName() + ".log"));
         this.image = image;
         this.dataDirectory = dataDirectory;
         this.port = port;
         this.environment = environment;
+        manyProcessors = many;
+        LATEST.put(dataDirectory, this);
+    }
+
+    /**
+     * A member of a cluster gets {@link ManyProcessors} if no running member has them, and keeps them in later starts. The members of a cluster are
+     * recognized by their flags, and by data directories in the same folder.
+     */
+    private static boolean getsManyProcessors(Path dataDirectory, String... flags) {
+        TenonServer earlier = LATEST.get(dataDirectory);
+        if (earlier != null && earlier.manyProcessors) {
+            return true;
+        }
+        return CLUSTER_FLAG.matcher(String.join(" ", flags)).find() && LATEST.values().stream()
+                .noneMatch(other -> other.manyProcessors && other.isAlive() && other.dataDirectory.getParent().equals(dataDirectory.getParent()));
     }
 
     private static List<String> command(Path image, Path dataDirectory, int port, List<String> flags) {

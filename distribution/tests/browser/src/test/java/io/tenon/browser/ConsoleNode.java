@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
+import io.tenon.harness.ManyProcessors;
 import io.tenon.harness.OperatorShell;
 import io.tenon.harness.RawCalls;
 import io.tenon.harness.ServerKind;
@@ -55,7 +56,8 @@ final class ConsoleNode extends ServerProcess {
         List<ServerAddresses> places = kinds.stream().map(_ -> ServerAddresses.loopback()).toList();
         String cluster = IntStream.range(0, kinds.size()).mapToObj(at -> "m" + (at + 1) + "=" + places.get(at).peerUrl()).collect(Collectors.joining(","));
         List<ConsoleNode> members = IntStream.range(0, kinds.size()).mapToObj(at -> new ConsoleNode(
-                Stream.concat(Stream.of(kinds.get(at).requireProgram().toString(), "--initial-cluster", cluster), Stream.of(flags)).toList(), environment,
+                Stream.concat(Stream.of(kinds.get(at).requireProgram().toString(), "--initial-cluster", cluster), Stream.of(flags)).toList(),
+                kinds.size() > 1 && at == kinds.indexOf(ServerKind.TENON) ? ManyProcessors.addTo(environment) : environment,
                 folder.resolve("m" + (at + 1)), places.get(at))).toList();
         members.forEach(ConsoleNode::launch);
         members.forEach(ConsoleNode::awaitReady);

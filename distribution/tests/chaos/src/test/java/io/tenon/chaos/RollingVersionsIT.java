@@ -13,6 +13,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.tenon.chaos.member.ProcessCluster;
 import io.tenon.chaos.member.StoredRows;
 import io.tenon.harness.EtcdVersion;
+import io.tenon.harness.ManyProcessors;
 import io.tenon.harness.OperatorShell;
 import io.tenon.harness.RawCalls;
 import io.tenon.harness.ServerKind;
@@ -275,7 +276,8 @@ class RollingVersionsIT {
                     "--advertise-client-urls=https://" + endpoint, "--listen-peer-urls=" + peerUrl, "--initial-advertise-peer-urls=" + peerUrl,
                     "--initial-cluster=" + cluster.stream().map(member -> member + "=" + member.peerUrl).collect(Collectors.joining(",")),
                     "--initial-cluster-state=" + state, "--snapshot-count=" + SNAPSHOT_COUNT, "--bcrypt-cost=4", "--strict-reconfig-check=false");
-            process = Optional.of(new ServerProcess(Stream.concat(command, certificates.flags()).toList(), Map.of(), data.resolveSibling(this + ".log")));
+            process = Optional.of(new ServerProcess(Stream.concat(command, certificates.flags()).toList(), ManyProcessors.addTo(Map.of()),
+                    data.resolveSibling(this + ".log")));
             process.get().launch();
         }
 

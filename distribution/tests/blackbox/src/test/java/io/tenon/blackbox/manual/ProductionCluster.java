@@ -1,6 +1,7 @@
 package io.tenon.blackbox.manual;
 
 import io.tenon.blackbox.manual.ManualPage.Block;
+import io.tenon.harness.ManyProcessors;
 import io.tenon.harness.OperatorShell;
 import io.tenon.harness.ServerKind;
 import io.tenon.servers.FreePorts;
@@ -96,7 +97,7 @@ final class ProductionCluster implements AutoCloseable {
                     + "cp ../workstation/m" + number + "/{ca.crt,member.crt,member.key,tenon.yml} /etc/tenon/\n"
                     + "echo '" + settings + "' >> /etc/tenon/tenon.yml");
             members.add(new ServerProcess(List.of("env", "--chdir", host(number).toString(), ServerKind.TENON.requireProgram().toString()),
-                    Map.of("ETCD_CONFIG_FILE", substitute("/etc/tenon/tenon.yml")), host(number).resolve("log")));
+                    ManyProcessors.addToFirst(number - 1, Map.of("ETCD_CONFIG_FILE", substitute("/etc/tenon/tenon.yml"))), host(number).resolve("log")));
         }
         startAll();
         terminal.run(workstation, page.take("Starting the members"));

@@ -1,6 +1,7 @@
 package io.tenon.chaos.member;
 
 import io.tenon.harness.EtcdVersion;
+import io.tenon.harness.ManyProcessors;
 import io.tenon.harness.ServerKind;
 import io.tenon.servers.ServerAddresses;
 import io.tenon.servers.ServerProcess;
@@ -20,6 +21,7 @@ public final class MemberProcess extends ServerProcess {
     private final Path data;
     private final String peerUrl;
     private final MemberClient client;
+    private final boolean manyProcessors;
     /** True if its end was intended, and so is no crash. */
     private volatile boolean endWanted = true;
 
@@ -46,6 +48,10 @@ public final class MemberProcess extends ServerProcess {
             return new Setup(Stream.of(List.of(kind.requireProgram().toString()), addresses.flags(), version).flatMap(List::stream).toList(), Map.of(),
                     addresses.peerUrl(), new MemberClient(addresses.endpoint()));
         }
+
+        Setup withManyProcessors() {
+            return new Setup(command, ManyProcessors.addTo(environment), peerUrl, client);
+        }
     }
 
     MemberProcess(String name, ServerKind kind, Place place, Setup setup) {
@@ -56,6 +62,7 @@ public final class MemberProcess extends ServerProcess {
         this.data = place.data();
         peerUrl = setup.peerUrl();
         client = setup.client();
+        manyProcessors = ManyProcessors.isIn(setup.environment());
     }
 
     @Override
@@ -95,6 +102,10 @@ public final class MemberProcess extends ServerProcess {
     /** True if it got a signal to end and still runs. */
     public boolean isEnding() {
         return endWanted && isAlive();
+    }
+
+    boolean hasManyProcessors() {
+        return manyProcessors;
     }
 
     public String name() {

@@ -6,6 +6,7 @@ import io.tenon.chaos.machine.Disks;
 import io.tenon.chaos.machine.PlainDisks;
 import io.tenon.chaos.network.ClusterNetwork;
 import io.tenon.chaos.network.ProxyNetwork;
+import io.tenon.harness.ManyProcessors;
 import io.tenon.harness.ServerKind;
 import io.tenon.servers.ServerAddresses;
 import io.tenon.wire.etcdserverpb.MemberAddRequest;
@@ -90,7 +91,7 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     /**
-     * Gives one more member a disk and addresses. The caller starts it.
+     * Gives one more member a disk and addresses. The caller starts it. A member of Tenon gets {@link ManyProcessors} if no other member has them.
      *
      * @param setup gets the member's folder and addresses
      */
@@ -99,7 +100,11 @@ public final class ProcessCluster implements AutoCloseable {
         Path home = folder.resolve(name);
         Path data = disks.make(name, home);
         ServerAddresses addresses = network.join(name);
-        MemberProcess member = new MemberProcess(name, kind, new MemberProcess.Place(home, data, network.prefix(name)), setup.apply(home, addresses));
+        MemberProcess.Setup own = setup.apply(home, addresses);
+        if (kind == ServerKind.TENON && members.stream().noneMatch(MemberProcess::hasManyProcessors)) {
+            own = own.withManyProcessors();
+        }
+        MemberProcess member = new MemberProcess(name, kind, new MemberProcess.Place(home, data, network.prefix(name)), own);
         members.add(member);
         return member;
     }
