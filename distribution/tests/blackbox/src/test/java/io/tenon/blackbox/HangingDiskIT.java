@@ -41,15 +41,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Members whose disk hangs, with all loops that need it on one thread: the default on machines with few cores. */
+/** Members whose disk hangs. The loops that need the disk share one thread, as on machines with few cores, or have separate threads. */
 class HangingDiskIT {
-    private static final Map<String, String> ONE_THREAD = Map.of("TENON_JAVA_OPTS",
-            System.getenv().getOrDefault("TENON_JAVA_OPTS", "") + " -XX:TieredStopAtLevel=1 -Dtenon.threads=shared");
     /** An eighth of the heap may wait for the storage engine. */
-    private static final Map<String, String> SMALL_HEAP = Map.of("TENON_JAVA_OPTS", ONE_THREAD.get("TENON_JAVA_OPTS"), "TENON_HEAP", "128m");
+    private static final String SMALL_HEAP = "128m";
     private static final int MEGABYTES_THAT_BLOCK = 20;
     private static final String TIMED_OUT = "UNAVAILABLE: etcdserver: request timed out";
     private static final ByteString KEY = EtcdClient.bytes("key");
@@ -58,6 +57,10 @@ class HangingDiskIT {
     private Path directory;
     private final Map<String, HangingDisk> disks = new TreeMap<>();
     private final Map<String, TenonServer> servers = new TreeMap<>();
+
+    private static String javaOptions(String threading) {
+        return System.getenv().getOrDefault("TENON_JAVA_OPTS", "") + " -XX:TieredStopAtLevel=1 -Dtenon.threads=" + threading;
+    }
 
     private void start(String name, Map<String, String> environment, String... flags) {
         HangingDisk disk = HangingDisk.at(directory.resolve(name));
@@ -86,9 +89,10 @@ class HangingDiskIT {
         return writes;
     }
 
-    @Test
-    void requestsTimeOutWhileDiskHangs() throws Exception {
-        start("a", ONE_THREAD);
+    @ParameterizedTest
+    @ValueSource(strings = {"shared", "separate"})
+    void requestsTimeOutWhileDiskHangs(String threading) throws Exception {
+        start("a", Map.of("TENON_JAVA_OPTS", javaOptions(threading)));
         TenonServer server = servers.get("a");
         server.awaitReady();
         try (EtcdClient client = new EtcdClient(server); GatewayClient http = new GatewayClient(server)) {
@@ -110,12 +114,13 @@ class HangingDiskIT {
     }
 
     /** Member a has its log on another disk, which never hangs. The others have their log beside their store. */
-    @Test
-    void clusterServesWhileDiskOfOneMemberHangs() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"shared", "separate"})
+    void clusterServesWhileDiskOfOneMemberHangs(String threading) throws Exception {
         InitialCluster cluster = InitialCluster.of("a", "b", "c");
-        start("a", SMALL_HEAP, cluster.flags("a", "--wal-dir=" + directory.resolve("a-wal")));
-        start("b", ONE_THREAD, cluster.flags("b"));
-        start("c", ONE_THREAD, cluster.flags("c"));
+        start("a", Map.of("TENON_JAVA_OPTS", javaOptions(threading), "TENON_HEAP", SMALL_HEAP), cluster.flags("a", "--wal-dir=" + directory.resolve("a-wal")));
+        start("b", Map.of("TENON_JAVA_OPTS", javaOptions(threading)), cluster.flags("b"));
+        start("c", Map.of("TENON_JAVA_OPTS", javaOptions(threading)), cluster.flags("c"));
         servers.values().forEach(TenonServer::awaitReady);
 
         leasesExpireWhileStoreOfLeaderHangs("a", "b");
