@@ -1,5 +1,6 @@
 package io.tenon.blackbox;
 
+import io.tenon.harness.StrictRun;
 import io.tenon.servers.ChildProcess;
 import io.tenon.servers.CommandResult;
 import io.tenon.servers.LocalAuthority;
@@ -13,7 +14,7 @@ import java.util.stream.Stream;
 public final class Etcdctl {
     private static final Map<String, String> ENVIRONMENT = Map.of("ETCDCTL_API", "3");
     /** The defaults of 2 and 5 s are too short for a cold server on a busy machine. A test's own flags come later, and replace these. */
-    private static final List<String> TIMEOUTS = List.of("--dial-timeout=20s", "--command-timeout=20s");
+    private static final List<String> TIMEOUTS = StrictRun.ENABLED ? List.of() : List.of("--dial-timeout=20s", "--command-timeout=20s");
 
     private final String endpoint;
     private final List<String> flags;

@@ -60,13 +60,14 @@ class BundleUpdateIT {
             node.addTools();
             OperatorShell shell = new OperatorShell(data);
             try (UpdateLoad load = new UpdateLoad(node.endpoint())) {
+                UpdateRounds rounds = new UpdateRounds(node, load.findings);
                 for (String engine : ENGINES) {
                     if (!engine.equals(ENGINES.getFirst())) {
-                        shell.run("storage swap", engine, "--wait").ok();
+                        rounds.change("swap to " + engine, () -> shell.run("storage swap", engine, "--wait").ok());
                     }
                     assertEquals(engine, OperatorShell.line(shell.run("storage").ok(), "engine"));
                     load.findings.awaitProgress();
-                    new UpdateRounds(node, load.findings).update("io.tenon.storage." + engine);
+                    rounds.update("io.tenon.storage." + engine);
                 }
                 load.finish();
                 assertEquals(List.of(), load.findings.wrong());

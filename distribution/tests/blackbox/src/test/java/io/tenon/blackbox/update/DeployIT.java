@@ -97,25 +97,25 @@ class DeployIT {
         byte[] engine = ImageCopy.without(ImageCopy.version(ImageCopy.jar("storage-mvstore"), "0.1.1"), "mvstore/MvStoreSession.class");
         try (PacedLoad load = new PacedLoad(server, OPERATIONS_PER_SECOND)) {
             load.awaitOperations(OPERATIONS);
-            System.err.println("before: " + load.figures());
+            load.report("before");
             image.deploy("load-mvcc.jar", mvcc);
             server.awaitPrinted(fate("load-mvcc.jar", "failed"));
             load.awaitOperations(OPERATIONS);
-            System.err.println("broken keyspace from the folder: " + load.figures());
+            load.report("broken keyspace from the folder");
             image.deploy("load-engine.jar", engine);
             server.awaitPrinted(fate("load-engine.jar", "failed"));
             load.awaitOperations(OPERATIONS);
-            System.err.println("broken engine from the folder: " + load.figures());
+            load.report("broken engine from the folder");
             Path elsewhere = Files.write(folder.resolve("broken.jar"), mvcc);
             CommandResult answer = server.shell().run("tenon:update io.tenon.mvcc " + elsewhere);
             assertEquals(1, answer.exitCode(), answer.output());
             assertTrue(answer.output().contains("mvcc 0.1.1 failed: ") && answer.output().contains(VERSION + " runs again after "), answer.output());
             load.awaitOperations(OPERATIONS);
-            System.err.println("broken keyspace by the shell: " + load.figures());
+            load.report("broken keyspace by the shell");
             CommandResult good = server.shell().run("tenon:update io.tenon.mvcc");
             assertEquals(0, good.exitCode(), good.output());
             load.awaitOperations(OPERATIONS);
-            System.err.println("good keyspace by the shell: " + load.figures() + ", " + good.output().strip());
+            load.report("good keyspace by the shell (" + good.output().strip() + ")");
             assertEquals(List.of(), load.wrong());
         }
         Matcher takenBack = TAKEN_BACK.matcher(server.log());

@@ -6,6 +6,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.tenon.blackbox.Etcdctl;
+import io.tenon.harness.StrictRun;
 import io.tenon.servers.Await;
 import io.tenon.servers.CommandResult;
 import java.io.IOException;
@@ -19,7 +20,7 @@ import java.util.TreeMap;
 
 /** etcd's Go client with its default retries: puts and gets one after the other, a watch, and a lease that it keeps alive. */
 final class EtcdctlLoad implements AutoCloseable {
-    private static final String TTL_SECONDS = "15";
+    private static final String TTL_SECONDS = String.valueOf(StrictRun.ENABLED ? StrictRun.LEASE_SECONDS : 15);
 
     private final Etcdctl etcdctl;
     private final LoadFindings findings;

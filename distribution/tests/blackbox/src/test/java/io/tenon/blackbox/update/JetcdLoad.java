@@ -14,6 +14,7 @@ import io.etcd.jetcd.options.WatchOption;
 import io.etcd.jetcd.watch.WatchEvent;
 import io.etcd.jetcd.watch.WatchResponse;
 import io.grpc.stub.StreamObserver;
+import io.tenon.harness.StrictRun;
 import io.tenon.servers.Await;
 import java.util.List;
 import java.util.Map;
@@ -31,9 +32,9 @@ import java.util.concurrent.locks.LockSupport;
 public final class JetcdLoad implements AutoCloseable {
     static final String PREFIX = "edge/";
     private static final String RENEWALS = "jetcd keep-alive";
-    private static final long TTL_SECONDS = 15;
+    private static final long TTL_SECONDS = StrictRun.ENABLED ? StrictRun.LEASE_SECONDS : 15;
     /** Renewals wait behind these requests in the client, for seconds if there are thousands. */
-    private static final int MOST_UNDER_WAY = 100;
+    private static final int MOST_UNDER_WAY = StrictRun.ENABLED ? StrictRun.OPEN_CALLS : 100;
 
     /** Revision of every acknowledged put; each key is used once. */
     final Map<String, Long> acknowledged = new ConcurrentHashMap<>();

@@ -3,7 +3,9 @@ package io.tenon.blackbox.update;
 import com.google.protobuf.ByteString;
 import io.tenon.blackbox.EtcdClient;
 import io.tenon.blackbox.TenonServer;
+import io.tenon.harness.CallBacklog;
 import io.tenon.harness.RawCalls;
+import io.tenon.harness.StrictRun;
 import io.tenon.servers.Await;
 import io.tenon.wire.etcdserverpb.PutRequest;
 import io.tenon.wire.etcdserverpb.RangeRequest;
@@ -17,17 +19,19 @@ import java.util.concurrent.locks.LockSupport;
 /** Starts a fixed number of operations per second, alternating puts and linearizable reads, unless too many earlier ones are unanswered. */
 final class PacedLoad implements AutoCloseable {
     /** Without a limit, the backlog grows until calls time out on a machine that is too slow for the rate. */
-    private static final int MAX_OPEN = 200;
+    private static final int MAX_OPEN = StrictRun.ENABLED ? StrictRun.OPEN_CALLS : 200;
 
     private final Semaphore room = new Semaphore(MAX_OPEN);
     private final RawCalls calls;
     private final ExecutorService each = Executors.newVirtualThreadPerTaskExecutor();
     private final AtomicLong begun = new AtomicLong();
+    private final AtomicLong skipped = new AtomicLong();
     private final LoadFindings findings = new LoadFindings();
     private final Thread pace;
     private volatile boolean stopping;
 
     PacedLoad(TenonServer server, int operationsPerSecond) {
+        CallBacklog.warmUp(server.endpoint(), CallBacklog.Writes.PUTS);
         calls = new RawCalls(server.endpoint());
         pace = Thread.ofPlatform().daemon().name("pace").start(() -> run(1_000_000_000L / operationsPerSecond));
     }
@@ -43,6 +47,8 @@ final class PacedLoad implements AutoCloseable {
                         room.release();
                     }
                 });
+            } else if (skipped.incrementAndGet() == 1 && StrictRun.ENABLED) {
+                findings.wrong("operations were skipped, because " + MAX_OPEN + " were unanswered");
             }
             next += betweenNanos;
             LockSupport.parkNanos(next - System.nanoTime());
@@ -73,9 +79,11 @@ final class PacedLoad implements AutoCloseable {
         return findings.wrong();
     }
 
-    /** The number of answers, and the longest wait since the last call. */
-    String figures() {
-        return String.format("%,d operations answered, longest %d ms", findings.answered(), findings.longestMillis());
+    /** Prints the numbers of answered and skipped operations, and the longest wait since the last call, which a strict run limits. */
+    void report(String event) {
+        long longestMillis = findings.longestMillis();
+        StrictRun.assertPause(event, longestMillis);
+        System.err.printf("%s: %,d operations answered, %,d skipped, longest %d ms%n", event, findings.answered(), skipped.get(), longestMillis);
     }
 
     /** Waits for the answers to all operations in flight. */

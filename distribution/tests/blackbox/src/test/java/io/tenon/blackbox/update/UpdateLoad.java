@@ -7,6 +7,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
 import io.grpc.Status;
 import io.tenon.harness.RawCalls;
+import io.tenon.harness.StrictRun;
 import io.tenon.servers.Await;
 import io.tenon.wire.etcdserverpb.LeaseGrantRequest;
 import io.tenon.wire.etcdserverpb.LeaseGrantResponse;
@@ -167,7 +168,7 @@ final class UpdateLoad implements AutoCloseable {
 
     /** Two streams: each is opened once, and must never break. */
     private final class Streams {
-        private static final long TTL_SECONDS = 60;
+        private static final long TTL_SECONDS = StrictRun.ENABLED ? StrictRun.LEASE_SECONDS : 60;
         private static final long RENEW_MILLIS = 50;
 
         /** Revision of every put that the watch has reported. */

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
+import io.tenon.harness.CallBacklog;
+import io.tenon.harness.StrictRun;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.ThreadInfo;
@@ -36,6 +38,17 @@ final class UpdateRounds {
     UpdateRounds(EmbeddedNode node, LoadFindings load) {
         this.node = node;
         this.load = load;
+        CallBacklog.warmUp(node.endpoint(), CallBacklog.Writes.PUTS);
+    }
+
+    /** Makes one change under load, within the limits of a {@link StrictRun} if this is one. Returns the longest wait of a client in milliseconds. */
+    long change(String name, LoadFindings.Change change) throws Exception {
+        load.during(() -> CallBacklog.during(name, node.endpoint(), CallBacklog.Writes.PUTS, change::run));
+        assertEquals(List.of(), load.wrong(), name);
+        assertTrue(node.isActive(), name);
+        long stallMillis = load.longestMillis();
+        StrictRun.assertPause(name, stallMillis);
+        return stallMillis;
     }
 
     void update(String bundle) throws Exception {
@@ -48,10 +61,7 @@ final class UpdateRounds {
         long startNanos = System.nanoTime();
         for (int round = 1; round <= ROUNDS; round++) {
             bundleLeaks.remember(node, bundle);
-            load.during(() -> node.update(bundle));
-            assertEquals(List.of(), load.wrong(), bundle + " in round " + round);
-            assertTrue(node.isActive(), bundle + " in round " + round);
-            stalls.add(load.longestMillis());
+            stalls.add(change(bundle + " in round " + round, () -> node.update(bundle)));
             if (round == early) {
                 before = ROUNDS > EARLY ? bundleLeaks.measure(node, bundle) : bundleLeaks.current(node, bundle).withThreadsAtLeast(threadsInUse);
                 load.longestMillis(); // garbage collections delay clients

@@ -6,6 +6,7 @@ import io.tenon.chaos.history.Operation;
 import io.tenon.chaos.history.RoundHistory;
 import io.tenon.chaos.load.ClientFactory;
 import io.tenon.chaos.load.ClusterLoad;
+import io.tenon.chaos.load.LeaseHolder;
 import io.tenon.chaos.load.LoadSettings;
 import io.tenon.chaos.machine.PlainDisks;
 import io.tenon.chaos.member.HashComparison;
@@ -13,8 +14,10 @@ import io.tenon.chaos.member.MemberClient;
 import io.tenon.chaos.member.MemberProcess;
 import io.tenon.chaos.member.ProcessCluster;
 import io.tenon.chaos.network.ClusterNetwork;
+import io.tenon.harness.CallBacklog;
 import io.tenon.harness.OperatorShell;
 import io.tenon.harness.ServerKind;
+import io.tenon.harness.StrictRun;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -66,7 +69,12 @@ final class SwapUnderLoad {
             fill(cluster);
             List<MemberClient> clients = cluster.members().stream().map(member -> MemberClient.withoutRetries(member.endpoint())).toList();
             try (ClusterLoad load = new ClusterLoad(cluster, plan.settings(), round -> factory(clients, round))) {
-                measure(cluster, load);
+                warmUp(cluster, load);
+                if (StrictRun.ENABLED) {
+                    measureWithLease(cluster, load);
+                } else {
+                    measure(cluster, load);
+                }
                 if (load.operations() > checkedOperations) {
                     checkHistory(cluster, load);
                 }
@@ -96,19 +104,34 @@ final class SwapUnderLoad {
         return factory;
     }
 
-    private void measure(ProcessCluster cluster, ClusterLoad load) throws InterruptedException {
+    private void warmUp(ProcessCluster cluster, ClusterLoad load) throws InterruptedException {
+        cluster.members().forEach(member -> CallBacklog.warmUp(member.endpoint(), CallBacklog.Writes.EMPTY_DELETES));
         stretch("warm-up", cluster, load, () -> Thread.sleep(plan.times().warmUp()));
         // The answers of cold members are checked, but not timed: no engine was swapped yet.
         lines.clear();
         failures.clear();
+    }
+
+    /** The check of the history accepts the loss of a lease whose renewals were not answered. This lease has to outlive all swaps. */
+    private void measureWithLease(ProcessCluster cluster, ClusterLoad load) throws InterruptedException {
+        LeaseHolder holder = LeaseHolder.begin(cluster);
+        try {
+            measure(cluster, load);
+        } finally {
+            if (holder.letGo().lostNanos().isPresent()) {
+                report(new Anomaly(Anomaly.Kind.LOST_LEASE, "a lease expired although its client kept renewing it"));
+            }
+        }
+    }
+
+    private void measure(ProcessCluster cluster, ClusterLoad load) throws InterruptedException {
         stretch("before", cluster, load, () -> Thread.sleep(plan.times().before()));
         for (String engine : plan.engines()) {
             for (MemberProcess member : cluster.members()) {
                 boolean leads = cluster.leader().filter(member::equals).isPresent();
                 stretch(member.name() + (leads ? ", the leader," : "") + " to " + engine, cluster, load, () -> {
                     Thread.sleep(plan.times().around());
-                    String printed = new OperatorShell(member.data()).run("tenon:storage swap " + engine + " --wait --rate " + plan.mibPerSecond()).ok();
-                    out.println(member.name() + ": " + printed.lines().reduce("", (_, last) -> last));
+                    CallBacklog.during(member.name() + " to " + engine, member.endpoint(), CallBacklog.Writes.EMPTY_DELETES, () -> swap(member, engine));
                     Thread.sleep(plan.times().around());
                 });
                 if (!anomalies.isEmpty()) {
@@ -116,6 +139,11 @@ final class SwapUnderLoad {
                 }
             }
         }
+    }
+
+    private void swap(MemberProcess member, String engine) {
+        String printed = new OperatorShell(member.data()).run("tenon:storage swap " + engine + " --wait --rate " + plan.mibPerSecond()).ok();
+        out.println(member.name() + ": " + printed.lines().reduce("", (_, last) -> last));
     }
 
     private interface Work {

@@ -7,6 +7,7 @@ import io.tenon.chaos.RequiredPrograms;
 import io.tenon.chaos.load.LoadSettings;
 import io.tenon.chaos.network.DirectNetwork;
 import io.tenon.harness.ServerKind;
+import io.tenon.harness.StrictRun;
 import io.tenon.testkit.TestEffort;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,5 +36,6 @@ class SwapUnderLoadIT {
         assertTrue(report.isClean(), () -> report.failures().toString());
         assertEquals(1 + 3 * ENGINES.size(), report.lines().size());
         report.lines().forEach(line -> assertTrue(line.summary().requests() > 100, line.toString()));
+        report.lines().forEach(line -> StrictRun.assertPause(line.name(), line.summary().longestMicros() / 1_000));
     }
 }
