@@ -292,6 +292,10 @@ final class LoopThread implements Runnable {
     private long parkNanos() {
         long wakeAt = Loop.NEVER;
         for (AttachedLoop attached : loops) {
+            if (!attached.away && attached.woken) {
+                // A step that has parked, as for a lock, may have taken the permit of this wake-up.
+                return 0;
+            }
             wakeAt = Loop.earlier(wakeAt, attached.away ? Loop.NEVER : attached.wakeAtNanos);
         }
         return wakeAt == Loop.NEVER ? maxParkNanos : Math.clamp(wakeAt - System.nanoTime(), 1, maxParkNanos);

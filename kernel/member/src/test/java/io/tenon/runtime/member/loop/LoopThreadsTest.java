@@ -85,6 +85,24 @@ class LoopThreadsTest {
         }
     }
 
+    /** The second step runs after the thread has announced its sleep. Waiting for a lock takes the thread's permit in the same way. */
+    @Test
+    void wakeUpSurvivesAStepThatParks() {
+        CompletableFuture<LoopHandle> handle = new CompletableFuture<>();
+        CountDownLatch steps = new CountDownLatch(3);
+        try (LoopThreads threads = new LoopThreads(ThreadPlan.SHARED, PARK_NANOS, (loop, failure) -> { })) {
+            handle.complete(threads.attach(LoopRole.LOG, "wal", now -> {
+                steps.countDown();
+                if (steps.getCount() > 0) {
+                    handle.join().wake();
+                    LockSupport.parkNanos(1_000_000);
+                }
+                return 0;
+            }));
+            await(steps);
+        }
+    }
+
     @Test
     void runningStepIsMeasuredUntilItEnds() throws Exception {
         CompletableFuture<Void> begun = new CompletableFuture<>();
