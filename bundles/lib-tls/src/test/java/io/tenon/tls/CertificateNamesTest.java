@@ -17,7 +17,7 @@ class CertificateNamesTest {
     @TempDir
     private Path folder;
 
-    /** The subject is written from its end, as keytool wants it. */
+    /** The subject is written from its end, as in RFC 2253. */
     private static String commonName(LocalAuthority authority, String subject) throws IOException {
         X509Certificate certificate = Pem.certificates(authority.issueTo(subject).certificate()).getFirst();
         return Admission.commonName(certificate);

@@ -26,7 +26,7 @@ class DnsResolverTest {
     private static final String SERVICE = "_peer._tcp.test";
 
     private static DnsResolver resolver(FakeDnsServer server) {
-        return new DnsResolver("dns://127.0.0.1:" + server.port(), Duration.ofSeconds(10), 2);
+        return new DnsResolver("dns://127.0.0.1:" + server.port(), Duration.ofSeconds(30), 2);
     }
 
     private static byte[] record(String host, int port) {

@@ -14,7 +14,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 
 /**
- * A certificate with any extensions, made byte by byte, since keytool does not make wrong ones. It is valid for a day. Without extensions it
+ * A certificate with any extensions, made byte by byte, so that it can also be a wrong one. It is valid for a day. Without extensions it
  * is of version 1, which has none.
  *
  * @param subject its encoded name

@@ -31,7 +31,6 @@ class TrustedAuthoritiesTest {
     @TempDir
     private static Path folder;
     private static LocalAuthority authority;
-    /** Shared by the tests, because each certificate of the authority costs a start of keytool. */
     private static Issued valid;
 
     @BeforeAll
@@ -63,7 +62,7 @@ class TrustedAuthoritiesTest {
 
     @Test
     void certificateIsRefusedBeforeItsTime() throws IOException {
-        assertRefused("certificate \"CN=early\" is not valid before 20\\S+Z", authority.certificate(), authority.issueWith("early", "-startdate", "+1d"));
+        assertRefused("certificate \"CN=early\" is not valid before 20\\S+Z", authority.certificate(), authority.issueNotYetValid("early"));
     }
 
     @Test
@@ -92,10 +91,9 @@ class TrustedAuthoritiesTest {
     @Test
     void certificateThatGoRefusesIsRefused() throws IOException {
         assertRefused("certificate \"CN=forged\" has an unsafe signature: SHA1withECDSA", authority.certificate(),
-                authority.issueWith("forged", "-sigalg", "SHA1withECDSA"));
-        // Permits the directory name CN=a.
+                authority.issueWithSha1("forged"));
         assertRefused("certificate \"CN=limited\" has a critical constraint on a kind of name that is not supported", authority.certificate(),
-                authority.issueWith("limited", "-ext", "2.5.29.30:critical=30:14:A0:12:30:10:A4:0E:30:0C:31:0A:30:08:06:03:55:04:03:0C:01:61"));
+                authority.issueConstrained("limited", "dn:CN=a"));
     }
 
     @Test

@@ -1,38 +1,32 @@
 package io.tenon.servers;
 
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.InetAddress;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.time.Instant;
 import java.util.Base64;
-import java.util.HexFormat;
 import java.util.List;
-import java.util.stream.Stream;
+import javax.security.auth.x500.X500Principal;
 
-/** A certificate authority with its files in a folder. The JDK's keytool makes and signs everything. */
+/** A certificate authority with its files in a folder. It is immutable, so any thread may issue certificates. */
 public final class LocalAuthority {
-    private static final String PASSWORD = "changeit";
     private static final String CA = "ca";
-    private static final List<String> VALID = List.of("-validity", "30");
-    private static final List<String> EXPIRED = List.of("-startdate", "-31d", "-validity", "30");
-
-    private static final List<String> EC_KEY = List.of("-keyalg", "EC", "-groupname", "secp256r1");
-    private static final List<String> RSA_KEY = List.of("-keyalg", "RSA", "-keysize", "2048", "-sigalg", "SHA256withRSA");
+    private static final String CA_SUBJECT = "CN=Test CA";
+    private static final String DIGEST = "SHA256";
+    private static final Duration VALIDITY = Duration.ofDays(30);
+    private static final Duration DAY = Duration.ofDays(1);
 
     private final Path folder;
-    /** The options of keytool that choose the kind of all keys. */
-    private final List<String> keys;
+    private final KeyPair keys;
 
-    private LocalAuthority(Path folder, List<String> keys) {
+    private LocalAuthority(Path folder, String keyAlgorithm, CertificateTemplate own) throws IOException {
         this.folder = folder;
-        this.keys = keys;
+        keys = newKeys(keyAlgorithm);
+        write(CA, own.asAuthority(), keys, DIGEST);
     }
 
     /** PEM files. */
@@ -41,36 +35,22 @@ public final class LocalAuthority {
 
     /** A new authority. */
     public static LocalAuthority in(Path folder) throws IOException {
-        return in(folder, VALID);
+        return new LocalAuthority(folder, "EC", valid(CA_SUBJECT));
     }
 
     /** A new authority whose own key and issued keys are RSA with 2,048 bits, as kubeadm's. */
     public static LocalAuthority withRsaIn(Path folder) throws IOException {
-        return in(folder, RSA_KEY, VALID);
+        return new LocalAuthority(folder, "RSA", valid(CA_SUBJECT));
     }
 
     /** A new authority whose certificate expired yesterday. */
     public static LocalAuthority expiredIn(Path folder) throws IOException {
-        return in(folder, EXPIRED);
+        return new LocalAuthority(folder, "EC", expiringIn(DAY.negated(), CA_SUBJECT));
     }
 
     /** A new authority that may only sign for hosts below {@code a.test}. */
     public static LocalAuthority ofDomainIn(Path folder) throws IOException {
-        return in(folder, Stream.concat(VALID.stream(), Stream.of("-ext", "2.5.29.30:critical=30:0C:A0:0A:30:08:82:06:61:2E:74:65:73:74")).toList());
-    }
-
-    private static LocalAuthority in(Path folder, List<String> options) throws IOException {
-        return in(folder, EC_KEY, options);
-    }
-
-    private static LocalAuthority in(Path folder, List<String> keys, List<String> options) throws IOException {
-        var authority = new LocalAuthority(folder, keys);
-        var command = new ArrayList<>(List.of("-genkeypair", "-alias", CA, "-dname", "CN=Test CA", "-ext", "bc:c"));
-        command.addAll(keys);
-        command.addAll(options);
-        authority.keytool(command);
-        authority.write(CA);
-        return authority;
+        return new LocalAuthority(folder, "EC", valid(CA_SUBJECT).constrainedTo("dns:a.test"));
     }
 
     /** The CA certificate, for clients and servers to trust. */
@@ -84,92 +64,69 @@ public final class LocalAuthority {
      * @param alternatives names and addresses that it is for, such as {@code dns:localhost} and {@code ip:127.0.0.1}
      */
     public Issued issue(String commonName, String... alternatives) throws IOException {
-        return issue(commonName, "CN=" + commonName, VALID, alternatives);
+        return issueFor(VALIDITY, commonName, alternatives);
     }
 
     /** As {@link #issue}, for any subject. */
     public Issued issueTo(String subject, String... alternatives) throws IOException {
-        return issue("subject" + subject.hashCode(), subject, VALID, alternatives);
+        return issueFrom(valid(subject).withAlternativeNames(alternatives), "subject" + subject.hashCode(), DIGEST);
     }
 
     /** As {@link #issue}, but it expired yesterday. */
     public Issued issueExpired(String commonName, String... alternatives) throws IOException {
-        return issue(commonName, "CN=" + commonName, EXPIRED, alternatives);
+        return issueFor(DAY.negated(), commonName, alternatives);
     }
 
-    /** As {@link #issue}, but it expires after this time, which is less than a day. */
+    /** As {@link #issue}, but it expires after this time, which is at most 30 days. */
     public Issued issueFor(Duration lifetime, String commonName, String... alternatives) throws IOException {
-        // keytool counts a validity in whole days, so the certificate begins in the past.
-        List<String> validity = List.of("-startdate", "-" + Duration.ofDays(1).minus(lifetime).toSeconds() + "S", "-validity", "1");
-        return issue(commonName, "CN=" + commonName, validity, alternatives);
+        return issueFrom(expiringIn(lifetime, "CN=" + commonName).withAlternativeNames(alternatives), commonName, DIGEST);
     }
 
-    /** As {@link #issue}, with more options of keytool. */
-    public Issued issueWith(String commonName, String... options) throws IOException {
-        return issue(commonName, "CN=" + commonName, Stream.concat(VALID.stream(), Stream.of(options)).toList());
+    /** As {@link #issue}, but it becomes valid tomorrow. */
+    public Issued issueNotYetValid(String commonName) throws IOException {
+        return issueFrom(expiringIn(VALIDITY.plus(DAY), "CN=" + commonName), commonName, DIGEST);
     }
 
-    private Issued issue(String alias, String subject, List<String> validity, String... alternatives) throws IOException {
-        var command = new ArrayList<>(List.of("-genkeypair", "-alias", alias, "-dname", subject, "-signer", CA, "-ext", "eku=serverAuth,clientAuth"));
-        command.addAll(keys);
-        command.addAll(validity);
-        if (alternatives.length > 0) {
-            command.addAll(List.of("-ext", "2.5.29.17=" + encoded(alternatives)));
-        }
-        keytool(command);
-        write(alias);
-        return new Issued(folder.resolve(alias + ".pem"), folder.resolve(alias + "-key.pem"));
+    /** As {@link #issue}, but its signature uses SHA-1, which verifiers refuse. */
+    public Issued issueWithSha1(String commonName) throws IOException {
+        return issueFrom(valid("CN=" + commonName), commonName, "SHA1");
     }
 
-    /** In DER, since keytool refuses names with an underscore. */
-    private static String encoded(String... alternatives) {
-        var names = new ByteArrayOutputStream();
-        for (String alternative : alternatives) {
-            String name = alternative.substring(alternative.indexOf(':') + 1);
-            boolean address = alternative.startsWith("ip:");
-            byte[] content = address ? InetAddress.ofLiteral(name).getAddress() : name.getBytes(StandardCharsets.US_ASCII);
-            names.write(address ? 0x87 : 0x82);
-            names.write(content.length);
-            names.writeBytes(content);
-        }
-        if (names.size() > 127) {
-            throw new IllegalArgumentException("too many names for one byte of length");
-        }
-        return HexFormat.ofDelimiter(":").formatHex(new byte[] {0x30, (byte) names.size()}) + ":" + HexFormat.ofDelimiter(":").formatHex(names.toByteArray());
+    /** As {@link #issue}, with a critical name constraint, such as {@code dns:a.test} or {@code dn:CN=a}. */
+    public Issued issueConstrained(String commonName, String permitted) throws IOException {
+        return issueFrom(valid("CN=" + commonName).constrainedTo(permitted), commonName, DIGEST);
     }
 
-    private void keytool(List<String> arguments) throws IOException {
-        // It ends before thorough optimizing pays, which would take half of its processor time.
-        var command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "keytool").toString(), "-J-XX:TieredStopAtLevel=1",
-                "-J-XX:+UseSerialGC"));
-        // The keys are also written in plain text beside the store, so stretching its password would only cost time.
-        Stream.of("mac", "certPbe", "keyPbe").forEach(kind -> command.add("-J-Dkeystore.pkcs12." + kind + "IterationCount=1"));
-        command.addAll(arguments);
-        command.addAll(List.of("-keystore", store().toString(), "-storetype", "PKCS12", "-storepass", PASSWORD));
-        Process process = ChildProcess.builder(command).redirectErrorStream(true).start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    private static CertificateTemplate valid(String subject) {
+        return expiringIn(VALIDITY, subject);
+    }
+
+    private static CertificateTemplate expiringIn(Duration remaining, String subject) {
+        Instant notAfter = Instant.now().plus(remaining);
+        return new CertificateTemplate(new X500Principal(subject), notAfter.minus(VALIDITY), notAfter, List.of());
+    }
+
+    private Issued issueFrom(CertificateTemplate template, String fileName, String digest) throws IOException {
+        return write(fileName, template.asServerAndClient(), newKeys(keys.getPublic().getAlgorithm()), digest);
+    }
+
+    private static KeyPair newKeys(String algorithm) throws IOException {
         try {
-            if (process.waitFor() != 0) {
-                throw new IOException("keytool failed: " + said);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted", e);
+            KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm);
+            generator.initialize(algorithm.equals("RSA") ? 2048 : 256);
+            return generator.generateKeyPair();
+        } catch (GeneralSecurityException failure) {
+            throw new IOException("cannot make a key for " + algorithm, failure);
         }
     }
 
-    private Path store() {
-        return folder.resolve("authority.p12");
-    }
-
-    private void write(String alias) throws IOException {
-        try (InputStream in = Files.newInputStream(store())) {
-            KeyStore read = KeyStore.getInstance("PKCS12");
-            read.load(in, PASSWORD.toCharArray());
-            Files.writeString(folder.resolve(alias + ".pem"), pem("CERTIFICATE", read.getCertificate(alias).getEncoded()));
-            Files.writeString(folder.resolve(alias + "-key.pem"), pem("PRIVATE KEY", read.getKey(alias, PASSWORD.toCharArray()).getEncoded()));
-        } catch (GeneralSecurityException e) {
-            throw new IOException(e);
+    private Issued write(String fileName, CertificateTemplate template, KeyPair subjectKeys, String digest) throws IOException {
+        try {
+            byte[] certificate = template.sign(subjectKeys.getPublic(), new X500Principal(CA_SUBJECT), keys, digest);
+            return new Issued(Files.writeString(folder.resolve(fileName + ".pem"), pem("CERTIFICATE", certificate)),
+                    Files.writeString(folder.resolve(fileName + "-key.pem"), pem("PRIVATE KEY", subjectKeys.getPrivate().getEncoded())));
+        } catch (GeneralSecurityException failure) {
+            throw new IOException("cannot sign the certificate of " + template.subject(), failure);
         }
     }
 

@@ -5,14 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
-import io.tenon.servers.ChildProcess;
+import io.tenon.servers.LocalAuthority;
+import io.tenon.tls.Pem;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
 import java.security.KeyStore;
-import java.util.List;
+import java.security.cert.Certificate;
 import java.util.Optional;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -32,12 +33,11 @@ class DefaultTrustTest {
 
     /** Its certificate has no alternative names. */
     private KeyStore keyOfLocalhost() throws Exception {
-        Path file = folder.resolve("server.p12");
-        Process keytool = ChildProcess.builder(List.of(Path.of(System.getProperty("java.home"), "bin", "keytool").toString(), "-genkeypair",
-                "-keyalg", "EC", "-dname", "CN=localhost", "-keystore", file.toString(), "-storepass", PASSWORD)).redirectErrorStream(true)
-                .redirectOutput(folder.resolve("keytool.log").toFile()).start();
-        assertEquals(0, keytool.waitFor());
-        return KeyStore.getInstance(file.toFile(), PASSWORD.toCharArray());
+        LocalAuthority.Issued issued = LocalAuthority.in(folder).issue("localhost");
+        KeyStore store = KeyStore.getInstance("PKCS12");
+        store.load(null, null);
+        store.setKeyEntry("server", Pem.privateKey(issued.key()), PASSWORD.toCharArray(), Pem.certificates(issued.certificate()).toArray(Certificate[]::new));
+        return store;
     }
 
     private static int status(String host, HttpsServer server, Optional<KeyStore> javaStore) throws IOException {
