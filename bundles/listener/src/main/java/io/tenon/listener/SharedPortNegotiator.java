@@ -18,6 +18,7 @@ import io.netty.util.ReferenceCountUtil;
 import io.tenon.grpc.call.CallOrigin;
 import io.tenon.grpc.call.CertificateName;
 import io.tenon.listener.grpc.CallStreamFinder;
+import io.tenon.listener.grpc.DrainedConnectionCloser;
 import io.tenon.listener.grpc.IdleResetFilter;
 import io.tenon.listener.grpc.MessageSizeGuard;
 import io.tenon.listener.grpc.MetadataGuard;
@@ -141,6 +142,7 @@ final class SharedPortNegotiator implements InternalProtocolNegotiator.ProtocolN
         /** The handlers of HTTP/2, in the order in which they read. */
         private List<ChannelHandler> http2(ChannelHandlerContext ctx) {
             RequestHeadGuard.install(grpc, streams);
+            DrainedConnectionCloser.install(grpc, ctx.channel());
             calls.install(grpc, RequestThrottle.install(grpc, MessageSizeGuard.install(grpc, messages), messages.shares()));
             Http2RequestRouter.install(grpc, http, ctx.channel().attr(ListenAddress.KEY).get().services());
             ReadShare reads = ctx.channel().config().getRecvByteBufAllocator();

@@ -47,7 +47,7 @@ final class CallTracker {
      */
     <Q, A> ServerMethodDefinition<Q, A> guard(Object owner, ServerMethodDefinition<Q, A> method, CallCounts.MethodCounts counts) {
         ServerCallHandler<Q, A> handler = method.getServerCallHandler();
-        return method.withServerCallHandler((call, headers) -> {
+        return ServerMethodDefinition.create(withoutWaitForHalfClose(method.getMethodDescriptor()), (call, headers) -> {
             var gated = new TrackedCall<>(owner, call, method.getMethodDescriptor(), counts);
             open.add(gated);
             try {
@@ -59,6 +59,18 @@ final class CallTracker {
                 throw failure;
             }
         });
+    }
+
+    /**
+     * Declares to gRPC that the client may send several requests. Otherwise gRPC holds the request back until the client half-closes the call, and a client
+     * that first waits for its answer would never get one.
+     */
+    private static <Q, A> MethodDescriptor<Q, A> withoutWaitForHalfClose(MethodDescriptor<Q, A> method) {
+        return switch (method.getType()) {
+            case UNARY -> method.toBuilder().setType(MethodDescriptor.MethodType.CLIENT_STREAMING).build();
+            case SERVER_STREAMING -> method.toBuilder().setType(MethodDescriptor.MethodType.BIDI_STREAMING).build();
+            case CLIENT_STREAMING, BIDI_STREAMING, UNKNOWN -> method;
+        };
     }
 
     /** Ends each call with this status, streams after their last complete answer. */
@@ -114,7 +126,7 @@ final class CallTracker {
     /** The call as its service sees it: once the gate has closed it, anything the service still sends is dropped. Used only on the event loop. */
     private final class TrackedCall<Q, A> extends ForwardingServerCall.SimpleForwardingServerCall<Q, A> implements MessagePieces {
         private final Object owner;
-        /** As the service declares it; a call from within the process has a descriptor of its own. */
+        /** As the service declares it; gRPC and a call from within the process have descriptors of their own. */
         private final MethodDescriptor<Q, A> method;
         private final Executor loop = ThreadExecutorMap.currentExecutor();
         private final CallCounts.MethodCounts counts;
@@ -133,6 +145,11 @@ final class CallTracker {
             this.owner = owner;
             this.counts = counts;
             startNanos = counts.begin(stream.isPresent() ? stream.get().client() : calls.counts().unknown());
+        }
+
+        @Override
+        public MethodDescriptor<Q, A> getMethodDescriptor() {
+            return method;
         }
 
         @Override
