@@ -140,9 +140,9 @@ public final class ShellClient {
             this.connection = connection;
             this.terminal = terminal;
             prompt = connection.name() + "> ";
-            if (terminal.getWidth() == 0) {
+            if (terminal.getColumns() == 0) {
                 // A terminal that a program emulates may not know its size.
-                terminal.setSize(new Size(USUAL_COLUMNS, USUAL_ROWS));
+                terminal.setSize(Size.of(USUAL_COLUMNS, USUAL_ROWS));
             }
             // Gogo parses the command line: no character is special here.
             DefaultParser parser = new DefaultParser().escapeChars(new char[0]).quoteChars(new char[0]);
@@ -156,7 +156,8 @@ public final class ShellClient {
 
         /** @throws IOException the node closed the connection */
         static int run(NodeConnection connection) throws IOException {
-            try (Terminal terminal = TerminalBuilder.builder().system(true).encoding(StandardCharsets.UTF_8).build()) {
+            // Asking the terminal whether it supports grapheme clusters would delay the prompt, and read the keys that were typed ahead.
+            try (Terminal terminal = TerminalBuilder.builder().system(true).encoding(StandardCharsets.UTF_8).graphemeCluster(false).build()) {
                 new InteractiveShell(connection, terminal).readAll();
                 return 0;
             } catch (UncheckedIOException gone) {

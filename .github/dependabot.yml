@@ -1,0 +1,36 @@
+# docs/adr/0001-dependencies.md has the reason for each version, and the steps that follow an update.
+version: 2
+updates:
+  - package-ecosystem: maven
+    directories: ["/", "/distribution/example-app"]
+    schedule:
+      interval: weekly
+    groups:
+      # These are packed into one bundle, or generate code for one another.
+      grpc:
+        patterns: ["io.grpc:*", "io.netty:*", "com.google.protobuf:*", "com.google.guava:*"]
+      plugins:
+        patterns: ["*:maven-*-plugin", "*:*-maven-plugin"]
+    ignore:
+      # Version 2.5.250 has been reported to corrupt files.
+      - dependency-name: com.h2database:h2-mvstore
+        update-types: ["version-update:semver-major", "version-update:semver-minor"]
+      # The testkit and the embedded library are made for JUnit 5.
+      - dependency-name: org.junit*
+        update-types: ["version-update:semver-major"]
+      # Later versions of these three do not run in Maven 3.8.7.
+      - dependency-name: io.github.ascopes:protobuf-maven-plugin
+        update-types: ["version-update:semver-major"]
+      - dependency-name: org.codehaus.mojo:flatten-maven-plugin
+      - dependency-name: org.codehaus.plexus:plexus-compiler-javac-errorprone
+      - dependency-name: io.tenon:*
+
+  - package-ecosystem: npm
+    directory: /distribution/tests/tidy/lint
+    schedule:
+      interval: monthly
+
+  - package-ecosystem: github-actions
+    directory: /
+    schedule:
+      interval: monthly
