@@ -71,6 +71,11 @@
             <goals><goal>cmp</goal></goals>
             <configuration><oldVersion><file><path>${project.basedir}/src/released/tenon-api-6d02ea62.jar</path></file></oldVersion></configuration>
           </execution>
+          <execution>
+            <id>contracts of 424c18bb only grow, see CONTRIBUTING.md</id>
+            <goals><goal>cmp</goal></goals>
+            <configuration><oldVersion><file><path>${project.basedir}/src/released/tenon-api-424c18bb.jar</path></file></oldVersion></configuration>
+          </execution>
         </executions>
       </plugin>
     </plugins>

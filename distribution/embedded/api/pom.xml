@@ -117,6 +117,11 @@
             <goals><goal>cmp</goal></goals>
             <configuration><oldVersion><file><path>${project.basedir}/src/released/tenon-embedded-6d02ea62.jar</path></file></oldVersion></configuration>
           </execution>
+          <execution>
+            <id>public types of 424c18bb only grow, see CONTRIBUTING.md</id>
+            <goals><goal>cmp</goal></goals>
+            <configuration><oldVersion><file><path>${project.basedir}/src/released/tenon-embedded-424c18bb.jar</path></file></oldVersion></configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>

@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,13 +42,13 @@ class ReleasedDirectoriesIT {
 
     /** The processes that wrote the mvstore directories were killed. Each directory has 20 values of 9 KB, which mvstore holds as large rows. */
     @ParameterizedTest
-    @CsvSource({"6d02ea62, mvstore, 63, 94989048", "6d02ea62, rocksdb, 63, 2799426579", "6d02ea62, bolt, 63, 1547525765", "6d02ea62, memory, 63, 2610263369",
+    @CsvSource({"424c18bb, mvstore, 63, 2376842218", "424c18bb, rocksdb, 63, 740648821", "424c18bb, bolt, 63, 2589974015", "424c18bb, memory, 63, 2496274914",
+        "6d02ea62, mvstore, 63, 94989048", "6d02ea62, rocksdb, 63, 2799426579", "6d02ea62, bolt, 63, 1547525765", "6d02ea62, memory, 63, 2610263369",
         "f4b029e7, mvstore, 75, 4255313970", "f4b029e7, rocksdb, 75, 2478690787", "f4b029e7, bolt, 75, 136512693", "f4b029e7, memory, 75, 296999832"})
     void directoryOfARecentReleaseIsServedAndUndeleted(String release, String engine, long revision, long hash) throws Exception {
         assertServedAndUndeleted(unpack(release, engine), revision, hash, 30);
     }
 
-    @Tag("long")
     @ParameterizedTest
     @CsvSource({"mvstore, 498144764", "rocksdb, 3084945052", "bolt, 2609083444", "memory, 3446295975"})
     void directoryWithRecycleBinIsServedAndUndeleted(String engine, long hash) throws Exception {
@@ -83,7 +82,7 @@ class ReleasedDirectoriesIT {
 
     /** The continuous backup of the mvstore member. Each build recovers its base, a revision in the middle, the corrected one, and the last one. */
     @ParameterizedTest
-    @CsvSource({"6d02ea62, 1 32 63", "f4b029e7, 1 38 73 75"})
+    @CsvSource({"424c18bb, 1 32 63", "6d02ea62, 1 32 63", "f4b029e7, 1 38 73 75"})
     void backupOfARecentReleaseGivesItsRevisions(String release, String sample) throws IOException {
         Path backup = unpack(release, "backup");
         List<String> hashes = Files.readAllLines(Path.of("src/test/resources/released", release, "backup-hashes.txt")).stream()
@@ -97,7 +96,6 @@ class ReleasedDirectoriesIT {
     }
 
     /** The process that wrote the mvstore directory of 52d3882 was killed. The others stopped in order. */
-    @Tag("long")
     @ParameterizedTest
     @CsvSource({"52d3882, mvstore, 464, 2506517093", "52d3882, rocksdb, 464, 2506517093", "52d3882, bolt, 464, 2506517093", "52d3882, memory, 464, 2506517093",
         "86ee7f5a, mvstore, 447, 3235035041", "86ee7f5a, rocksdb, 447, 2876696284", "86ee7f5a, bolt, 447, 2701567659", "86ee7f5a, memory, 447, 343479665"})
