@@ -19,8 +19,11 @@ class KernelBorderTest {
     /** The main code that runs in every server and stays as long as its process. */
     private static final List<String> PERMANENT = List.of("kernel/api", "kernel/launcher", "kernel/member", "kernel/runtime", "distribution/cli",
             "distribution/classpath");
-    /** The size in release 0.2.0. This limit may only be lowered. */
-    private static final long MAX_PERMANENT_LINES = 46_223;
+    /** The lines of code in release 0.3.0, and an allowance for deployment and contracts. Comments and blank lines do not count. */
+    private static final long MAX_PERMANENT_LINES = 32_678 + 1_200;
+    /** Matches a text block, a string or a character, so that its content cannot begin a comment. Group 1 is a comment. */
+    private static final Pattern LITERAL_OR_COMMENT = Pattern.compile(
+            "(?s)\"{3}(?:[^\"\\\\]++|\\\\.|\"(?!\"\"))*+\"{3}|\"(?:[^\"\\\\]++|\\\\.)*+\"|'(?:[^'\\\\]++|\\\\.)*+'|(//[^\\n]*|/\\*.*?\\*/)");
 
     @Test
     void memberDependsOnNeitherOsgiNorTheRuntime() throws IOException {
@@ -46,12 +49,25 @@ class KernelBorderTest {
         long lines = 0;
         for (Path source : tree.sources()) {
             if (PERMANENT.stream().anyMatch(module -> source.startsWith(tree.root().resolve(module).resolve("src/main")))) {
-                lines += Files.readAllLines(source).size();
+                lines += linesOfCode(Files.readString(source));
             }
         }
         assertTrue(lines > MAX_PERMANENT_LINES / 2, "only " + lines + " lines found");
-        assertTrue(lines <= MAX_PERMANENT_LINES, PERMANENT + " have " + lines + " lines, and may have " + MAX_PERMANENT_LINES
+        assertTrue(lines <= MAX_PERMANENT_LINES, PERMANENT + " have " + lines + " lines of code, and may have " + MAX_PERMANENT_LINES
                 + ". A feature belongs in a bundle, and shared code in a library bundle.");
+    }
+
+    @Test
+    void commentsAndBlankLinesAreNotCode() {
+        assertEquals(0, linesOfCode("/**\n * The member's \"state.\n */\n\n  // A reason.\n"));
+        assertEquals(3, linesOfCode("a(); /* one\ntwo\n*/ b = c\n    * d; // three\n"));
+        assertEquals(3, linesOfCode("a(\"\\\"/*\");\nb('\"');\n// \"\nc(\"*/\");\n"));
+        assertEquals(3, linesOfCode("a(\"\"\"\n// \"text\n\"\"\");\n// A reason.\n"));
+    }
+
+    private static long linesOfCode(String source) {
+        return LITERAL_OR_COMMENT.matcher(source).replaceAll(match -> match.group(1) == null ? "$0" : match.group().replaceAll("[^\n]+", "")).lines()
+                .filter(line -> !line.isBlank()).count();
     }
 
     private static Set<String> dependencies(String module) throws IOException {
