@@ -32,9 +32,14 @@ public final class Terminal {
      * @param variables    for all commands
      */
     public Terminal(Path folder, UnaryOperator<String> substitution, Map<String, String> variables) throws IOException {
+        this(folder, substitution, variables, ServerKind.image().resolve("bin") + ":" + EtcdPrograms.program("etcdctl").getParent() + ":" + System.getenv("PATH"));
+    }
+
+    /** A terminal with another path, which needs no {@code etcdctl}. */
+    Terminal(Path folder, UnaryOperator<String> substitution, Map<String, String> variables, String path) throws IOException {
         this.substitution = substitution;
         environment = new HashMap<>(variables);
-        environment.put("PATH", ServerKind.image().resolve("bin") + ":" + EtcdPrograms.program("etcdctl").getParent() + ":" + System.getenv("PATH"));
+        environment.put("PATH", path);
         environment.put("SAVED_VARIABLES", Files.createFile(folder.resolve("variables")).toString());
     }
 
@@ -53,12 +58,17 @@ public final class Terminal {
             run(folder, block.text());
             return;
         }
+        compare(block, substitution, command -> run(folder, command));
+    }
+
+    /** Gives each command of a {@code console} block to a runner, and compares the output that the runner returns. */
+    static void compare(Block block, UnaryOperator<String> substitution, UnaryOperator<String> runner) {
         assertEquals("console", block.language(), block.text());
         assertTrue(block.text().startsWith("$ "), block.text());
         for (String step : block.text().substring(2).split("(?m)^\\$ ", -1)) {
             int end = step.indexOf('\n');
             String shown = substitution.apply(step.substring(end + 1));
-            String printed = run(folder, step.substring(0, end));
+            String printed = runner.apply(step.substring(0, end));
             assertTrue(SampleOutput.matches(shown, printed), () -> "the page shows\n$ " + step + "but the command prints\n" + printed);
         }
     }
