@@ -80,15 +80,14 @@
     <test.long>false</test.long>
     <!-- JVMs for the tests of a module. Two modules are built at a time, and each further JVM has to warm up, so only modules with long tests have more. -->
     <test.forks>1</test.forks>
-    <!-- System tests are about the programs around the server: see CONTRIBUTING.md. The profile of that name runs them, and no other tests. -->
-    <test.left.out>long,system</test.left.out>
-    <test.system.skip>true</test.system.skip>
+    <!-- "mvn verify" runs the unit tests without these tags, and the integration tests with the tag "smoke". The profile "full" runs the others too. -->
+    <test.left.out>long,full</test.left.out>
+    <test.integration>smoke</test.integration>
+    <!-- No test of "mvn verify" needs another program. -->
+    <test.fetch.skip>true</test.fetch.skip>
     <!-- Failsafe does not read skipTests. -->
     <skipTests>false</skipTests>
     <skipITs>${skipTests}</skipITs>
-    <!-- The quick profile has fewer cases tried, and of the integration tests those alone that are tagged smoke. -->
-    <test.quick>false</test.quick>
-    <test.integration/>
     <!-- etcd and its tools, which the build fetches: tests that need them are skipped where they cannot be had, or the build fails if they are "required". -->
     <test.programs>optional</test.programs>
     <!-- Felix reads Unsafe, Netty loads native code: both are known, neither should fill the log. -->
@@ -308,7 +307,6 @@
             <systemPropertyVariables>
               <tenon.version>${project.version}</tenon.version>
               <tenon.test.long>${test.long}</tenon.test.long>
-              <tenon.test.quick>${test.quick}</tenon.test.quick>
             </systemPropertyVariables>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
@@ -327,7 +325,6 @@
             <systemPropertyVariables>
               <tenon.version>${project.version}</tenon.version>
               <tenon.test.long>${test.long}</tenon.test.long>
-              <tenon.test.quick>${test.quick}</tenon.test.quick>
             </systemPropertyVariables>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
@@ -438,6 +435,7 @@
             <phase>pre-integration-test</phase>
             <goals><goal>exec</goal></goals>
             <configuration>
+              <skip>${test.fetch.skip}</skip>
               <executable>${project.basedir}/distribution/tests/programs/fetch</executable>
               <arguments>
                 <argument>${test.programs}</argument>
@@ -445,7 +443,6 @@
                 <argument>${skipTests}</argument>
                 <argument>${skipITs}</argument>
                 <argument>${maven.test.skip}</argument>
-                <argument>${test.quick}</argument>
               </arguments>
             </configuration>
           </execution>
@@ -454,14 +451,13 @@
             <phase>pre-integration-test</phase>
             <goals><goal>exec</goal></goals>
             <configuration>
-              <skip>${test.system.skip}</skip>
+              <skip>${test.fetch.skip}</skip>
               <executable>${project.basedir}/distribution/tests/programs/fetch-kubernetes</executable>
               <arguments>
                 <argument>${test.programs}</argument>
                 <argument>${skipTests}</argument>
                 <argument>${skipITs}</argument>
                 <argument>${maven.test.skip}</argument>
-                <argument>${test.quick}</argument>
               </arguments>
             </configuration>
           </execution>
@@ -470,14 +466,13 @@
             <phase>pre-integration-test</phase>
             <goals><goal>exec</goal></goals>
             <configuration>
-              <skip>${test.system.skip}</skip>
+              <skip>${test.fetch.skip}</skip>
               <executable>${project.basedir}/distribution/tests/programs/fetch-deployment-tools</executable>
               <arguments>
                 <argument>${test.programs}</argument>
                 <argument>${skipTests}</argument>
                 <argument>${skipITs}</argument>
                 <argument>${maven.test.skip}</argument>
-                <argument>${test.quick}</argument>
               </arguments>
             </configuration>
           </execution>
@@ -486,14 +481,13 @@
             <phase>pre-integration-test</phase>
             <goals><goal>exec</goal></goals>
             <configuration>
-              <skip>${test.system.skip}</skip>
+              <skip>${test.fetch.skip}</skip>
               <executable>${project.basedir}/distribution/tests/programs/fetch-s3</executable>
               <arguments>
                 <argument>${test.programs}</argument>
                 <argument>${skipTests}</argument>
                 <argument>${skipITs}</argument>
                 <argument>${maven.test.skip}</argument>
-                <argument>${test.quick}</argument>
               </arguments>
             </configuration>
           </execution>
@@ -550,26 +544,26 @@
     <profile>
       <id>runtime</id>
       <activation><property><name>runtime</name></property></activation>
-      <properties><skipTests>true</skipTests><java.checks.off>-XepDisableAllChecks</java.checks.off></properties>
+      <properties><skipTests>true</skipTests></properties>
       <modules><module>distribution/packages</module></modules>
     </profile>
     <profile>
       <id>container</id>
       <activation><property><name>container</name></property></activation>
-      <properties><skipTests>true</skipTests><java.checks.off>-XepDisableAllChecks</java.checks.off></properties>
+      <properties><skipTests>true</skipTests></properties>
       <modules><module>distribution/packages</module></modules>
     </profile>
     <profile>
       <id>deb</id>
       <activation><property><name>deb</name></property></activation>
-      <properties><skipTests>true</skipTests><java.checks.off>-XepDisableAllChecks</java.checks.off></properties>
+      <properties><skipTests>true</skipTests></properties>
       <modules><module>distribution/packages</module></modules>
     </profile>
     <profile>
       <!-- "mvn -Dserver -Dembedded install" installs the library for tests of other programs and no other module, and runs no tests. -->
       <id>embedded</id>
       <activation><property><name>embedded</name></property></activation>
-      <properties><skipTests>true</skipTests><java.checks.off>-XepDisableAllChecks</java.checks.off><maven.install.skip>true</maven.install.skip></properties>
+      <properties><skipTests>true</skipTests><maven.install.skip>true</maven.install.skip></properties>
       <modules>
         <module>distribution/embedded/host</module>
         <module>distribution/embedded/api</module>
@@ -577,9 +571,9 @@
       </modules>
     </profile>
     <profile>
-      <!-- In a compiler that has its own process, Error Prone is a plugin. -->
+      <!-- -Dlint adds Error Prone, which takes twice as long as the compiler. In a compiler that has its own process, it is a plugin. -->
       <id>linter-apart</id>
-      <activation><jdk>(,25)</jdk><property><name>!server</name></property></activation>
+      <activation><jdk>(,25)</jdk><property><name>lint</name></property></activation>
       <build>
         <pluginManagement>
           <plugins>
@@ -604,7 +598,7 @@
     <profile>
       <!-- As a plugin, Error Prone would be loaded and compiled again for each of a hundred compilations. As Maven's compiler it is loaded once. -->
       <id>linter-in-maven</id>
-      <activation><jdk>[25,)</jdk><property><name>!server</name></property></activation>
+      <activation><jdk>[25,)</jdk><property><name>lint</name></property></activation>
       <build>
         <plugins>
           <plugin>
@@ -674,24 +668,6 @@
       </modules>
     </profile>
     <profile>
-      <!-- For every change: the fast unit tests, and whether the server starts, serves and stops. -->
-      <id>quick</id>
-      <properties>
-        <test.quick>true</test.quick>
-        <test.integration>smoke</test.integration>
-        <!-- Campaigns of random cases, damage and crashes, and the tests of whole members, take three quarters of the time of all unit tests. -->
-        <surefire.excludes>
-          **/*$*, **/Random*Test, **/*FuzzTest, **/*ModelTest, **/*DifferenceTest, **/*StressTest, **/*Damage*Test, **/*CrashTest, **/PowerFailureTest,
-          **/KilledProcessTest, **/SpaceTest, **/FailoverTimeTest, **/TreeEditTest, io/tenon/members/**, io/tenon/offline/**, io/tenon/simulator/**
-        </surefire.excludes>
-        <maven.javadoc.skip>true</maven.javadoc.skip>
-        <!-- The training takes longer than it saves in one start. -->
-        <aot.phase>none</aot.phase>
-        <!-- Error Prone takes twice as long as the compiler. -->
-        <java.checks.off>-XepDisableAllChecks</java.checks.off>
-      </properties>
-    </profile>
-    <profile>
       <!-- The scripts in distribution/tests name a path that only the wanted module has. All other modules are built without their tests. -->
       <id>dependency</id>
       <activation>
@@ -713,30 +689,21 @@
       </properties>
     </profile>
     <profile>
-      <id>system</id>
+      <!-- All tests except the long ones. -->
+      <id>full</id>
       <properties>
-        <test.integration>system</test.integration>
+        <test.fetch.skip>false</test.fetch.skip>
         <test.left.out>long</test.left.out>
-        <test.system.skip>false</test.system.skip>
+        <test.integration/>
       </properties>
-      <build>
-        <pluginManagement>
-          <plugins>
-            <plugin>
-              <groupId>org.apache.maven.plugins</groupId>
-              <artifactId>maven-surefire-plugin</artifactId>
-              <configuration><skipTests>true</skipTests></configuration>
-            </plugin>
-          </plugins>
-        </pluginManagement>
-      </build>
     </profile>
     <profile>
       <id>long</id>
       <properties>
-        <test.system.skip>false</test.system.skip>
+        <test.fetch.skip>false</test.fetch.skip>
         <test.long>true</test.long>
         <test.left.out>none</test.left.out>
+        <test.integration/>
         <test.compiler>-XX:TieredStopAtLevel=4</test.compiler>
         <test.server>${test.compiler}</test.server>
       </properties>

@@ -264,7 +264,7 @@
     </profile>
     <!-- With these two, the archive and the Debian package are built for their tests; that of the container image builds it. -->
     <profile>
-      <id>system</id>
+      <id>full</id>
       <properties>
         <runtime.phase>pre-integration-test</runtime.phase>
         <deb.phase>pre-integration-test</deb.phase>

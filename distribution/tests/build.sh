@@ -38,7 +38,7 @@ build_module() (
     cd "$root" || exit 1
     # The second option removes the warnings about plugins that are not marked as thread-safe, which would hide the result.
     mvn -B -Dorg.slf4j.simpleLogger.defaultLogLevel=warn -Dorg.slf4j.simpleLogger.log.org.apache.maven.lifecycle.internal.builder.BuilderCommon=error \
-        -pl "$module" -am "-Dtest.only=$own_path" -Djava.checks.off=-XepDisableAllChecks -Djapicmp.skip "$@"
+        -pl "$module" -am "-Dtest.only=$own_path" -Djapicmp.skip "$@"
 )
 
 # Succeeds if a source is newer than the last build of a module, by Maven or by build_if_needed. Arguments as for build_if_needed.

@@ -19,12 +19,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The unit file of the image, started and stopped as systemd does it. */
-@Tag("system")
 class ServiceIT {
     private static final Duration PATIENCE = Duration.ofSeconds(120);
     private static final Duration LONGEST_START = Duration.ofMillis(1_500);

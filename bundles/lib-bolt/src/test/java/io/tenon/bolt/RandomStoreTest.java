@@ -14,9 +14,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("full")
 class RandomStoreTest {
     private static final int[] MOST_ROWS = {0, 1, 3, 40, 3000};
     private static final int[] MOST_KEY_BYTES = {4, 20, 300, 5000};

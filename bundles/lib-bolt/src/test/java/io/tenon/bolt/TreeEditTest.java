@@ -21,9 +21,11 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("full")
 class TreeEditTest {
     private static final byte[] NO_BOUND = {};
     private static final byte[] NAME = TestBuckets.text("rows");

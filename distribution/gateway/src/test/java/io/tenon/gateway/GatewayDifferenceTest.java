@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Test;
  * <p>Forms that only Tenon accepts are not generated: a boolean flag without a value directly before {@code start}, one dash before a name, and empty
  * elements in a list of endpoints.
  */
+@Tag("full")
 class GatewayDifferenceTest {
     private static final long FIRST_SEED = Long.getLong("tenon.arguments.seed", 1);
     private static final int CASES = Integer.getInteger("tenon.arguments.cases", 40);

@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>A boolean option without a value never precedes a word of the command here: etcdutl takes that word for its value and fails, while Tenon runs.
  */
+@Tag("full")
 class EtcdutlDifferenceTest {
     private static final long FIRST_SEED = Long.getLong("tenon.arguments.seed", 1);
     private static final int CASES = Integer.getInteger("tenon.arguments.cases", 40);

@@ -30,7 +30,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The archive with its own runtime, unpacked in another place than it was built in. */
-@Tag("system")
 class ArchiveIT {
     @TempDir
     private static Path folder;

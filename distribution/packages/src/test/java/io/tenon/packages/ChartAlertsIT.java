@@ -9,12 +9,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The chart's alert rules, as Prometheus evaluates them. The cases are in {@code chart/alert-tests.yaml}. */
-@Tag("system")
 class ChartAlertsIT {
     private final Object rules = Manifests.at(Manifests.render(List.of("monitoring.alertRules=true", "monitoring.alertLabels.team=storage"))
             .one("PrometheusRule"), "spec");

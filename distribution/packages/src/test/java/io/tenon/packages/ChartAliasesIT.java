@@ -8,12 +8,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The chart as a dependency, once or several times in a release. */
-@Tag("system")
 class ChartAliasesIT {
     /** The labels of a pod from before {@code tenon.io/cluster}, and the immutable selector of its StatefulSet. */
     private static final Map<String, String> OLDER_LABELS = Map.of("app.kubernetes.io/name", "tenon", "app.kubernetes.io/instance", "app");

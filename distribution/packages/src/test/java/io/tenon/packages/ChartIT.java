@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,7 +24,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the chart renders, and which values it refuses. */
-@Tag("system")
 class ChartIT {
     private static final List<String> ALL_OPTIONS = List.of("console.enabled=true", "monitoring.podMonitor=true", "monitoring.alertRules=true",
             "extraBundles.volume.configMap.name=jars", "extraBundles.names={shell}", "backup.url=s3://backups/prod", "backup.keySecret=key",

@@ -26,7 +26,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The chart under Helm, a real control plane, containerd, and a kubelet with its default timing. */
 @Tag("long")
-@Tag("system")
 class ChartKubeletIT extends ChartStory {
     private static final String JARS = "jars";
     private static final String MEMBERS = "--selector=app.kubernetes.io/name=tenon";

@@ -17,7 +17,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Takes the previous chart and image to this build and back, on a real kubelet. The commands of {@code docs/upgrading.md} run unchanged. */
 @Tag("long")
-@Tag("system")
 class ChartRollbackIT extends UpgradeStory {
     private static final String BACKUP_URL = "file:///backup/prod";
 

@@ -24,14 +24,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which upgrades the chart refuses. Helm looks the running release up in a small API server, which has only the objects that a test gives it. */
-@Tag("system")
 class ChartUpgradeIT {
     private static final String NOT_FOUND = "{\"apiVersion\":\"v1\",\"kind\":\"Status\",\"status\":\"Failure\",\"reason\":\"NotFound\",\"code\":404}";
     private static final String STATEFUL_SET = "/apis/apps/v1/namespaces/default/statefulsets/tenon";

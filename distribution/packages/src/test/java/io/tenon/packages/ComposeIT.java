@@ -10,12 +10,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The Compose file under Docker Compose and Podman. */
-@Tag("system")
 class ComposeIT {
     private static final String DIAL_TIMEOUT = "--dial-timeout=15s";
     private static final String COMMAND_TIMEOUT = "--command-timeout=30s";

@@ -20,14 +20,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The image in Podman, run as the pods in {@code src/test/resources/pods} say. Podman has a storage of its own here, and the pods a network of their own. */
-@Tag("system")
 class ContainerImageIT {
     private static final Path PODS = Path.of("src/test/resources/pods");
     /** Together they have each version of etcd, root and other users, a restore, and limits. The long profile runs all pods. */

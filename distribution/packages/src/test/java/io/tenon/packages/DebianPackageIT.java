@@ -13,12 +13,10 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The package on a new Debian with systemd. Making that machine takes longest, so the tests share it; each begins without Tenon and without data. */
-@Tag("system")
 class DebianPackageIT {
     private static final String INSTALL = "dpkg --install " + DebianMachine.PACKAGES + "/" + Path.of(System.getProperty("tenon.deb")).getFileName();
     private static final String GET = "etcdctl get k --print-value-only";

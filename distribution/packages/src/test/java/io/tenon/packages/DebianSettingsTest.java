@@ -3,6 +3,7 @@ package io.tenon.packages;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.tenon.servers.CommandResult;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -10,6 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Operators and {@code take-over-etcd} edit these files. If a new package changes one of them, even in a comment, dpkg asks which version to keep: an
  * unattended upgrade fails, and the wrong answer discards the member's settings.
  */
+@Tag("full")
 class DebianSettingsTest {
 
     @ParameterizedTest

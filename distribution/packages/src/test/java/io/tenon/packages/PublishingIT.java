@@ -14,12 +14,10 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Publishes a small imitation of a release for two architectures on loopback. {@link ReleaseIT} builds and installs a real one. */
-@Tag("system")
 class PublishingIT {
     private static final String COMMIT = "0".repeat(39) + "1";
     private static final String PUBLISHED = "Tenon " + VERSION + " is published.\n";

@@ -23,7 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code tenon.release} names the folder of a release to test instead. {@link PublishingIT} tests the failures of publishing.
  */
 @Tag("long")
-@Tag("system")
 class ReleaseIT {
     private static final String ARCHITECTURE = System.getProperty("os.arch").replace("aarch64", "arm64");
     private static final String ARCHIVE = Packages.ofArchive(".tar.gz").getFileName().toString();

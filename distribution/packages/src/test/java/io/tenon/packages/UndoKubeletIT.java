@@ -23,7 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Kubernetes runs on Tenon, and a real kubelet, containerd and kube-proxy run the application that {@code undo} has restored. */
 @Tag("long")
-@Tag("system")
 class UndoKubeletIT {
     private static final String MISSING_IMAGE = "localhost/missing:1";
     private static final String ORDER = "order 17";

@@ -20,11 +20,13 @@ import java.util.List;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The check of a grant sees only applied grants, so those that are under way have a limit of their own. */
 @Timeout(60)
+@Tag("full")
 class ConcurrentGrantsTest {
     private static final String METHOD = "etcdserverpb.Auth/RoleGrantPermission";
     private static final int KEY_BYTES = 1 << 20;

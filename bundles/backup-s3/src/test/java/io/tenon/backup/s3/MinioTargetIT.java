@@ -22,12 +22,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A second server, over TLS, whose bucket has versions and Object Lock. */
-@Tag("system")
 class MinioTargetIT extends BackupTargetContract {
     private static final AtomicInteger TARGETS = new AtomicInteger();
     @TempDir

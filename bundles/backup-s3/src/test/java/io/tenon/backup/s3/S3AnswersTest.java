@@ -31,11 +31,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The answers that AWS documents, and wrong ones, which the servers of the other tests cannot be made to give. */
+@Tag("full")
 class S3AnswersTest {
     private static final Answer OK = new Answer(200, "");
 

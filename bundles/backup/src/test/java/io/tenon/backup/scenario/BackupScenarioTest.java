@@ -10,12 +10,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs the files in {@code src/test/resources/scenarios}; its {@code README.md} describes them. */
+@Tag("full")
 class BackupScenarioTest {
     private static final Path SCENARIOS = Path.of("src/test/resources/scenarios");
     private static final String OUTPUT = "    ";

@@ -11,12 +11,14 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.DoubleSupplier;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A heavy writer keeps its large batches on a disk that is slow or uneven, where a small window would help no other client. All times are virtual. */
+@Tag("full")
 class SlowSyncsTest {
     enum Disk {
         AROUND_10_MS, AROUND_50_MS, LOG_NORMAL, EVERY_THIRD_SLOW;

@@ -4,10 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Measures the heap that a million keys take, after a full collection. */
+@Tag("full")
 class IndexMemoryTest {
     private static final int KEYS = 1_000_000;
     private static final int KEY_BYTES = 32;

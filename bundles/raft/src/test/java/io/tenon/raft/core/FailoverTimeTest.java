@@ -12,6 +12,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
  * behind, members of Go etcd, and members that cannot be reached. {@code -Dtenon.raft.failovers=N} runs so many schedules of each kind of
  * cluster.
  */
+@Tag("full")
 class FailoverTimeTest {
     private static final int SCHEDULES = Integer.getInteger("tenon.raft.failovers", TestEffort.of(100, 1_000));
     private static final int AT_ONCE = 0;

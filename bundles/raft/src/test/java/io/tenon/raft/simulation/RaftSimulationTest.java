@@ -5,15 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 
-/** Many seeds; {@code -Dtenon.raft.seed=N} runs one alone, {@code -Dtenon.raft.seeds=N} so many. */
+/** Many seeds; {@code -Dtenon.raft.seed=N} runs one alone, {@code -Dtenon.raft.seeds=N} so many, beginning with {@code -Dtenon.raft.first=N}. */
 class RaftSimulationTest {
     private static final int STEPS = 6_000;
 
     @Test
     void invariantsHoldUnderFaultsAndClusterRecovers() {
         Long only = Long.getLong("tenon.raft.seed");
-        long from = only == null ? 1 : only;
-        long to = only == null ? Long.getLong("tenon.raft.seeds", 60) : only;
+        long from = only == null ? Long.getLong("tenon.raft.first", 1) : only;
+        long to = only == null ? from - 1 + Long.getLong("tenon.raft.seeds", 60) : only;
         long entries = 0;
         long reads = 0;
         long terms = 0;

@@ -2,7 +2,9 @@ package io.tenon.storage.bolt;
 
 import io.tenon.spi.storage.StorageEngine;
 import io.tenon.testkit.storage.KilledProcessContract;
+import org.junit.jupiter.api.Tag;
 
+@Tag("full")
 class KilledProcessTest extends KilledProcessContract {
 
     @Override

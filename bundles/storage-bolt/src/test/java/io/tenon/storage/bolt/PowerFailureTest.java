@@ -6,7 +6,9 @@ import io.tenon.spi.storage.session.StoreDisk;
 import io.tenon.testkit.storage.PowerFailureContract;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 
+@Tag("full")
 class PowerFailureTest extends PowerFailureContract {
     @Override
     protected StorageEngine engine(StoreDisk.Opener disks) {

@@ -14,8 +14,10 @@ import io.tenon.testkit.storage.TestBatch;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("full")
 class SpaceTest extends StorageSpaceContract {
     @Override
     protected StorageEngine engine() {

@@ -5,8 +5,10 @@ import io.tenon.testkit.TestEffort;
 import io.tenon.testkit.storage.DamagedFilesContract;
 import java.util.Map;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("full")
 class DamagedFileTest extends DamagedFilesContract {
     private static final String DATA = "data.mv";
     private static final int BLOCK_BYTES = 4096 + 16;

@@ -13,10 +13,12 @@ import io.tenon.testkit.storage.PowerFailureContract;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A store keeps its format, so that the release that wrote it can still open it. */
+@Tag("full")
 class FormatsTest {
     private static final EngineOptions OPTIONS = new EngineOptions(1 << 20, false);
 

@@ -21,11 +21,13 @@ import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The file stays in proportion to the rows, and the cache within its limit. */
+@Tag("full")
 class SpaceTest extends StorageSpaceContract {
     @Override
     protected MvStoreEngine engine() {

@@ -20,10 +20,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A reader gets an exception if another thread closes the session or the view. A read of freed native memory would crash the process. */
+@Tag("full")
 class ClosedUnderReadersTest {
     private static final EngineOptions OPTIONS = new EngineOptions(1 << 20, false);
     private static final int ROWS = 3_000;

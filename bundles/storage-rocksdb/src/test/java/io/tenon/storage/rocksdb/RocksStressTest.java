@@ -2,7 +2,9 @@ package io.tenon.storage.rocksdb;
 
 import io.tenon.spi.storage.StorageEngine;
 import io.tenon.testkit.storage.StorageEngineStressContract;
+import org.junit.jupiter.api.Tag;
 
+@Tag("full")
 class RocksStressTest extends StorageEngineStressContract {
     @Override
     protected StorageEngine engine() {

@@ -12,9 +12,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Files stay in proportion to the rows; RocksDB's own logs stay few. */
+@Tag("full")
 class SpaceTest extends StorageSpaceContract {
     @Override
     protected StorageEngine engine() {

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Gives random configurations to etcd 3.5 and to Tenon, and compares the settings that come out. {@code -Dtenon.config.cases} is their number, and
  * {@code -Dtenon.config.seed} the first; each case has a seed of its own.
  */
+@Tag("full")
 class ConfigurationDifferenceTest {
     private static final long FIRST = Long.getLong("tenon.config.seed", 1);
     private static final int CASES = Integer.getInteger("tenon.config.cases", 0);

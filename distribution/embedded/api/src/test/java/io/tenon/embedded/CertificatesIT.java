@@ -13,13 +13,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Certificates of clients, and of single members. */
-@Tag("system")
 class CertificatesIT {
     @RegisterExtension
     static final TenonExtension ETCD = TenonExtension.of(Tenon.builder().clientCertificates().user("app", "secret").user("root", "secret"));

@@ -22,13 +22,11 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.RepeatedTest;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The clock of a cluster that {@link TenonTest} shares between tests. */
 @TenonTest(flags = {"--auto-compaction-retention=1h", "--auth-token-ttl=300"})
-@Tag("system")
 class ClockIT {
     private static final String ROOT = "{\"name\": \"root\", \"password\": \"secret\"}";
 

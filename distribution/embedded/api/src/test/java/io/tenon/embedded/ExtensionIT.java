@@ -8,13 +8,11 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.RepeatedTest;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
 
 /** {@link TenonTest} with one instance for all tests, which keeps its cluster and its client. */
 @TenonTest
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("system")
 class ExtensionIT {
     private final Tenon etcd;
     private final TextClient client;

@@ -21,14 +21,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Faults of a cluster of three; each test begins with all of them repaired. */
 @TenonTest(members = 3, controlledElections = true, flags = {"--snapshot-count=20", "--experimental-snapshot-catchup-entries=5"})
-@Tag("system")
 class FaultsIT {
 
     private static TenonMember next(Tenon etcd, TenonMember member) {

@@ -13,7 +13,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.RepeatedTest;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -25,7 +24,6 @@ import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
 /** {@link TenonExtension} in static fields and in fields of instances, beside {@link TenonTest}, and with parallel execution. */
-@Tag("system")
 class RegisteredExtensionIT {
     private static final String NAME = "of-" + ProcessHandle.current().pid();
     private static final TenonBuilder BUILDER = Tenon.builder().members(NAME);

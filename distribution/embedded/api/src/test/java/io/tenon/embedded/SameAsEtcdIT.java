@@ -15,13 +15,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Assumptions;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One scenario against etcd, where time has to pass, and against Tenon, where it is skipped. */
 @TenonTest
-@Tag("system")
 class SameAsEtcdIT {
 
     private static List<Object> transcript(String endpoint, Consumer<Duration> pass) {

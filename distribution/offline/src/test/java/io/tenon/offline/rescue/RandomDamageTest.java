@@ -27,6 +27,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  * complete, or is reported as incomplete. {@code -Dtenon.damage.seeds=2000} runs more seeds, and {@code -Dtenon.damage.first=N} begins at another one.
  * A seed decides requests and damage. The members run on real threads, so their files may differ between two runs of a seed.
  */
+@Tag("full")
 class RandomDamageTest {
     /** The seeds from 0 that reach every kind of outcome. Each run includes them. */
     private static final int MIN_SEEDS = 30;

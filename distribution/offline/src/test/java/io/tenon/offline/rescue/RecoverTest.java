@@ -20,10 +20,12 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code tenon util recover} on snapshots and data directories of real members. {@code RecoveryPageIT} has backups and whole clusters. */
+@Tag("full")
 class RecoverTest {
     private static final long BUMP = 1_000_000_000;
     private static final String THREE = "a=http://127.0.0.1:1,b=http://127.0.0.1:2,c=http://127.0.0.1:3";

@@ -19,10 +19,12 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A rescue of a member that has run: it uses every source, and names the keys that it lacks. */
+@Tag("full")
 class RescueSourcesTest {
     private static final int BLOCK_BYTES = 4096;
     private static final Map<String, String> BOLT = Map.of("tenon-storage-engine", "bolt");

@@ -53,6 +53,7 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -60,6 +61,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Damaged directories: what can be read is in the new one, and what is missing is named. */
+@Tag("full")
 class RescueTest {
     private static final int CASES = Boolean.getBoolean("tenon.test.long") ? 300 : 12;
     private static final int ENTRIES = 40;

@@ -16,10 +16,12 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Random;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** With any damaged file, a command ends soon and reports it in one line. */
+@Tag("full")
 class DamagedSnapshotTest {
     private static final int CASES = Boolean.getBoolean("tenon.test.long") ? 5_000 : 150;
     /** A restored directory has a log of 64 MB, which takes longer than all the rest. */

@@ -34,7 +34,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -42,7 +41,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The JSON gateway as used by scripts and browsers. */
 @Timeout(180)
-@Tag("system")
 class GatewayIT {
     private static final String EVERYTHING = "\"key\":\"AA==\",\"range_end\":\"AA==\"";
     private static final int CHANGES = 2000;

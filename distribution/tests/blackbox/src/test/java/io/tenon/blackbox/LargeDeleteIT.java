@@ -19,7 +19,6 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.Queue;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,7 +26,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** One request deletes more than the heap holds, ten times as much in the long form, while every consumer of changes runs. */
-@Tag("system")
 class LargeDeleteIT {
     private static final int HEAP_MIB = 128;
     private static final int VALUES = TestEffort.of(HEAP_MIB * 3 / 2, HEAP_MIB * 10);

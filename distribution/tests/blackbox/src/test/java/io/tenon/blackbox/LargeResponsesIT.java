@@ -29,7 +29,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -37,7 +36,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Clients that request more than the server's heap can hold, at random and all at once: some read the answer, some leave, some never read. The server must
  * not crash, must answer small requests all the time, and must start again with an equally small heap.
  */
-@Tag("system")
 class LargeResponsesIT {
     private static final String HEAP = "256m";
     private static final Duration TIME = Duration.ofSeconds(TestEffort.of(8, 300));

@@ -17,13 +17,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A member of Tenon with a priority, beside two members of etcd. The simulator has the cases with more members of Tenon. */
-@Tag("system")
 class LeaderPriorityIT {
     private static final String MOVES = "moving leadership to a member with a higher priority";
     /** A sync that is slow for a moment would start the hold-down time again. */

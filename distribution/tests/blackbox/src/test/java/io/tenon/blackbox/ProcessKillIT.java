@@ -27,6 +27,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,13 +35,14 @@ import org.junit.jupiter.api.io.TempDir;
  * The process is killed, or stopped by SIGTERM, while clients write. After each restart, every acknowledged write must exist with its revision, and revisions
  * must not go back. The long form is {@code -Dtenon.kill.rounds=100}.
  */
+@Tag("smoke")
 class ProcessKillIT {
     private static final int KILLS = Integer.getInteger("tenon.kill.rounds", 5);
     private static final int STOPS = TestEffort.of(1, 5);
     private static final int WRITERS = 32;
     private static final long SHORTEST_MILLIS = 100;
     private static final int SPREAD_MILLIS = 900;
-    private static final long SEED = Long.getLong("tenon.seed", 42);
+    private static final long SEED = Long.getLong("tenon.test.seed", 42);
     private static final int TERMINATED = 143;
 
     @TempDir

@@ -24,13 +24,11 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Notices a change that makes requests cost more, on machines that are too busy to tell it by time. {@code request-costs.txt} has the figures. */
-@Tag("system")
 class RequestCostIT {
     private static final int KEYS = 500;
     private static final int REQUESTS = 250;

@@ -20,12 +20,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The command {@code top} with real clients, on a voter and on a learner. */
-@Tag("system")
 class TopIT {
     private static final RangeRequest ALL_PODS = RangeRequest.newBuilder().setKey(EtcdClient.bytes("/registry/pods/"))
             .setRangeEnd(EtcdClient.bytes("/registry/pods0")).build();

@@ -30,13 +30,11 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A member of Tenon restarts beside two members of etcd. */
-@Tag("system")
 class WarmUpIT {
     private static final String BEGINS = "the client ports open after a warm-up";
     private static final String ENDS = "the warm-up has ended";

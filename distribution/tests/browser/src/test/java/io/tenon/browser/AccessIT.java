@@ -42,13 +42,11 @@ import java.util.regex.Pattern;
 import javax.net.SocketFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
 /** Who gets into the console, and what each caller may do. */
-@Tag("system")
 class AccessIT {
     /** The method, the path and the right of a row in the table of the API. */
     private static final Pattern DOCUMENTED = Pattern.compile("\\| `(GET|PUT|POST|DELETE) ([\\w/]+)[^`]*` \\| (anyone|user|root|owner) \\|");

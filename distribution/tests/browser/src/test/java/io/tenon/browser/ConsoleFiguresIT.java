@@ -30,7 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
  * page into {@code target/screenshots}, and with {@code -Dtenon.docs.rewrite=true} those of the documentation.
  */
 @Tag("long")
-@Tag("system")
 class ConsoleFiguresIT {
     private static final int KEYS = Integer.getInteger("tenon.console.keys", 1_000_000);
     private static final int OPEN_SECONDS = Integer.getInteger("tenon.console.seconds", 600);

@@ -20,12 +20,10 @@ import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The pages about the node and its cluster. */
-@Tag("system")
 class NodePagesIT {
     private static final Path TEMPLATE = Path.of(System.getProperty("tenon.template", "../../template/target/storage-example-1.0.0.jar"))
             .toAbsolutePath().normalize();

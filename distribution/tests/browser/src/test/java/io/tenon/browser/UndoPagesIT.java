@@ -17,12 +17,10 @@ import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The pages that undo. Tests share a node and a browser, and each has a prefix or a namespace of its own. */
-@Tag("system")
 class UndoPagesIT {
     private static final List<AutoCloseable> STARTED = new ArrayList<>();
     private static final String MARK = ",\"deletionTimestamp\":\"2025-01-01T00:00:00Z\",\"deletionGracePeriodSeconds\":0";

@@ -13,13 +13,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The short form of {@code distribution/tests/chaos/chaos soak}. */
-@Tag("system")
 class SoakIT {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path folder;

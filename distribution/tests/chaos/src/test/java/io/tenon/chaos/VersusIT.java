@@ -9,13 +9,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Assumptions;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A few schedules of {@code chaos versus}. In the third, all disks take about an election timeout for a sync. */
-@Tag("system")
 class VersusIT {
     private static final int SCHEDULES = TestEffort.of(3, 20);
 

@@ -20,11 +20,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A member crashes at every point of an engine swap. The next start finds only what the disk had at that moment. */
+@Tag("full")
 class EngineSwapCrashTest {
     private static final long FAST = 1L << 40;
     private static final Map<String, StorageEngine> ENGINES = Map.of("memory", new MemoryEngine(), "mvstore", new MvStoreEngine(), "bolt", new BoltEngine());

@@ -23,10 +23,12 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A member starts in a directory as Go etcd leaves it: its log and snapshots, etcd's database, and no file of Tenon's. */
+@Tag("full")
 class EtcdDirectoryTest {
     private static final Path TENON = Path.of("member", "tenon");
     private static final Path DATABASE = Path.of("member", "snap", "db");

@@ -20,10 +20,12 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members are added and removed by clients' calls, over the real log. */
+@Tag("full")
 class MembershipChangeTest {
     private static final String NEW_URL = "http://localhost:4";
     private static final CallContext CALL = new CallContext(Runnable::run, "");

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * A follower that gets a snapshot crashes at every point between its first byte and the end of its installation. The next start finds only what the
  * disk had at that moment.
  */
+@Tag("full")
 class SnapshotInstallCrashTest {
     @TempDir(factory = MemoryTempDir.class)
     Path folder;

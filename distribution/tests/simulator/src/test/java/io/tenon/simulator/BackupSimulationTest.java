@@ -9,8 +9,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("full")
 class BackupSimulationTest {
     /** A check that no run reaches would pass for ever. */
     private static final List<String> CHECKS = List.of("budget of requests", "encrypted upload", "healed", "old bases removed without the uploader",

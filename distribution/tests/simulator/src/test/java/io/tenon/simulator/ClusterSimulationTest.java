@@ -10,28 +10,21 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("full")
 class ClusterSimulationTest {
-    private static final int FIRST_SEED = 1;
-    private static final int FEW_SEEDS = 40;
 
     private static SimulationResult run(long seed) {
         return new ClusterSimulation(seed, EngineKind.STRICT, Optional.empty()).run();
     }
 
     @Test
-    void firstSeedsViolateNoInvariant() {
-        for (long seed = FIRST_SEED; seed < FIRST_SEED + FEW_SEEDS; seed++) {
-            assertEquals(Optional.empty(), run(seed).complaint());
-        }
-    }
-
-    @Test
     void upgradesAndDowngradesViolateNoInvariant() {
-        for (long seed = FIRST_SEED; seed < FIRST_SEED + FEW_SEEDS; seed++) {
+        for (long seed : FirstSeedsTest.seeds()) {
             assertEquals(Optional.empty(), new VersionSimulation(seed, EngineKind.STRICT, Optional.empty()).run().complaint());
         }
     }

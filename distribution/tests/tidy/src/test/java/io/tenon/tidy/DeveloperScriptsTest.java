@@ -17,10 +17,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs copies of the scripts for developers in a small source tree, in which Maven is a script that records its arguments. */
+@Tag("full")
 class DeveloperScriptsTest {
     private static final String RUN = "distribution/tests/run";
     private static final String TIMES = "distribution/tests/times";

@@ -10,9 +10,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Only {@code DurableFiles} renames atomically, syncs directories and deletes trees (ADR 62). */
+@Tag("full")
 class DurableFilesRuleTest {
     private static final String RENAME = "an atomic or replacing rename";
     private static final String SYNC = "a sync of a directory";

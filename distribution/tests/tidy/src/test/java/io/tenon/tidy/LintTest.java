@@ -10,12 +10,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** ShellCheck, ESLint and Flake8 check all shell, JavaScript and Python files that {@code lint/older-files.txt} does not list. */
+@Tag("full")
 class LintTest {
     private static final int NOT_INSTALLED = 77;
     private static final String BAD_SHELL = "#!/usr/bin/env bash\nrm $1\n";

@@ -14,12 +14,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A feature is a bundle: the code that hosts bundles names none that the profile {@code minimal} lacks, and no flag that a bundle declares. The same holds for
  * the code of {@code kernel/api}, except that a contract names its provider, so that a message can say which bundle is missing.
  */
+@Tag("full")
 class OptionalBundlesTest {
     private static final List<String> HOSTS = List.of("kernel/launcher/src/main/", "kernel/member/src/main/", "kernel/runtime/src/main/",
             "distribution/cli/src/main/", "distribution/classpath/src/main/");

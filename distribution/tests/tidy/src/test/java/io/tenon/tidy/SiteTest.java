@@ -14,10 +14,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Builds the manual's website with {@code distribution/site/build}, and checks its HTML. */
+@Tag("full")
 class SiteTest {
     private static final String BUILD = "../../site/build";
     private static final int NOT_INSTALLED = 77;

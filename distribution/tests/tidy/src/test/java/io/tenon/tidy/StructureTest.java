@@ -15,12 +15,16 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Names of tests state a subject, a condition and a result; a small class is in the file of its only user; processes that tests and tools start end with
  * them, because one class starts them all.
  */
+@Tag("full")
 class StructureTest {
     private static final int TEST_NAME_MAX = 60;
     private static final int SMALL_LINES = 15;
@@ -64,14 +68,16 @@ class StructureTest {
         assertEquals(Set.of(), sources.keySet(), "use DiskSpace instead");
     }
 
-    /** A class with tests of both levels would run twice in {@code .ci/run}, and its second report would replace the first. */
-    @Test
-    void onlyWholeIntegrationTestsAreSystemTests() throws IOException {
+    /** {@code .ci/run} does not repeat a class that has run in {@code mvn verify}, so it would lose the other methods of a class with both levels. */
+    @ParameterizedTest
+    @CsvSource({"smoke, IT.java", "full, Test.java"})
+    void onlyWholeClassesChangeTheirLevel(String tag, String suffix) throws IOException {
         Map<String, String> sources = sources();
-        sources.values().removeIf(Pattern.compile("(?m)^ *@Tag\\(\"system\"\\)").asPredicate().negate());
-        assertTrue(sources.size() > 10, "only " + sources.keySet() + " found");
-        sources.entrySet().removeIf(source -> source.getKey().endsWith("IT.java") && !source.getValue().contains(" @Tag(\"system\")"));
-        assertEquals(Set.of(), sources.keySet(), "move the system tests into a class of their own, whose name ends in IT");
+        String annotation = "@Tag(\"" + tag + "\")";
+        sources.values().removeIf(source -> !source.contains(annotation));
+        assertTrue(sources.size() > 5, "only " + sources.keySet() + " found");
+        sources.entrySet().removeIf(source -> source.getKey().endsWith(suffix) && !source.getValue().contains(" " + annotation));
+        assertEquals(Set.of(), sources.keySet(), "the tag " + tag + " belongs on a whole class, in a file whose name ends in " + suffix);
     }
 
     @Test

@@ -14,7 +14,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,7 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Builds {@code distribution/example-app} with the two artifacts as Maven installs them. They get a version of their own in the local repository, so that no
  * installed one is replaced, and are removed again.
  */
-@Tag("system")
 class ExampleAppIT {
     private static final String BUILT = System.getProperty("tenon.version");
     private static final String VERSION = BUILT + "-example-" + ProcessHandle.current().pid();

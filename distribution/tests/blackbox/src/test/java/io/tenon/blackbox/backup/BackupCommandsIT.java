@@ -21,13 +21,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code tenon util backup} on the two timelines of a cluster that was restored once, with a raised revision. No key has its newest revision. */
-@Tag("system")
 class BackupCommandsIT {
     private static final long BUMP = 1_000_000_000;
     private static final long LAST_REVISION = 3 + BUMP + 2;

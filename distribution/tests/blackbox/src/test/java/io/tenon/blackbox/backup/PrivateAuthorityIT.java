@@ -13,13 +13,11 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A member and {@code tenon util} reach a locked bucket over TLS, by each way of naming the server's authority. */
-@Tag("system")
 class PrivateAuthorityIT {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path folder;

@@ -47,14 +47,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A random load with faults of members and of S3. The backup has no gap, and gives the keyspaces that the cluster had. */
-@Tag("system")
 class RecoveryUnderLoadIT {
     private static final long SEED = Long.getLong("tenon.backup.seed", 1);
     private static final int ROUNDS = Integer.getInteger("tenon.backup.rounds", 1);

@@ -27,7 +27,6 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code undelete} and {@code restore} choose their source, name it, and take the next one if it fails. */
-@Tag("system")
 class RestoreSourcesIT {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path folder;

@@ -17,13 +17,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The continuous backup of one member, while its S3 server cannot be reached. */
-@Tag("system")
 class S3OutageIT {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path folder;

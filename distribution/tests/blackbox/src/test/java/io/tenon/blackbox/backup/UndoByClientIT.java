@@ -15,12 +15,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The audit logs of two members name the authors of changes, and {@code undo --by} takes those of one client. The second member is a learner at first. */
-@Tag("system")
 class UndoByClientIT {
     @TempDir
     private Path folder;

@@ -18,12 +18,10 @@ import io.tenon.wire.etcdserverpb.LeaseRevokeRequest;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code undo} with plain keys, from each source. */
-@Tag("system")
 class UndoIT {
     @TempDir
     private Path folder;

@@ -46,6 +46,7 @@ import java.util.jar.Attributes;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.osgi.framework.Bundle;
@@ -57,6 +58,7 @@ import org.osgi.util.tracker.ServiceTracker;
 
 /** Tests the node from a bundle in the same framework. Each test leaves the node intact. */
 @ExtendWith(FrameworkExtension.class)
+@Tag("smoke")
 class ContainerIT {
     private static final long ANSWER_SECONDS = 60;
     private static final CallContext CALL = new CallContext(Runnable::run, "");

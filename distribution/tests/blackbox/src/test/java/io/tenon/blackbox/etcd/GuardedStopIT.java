@@ -21,12 +21,10 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three managed members get real signals. Each has its own file of peers, as a pod does. */
-@Tag("system")
 class GuardedStopIT {
     private static final int SIGTERM_CODE = 143;
     private static final String WAITS = "this member was asked to stop, but serves on";

@@ -15,12 +15,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code --tenon-snapshot-every}. */
-@Tag("system")
 class ScheduledSnapshotsIT {
     private static final String SAVED = "saved and verified a scheduled snapshot";
 

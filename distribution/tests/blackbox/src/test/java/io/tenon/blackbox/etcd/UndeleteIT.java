@@ -24,12 +24,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Deleted keys come back on every member of a cluster, of which one is etcd's. */
-@Tag("system")
 class UndeleteIT {
     private static final int KEYS = 300;
     private static final long LEASE = 5;

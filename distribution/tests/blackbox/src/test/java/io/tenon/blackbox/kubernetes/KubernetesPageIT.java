@@ -13,7 +13,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Compares the sample output of the manual's page on Kubernetes with that of a real control plane. */
 @Tag("long")
-@Tag("system")
 class KubernetesPageIT {
     @TempDir
     private Path folder;

@@ -11,7 +11,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The values of this namespace are more than a restore keeps in the heap. Prints the time of the undo. */
 @Tag("long")
-@Tag("system")
 class LargeNamespaceIT {
     private static final int OBJECTS = 10_000;
 

@@ -19,14 +19,12 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Kubernetes runs on Go etcd, and a learner uploads to S3. All members are lost after an accident, and a new etcd gets the state of a time before. */
-@Tag("system")
 class LostClusterIT {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path folder;

@@ -14,7 +14,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A namespace was deleted so long ago that only a scheduled snapshot from before has its objects. */
 @Tag("long")
-@Tag("system")
 class SnapshotUndoIT {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path folder;

@@ -18,7 +18,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A span ends with the mark of a namespace, whose objects are deleted after it and after several compactions. */
 @Tag("long")
-@Tag("system")
 class SpanUndoIT {
     private static final String OBJECTS = """
             {apiVersion: v1, kind: List, items: [

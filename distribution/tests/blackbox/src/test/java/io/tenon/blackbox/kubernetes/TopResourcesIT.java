@@ -26,7 +26,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A client lists all pods in a loop, with the real kube-apiserver and kube-controller-manager. */
 @Tag("long")
-@Tag("system")
 class TopResourcesIT {
     private static final ApiResource LEASE = new ApiResource("coordination.k8s.io/v1", "Lease", "leases", ApiResource.Scope.NAMESPACED);
     private static final String LEADER = "kube-controller-manager";

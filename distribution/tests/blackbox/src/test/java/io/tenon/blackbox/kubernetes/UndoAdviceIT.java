@@ -17,7 +17,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Accidents that one undo cannot repair end right if the operator follows its conflicts. */
 @Tag("long")
-@Tag("system")
 class UndoAdviceIT {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path folder;

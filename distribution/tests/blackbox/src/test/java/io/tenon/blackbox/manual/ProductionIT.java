@@ -12,12 +12,10 @@ import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code docs/production.md}, and then {@code docs/troubleshooting.md} on its cluster. */
-@Tag("system")
 class ProductionIT {
     private static final Pattern METRIC = Pattern.compile("\\b(?:etcd|tenon|jvm)_\\w+");
 

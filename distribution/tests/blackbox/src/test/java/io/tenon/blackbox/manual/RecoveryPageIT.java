@@ -13,12 +13,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code docs/recovery.md} on one cluster, which has one accident after the other. */
-@Tag("system")
 class RecoveryPageIT {
     private static final String ONE_MEMBER = "One member is lost";
     private static final String QUORUM = "The quorum is lost";

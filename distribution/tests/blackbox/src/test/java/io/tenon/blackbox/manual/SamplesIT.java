@@ -15,7 +15,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compares the sample output of the pages that have no test of their own. */
-@Tag("system")
 class SamplesIT {
     @TempDir
     private Path folder;

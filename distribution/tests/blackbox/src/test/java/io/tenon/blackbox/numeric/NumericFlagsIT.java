@@ -28,7 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>A new flag needs no edit here, unless it tunes a feature that is off by default: {@link Trial#features} turns those on.
  */
-@Tag("system")
 class NumericFlagsIT {
     /** A server behaves as with its defaults in all other cases that it accepts. */
     private static final Map<String, Set<Effect>> EFFECTS = Map.of(

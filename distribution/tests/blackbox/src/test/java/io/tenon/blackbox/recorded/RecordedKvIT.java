@@ -17,10 +17,12 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Every recorded call of the KV service must get the recorded answer, byte by byte. */
+@Tag("smoke")
 class RecordedKvIT {
     /** etcd does not define the order of keys with equal sort values. */
     private static final String UNSTABLE_SORT = "range sort target version no order";

@@ -17,10 +17,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Sends the recorded requests of a watch stream, and expects the same responses, byte by byte; those of different watchers may be in any order. */
+@Tag("smoke")
 class RecordedWatchIT {
     private static final Pattern PUT = Pattern.compile("Put (\\w+)=(\\w+) .*");
     private static final long SILENCE_MILLIS = 300;

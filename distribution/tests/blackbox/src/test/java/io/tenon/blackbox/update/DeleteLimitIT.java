@@ -17,12 +17,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The limit on deletes, turned on by flags and by the folder {@code deploy}. */
-@Tag("system")
 class DeleteLimitIT {
     private static final DeleteRangeRequest ALL = DeleteRangeRequest.newBuilder().setKey(EtcdClient.ZERO).setRangeEnd(EtcdClient.ZERO).build();
     private static final TxnRequest TXN = TxnRequest.newBuilder().addFailure(RequestOp.newBuilder().setRequestDeleteRange(ALL)).build();

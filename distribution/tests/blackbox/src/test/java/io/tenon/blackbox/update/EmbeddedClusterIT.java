@@ -11,6 +11,7 @@ import io.tenon.testkit.TestEffort;
 import java.lang.ref.WeakReference;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +38,10 @@ class EmbeddedClusterIT {
         String url = cluster.urls().get(name);
         Map<String, String> properties = new HashMap<>(Map.of("tenon.flag.name", name, "tenon.flag.initial-advertise-peer-urls", url,
                 "tenon.flag.initial-cluster", cluster.members()));
+        if (name.equals(Collections.min(cluster.urls().keySet()))) {
+            // The members share one JVM, so only this setting can give one of them the threads of a large server.
+            properties.put("tenon.threads", "separate");
+        }
         if (cluster.equals(LOCAL)) {
             properties.put("tenon.transport.local.network", directory.toString());
             // The test of this cluster allows no election while PreVote is stopped, and a collection in this JVM pauses all three members and the clients.

@@ -21,12 +21,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The fair queues in a real member, beside a client that keeps many writes and long lists open. */
-@Tag("system")
 class FairnessIT {
     private static final Duration QUEUE_TIMEOUT = Duration.ofSeconds(60);
     private static final List<String> LANES = List.of("write", "list", "piece");

@@ -18,7 +18,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,7 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Two bundles of a third party, which the kernel has never seen: {@code visitor} calls {@code greeter} through a contract of their own. Both have flags, and
  * {@code greeter} has a command of {@code tenon util}. Their sources are in {@code src/test/resources/outside}.
  */
-@Tag("system")
 class OutsideBundlesIT {
     private static final int OPERATIONS_PER_SECOND = 200;
     private static final int UPDATES = 3;

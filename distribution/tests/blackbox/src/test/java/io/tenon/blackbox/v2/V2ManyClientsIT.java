@@ -18,12 +18,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Many clients of the v2 API at once, and one that does not read. */
-@Tag("system")
 class V2ManyClientsIT {
     private static final int CLIENTS = TestEffort.of(2_000, 10_000);
     private static final int CHILDREN = TestEffort.of(2_500, 10_000);

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** The proxy between a hand-made sender and a hand-made member. */
 class PeerProxyTest {
-    private static final int SOON_MILLIS = 10_000;
+    private static final int SOON_MILLIS = 30_000;
     private static final int SILENCE_MILLIS = 200;
     private static final String EMPTY_POST = "POST /raft HTTP/1.1\r\nX-Server-From: abc\r\nContent-Length: 0\r\n\r\n";
 

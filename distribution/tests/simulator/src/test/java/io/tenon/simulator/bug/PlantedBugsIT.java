@@ -7,11 +7,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the simulator itself: it has to find planted bugs. */
-@Tag("system")
 class PlantedBugsIT {
     private static final Path HOUSE = Path.of("../../..").toAbsolutePath().normalize();
     /** Bugs that take longer than all others together, because few seeds reach them. {@code bugs/run} includes them. */

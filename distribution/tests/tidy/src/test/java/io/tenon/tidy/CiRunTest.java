@@ -3,6 +3,7 @@ package io.tenon.tidy;
 import static java.nio.file.StandardCopyOption.COPY_ATTRIBUTES;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.servers.CommandResult;
@@ -10,16 +11,21 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs a copy of {@code .ci/run} in a small source tree, in which Maven only writes a report, and no program is installed. */
-class SecondTryTest {
+@Tag("full")
+class CiRunTest {
     private static final String LIST = ".ci/second-try";
     private static final String LISTED = "io.tenon.browser.KeyPagesIT";
     private static final String FLAKY_FAILURE = "<flakyFailure message=\"lost\" type=\"java.lang.AssertionError\"></flakyFailure>";
@@ -29,7 +35,7 @@ class SecondTryTest {
 
     @BeforeEach
     void createTree() throws IOException {
-        for (String file : List.of(".ci/run", LIST, "distribution/tests/build.sh", "distribution/src/image/lib/find-java.sh")) {
+        for (String file : List.of(".ci/run", ".ci/part", ".ci/class-times", LIST, "distribution/tests/build.sh", "distribution/src/image/lib/find-java.sh")) {
             Files.createDirectories(tree.resolve(file).getParent());
             Files.copy(SourceTree.here().root().resolve(file), tree.resolve(file), COPY_ATTRIBUTES);
         }
@@ -37,6 +43,9 @@ class SecondTryTest {
             program(name, "");
         }
         Files.writeString(tree.resolve("jdk/release"), "JAVA_VERSION=\"25\"\n");
+        program(".ci/select", "case $* in *--excluded) echo io/tenon/PackageIT.java ;; *) echo 'run   v2 touched'; echo 'skip  packages untouched' ;; esac");
+        program("distribution/tests/run", "echo \"run $*\" >> calls");
+        Files.writeString(Files.createDirectories(tree.resolve("distribution/packages/src/test/java/io/tenon")).resolve("PackageIT.java"), "class PackageIT {}");
     }
 
     private void program(String name, String commands) throws IOException {
@@ -45,11 +54,73 @@ class SecondTryTest {
     }
 
     /** Maven succeeds, as it does after a test has passed at its second try. */
-    private CommandResult runWithReport(String testClass, String result) throws IOException {
+    private CommandResult runWithReport(String testClass, String result, String... arguments) throws IOException {
         Files.writeString(tree.resolve("report"), "<testsuite tests=\"1\">\n<testcase name=\"works\">\n" + result + "\n</testcase>\n</testsuite>\n");
-        program("bin/mvn", "mkdir -p a/target/failsafe-reports; cp report 'a/target/failsafe-reports/TEST-" + testClass + ".xml'");
-        return CommandResult.of(List.of(tree.resolve(".ci/run").toString()),
+        program("bin/mvn", "echo \"mvn $* without $(paste -sd ' ' target/excluded-tests)\" >> calls\n"
+                + "mkdir -p a/target/failsafe-reports; cp report 'a/target/failsafe-reports/TEST-" + testClass + ".xml'");
+        return run(arguments);
+    }
+
+    private CommandResult run(String... arguments) {
+        return CommandResult.of(Stream.concat(Stream.of(tree.resolve(".ci/run").toString()), Stream.of(arguments)).toList(),
                 Map.of("PATH", tree.resolve("bin") + ":" + System.getenv("PATH"), "TENON_JAVA_HOME", tree.resolve("jdk").toString()), "");
+    }
+
+    private List<String> calls() throws IOException {
+        return Files.readAllLines(tree.resolve("calls"));
+    }
+
+    @Test
+    void runLeavesOutFinishedClassesAndSkippedGroups() throws IOException {
+        String output = runWithReport("io.tenon.wal.CrashTest$Nested", "").ok();
+        assertLinesMatch(List.of("mvn -B verify (?!.* -P).* -Dlint without \\S+ io/tenon/PackageIT.java",
+                "mvn -B verify .* -Pfull .* -Ddeb.phase=none without \\S+ io/tenon/PackageIT.java io/tenon/wal/CrashTest.java"), calls());
+        assertTrue(output.endsWith("runs them:\n  packages untouched"), output);
+    }
+
+    @Test
+    void longRunOfAllExcludesNothingAndEndsStrictly() throws IOException {
+        String output = runWithReport("io.tenon.wal.CrashTest", "", "all", "-Plong", "--seed", "70000").ok();
+        assertLinesMatch(List.of("mvn .*", "mvn .* -Dtenon.chaos.seed=70000 .* -Plong without \\S+", "run .*IT -Dtenon.test.strict=true"), calls());
+        assertTrue(output.endsWith("with --seed 70000.\nNo group was left out."), output);
+    }
+
+    @Test
+    void eachSeedPropertyIsReadByATest() throws IOException {
+        runWithReport("io.tenon.wal.CrashTest", "", "--seed", "70000").ok();
+        var unread = new ArrayList<>(Pattern.compile("-D(\\S+)=70000").matcher(calls().getFirst()).results().map(match -> match.group(1)).toList());
+        assertFalse(unread.isEmpty());
+        for (Path file : SourceTree.here().sources()) {
+            String source = Files.readString(file);
+            unread.removeIf(property -> source.contains("(\"" + property + "\""));
+        }
+        assertEquals(List.of(), unread);
+    }
+
+    @Test
+    void failureOfTheStrictTestsFailsTheRun() throws IOException {
+        program("distribution/tests/run", "exit 1");
+        assertEquals(1, runWithReport("io.tenon.wal.CrashTest", "", "all").exitCode());
+    }
+
+    @Test
+    void failureThatMavenIgnoresFailsTheRun() throws IOException {
+        program("bin/mvn", "mkdir -p a/target/surefire-reports; echo '<testsuite tests=\"1\" failures=\"1\">' > a/target/surefire-reports/TEST-A.xml");
+        assertEquals(1, run().exitCode());
+    }
+
+    @Test
+    void classesOfAnEarlierBuildAreRemovedForTheLinter() throws IOException {
+        Path compiled = Files.createFile(Files.createDirectories(tree.resolve("a/target/classes/io/tenon/a")).resolve("A.class"));
+        runWithReport("io.tenon.wal.CrashTest", "").ok();
+        assertFalse(Files.exists(compiled));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"al", "--base", "--seed 012", "5/4"})
+    void wrongArgumentIsRefusedBeforeTheBuild(String arguments) throws IOException {
+        assertEquals(2, runWithReport("io.tenon.wal.CrashTest", "", arguments.split(" ")).exitCode());
+        assertFalse(Files.exists(tree.resolve("calls")));
     }
 
     @Test
