@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -92,12 +93,14 @@ final class UsageCounter {
         }
     }
 
+    /**
+     * The read is linearizable, because after a crash the store lacks the last acknowledged writes until the member has a leader again. Clients could use
+     * their space a second time before the watcher has caught up. A member that cannot read in this way, such as one without a quorum, counts its own state.
+     */
     private void count() {
-        if (!stopped) {
-            RangeRequest all = RangeRequest.newBuilder().setKey(prefix).setRangeEnd(KeyPrefix.end(prefix)).setSerializable(true).build();
-            Count count = new Count();
-            store.keys.rangePages(all, NodeOwner.READER, Reply.of(pages -> count.readOn(pages, Usage.ZERO), count::end));
-        }
+        RangeRequest all = RangeRequest.newBuilder().setKey(prefix).setRangeEnd(KeyPrefix.end(prefix)).build();
+        Count count = new Count();
+        count.begin(all, _ -> timer.schedule(Duration.ZERO, () -> count.begin(all.toBuilder().setSerializable(true).build(), count::end)));
     }
 
     private String name() {
@@ -118,6 +121,12 @@ final class UsageCounter {
     /** One reading of the keys, and the watcher that follows it. */
     private final class Count implements WatchSink {
         private final AtomicBoolean ended = new AtomicBoolean();
+
+        void begin(RangeRequest all, Consumer<Refusal> onRefusal) {
+            if (!stopped) {
+                store.keys.rangePages(all, NodeOwner.READER, Reply.of(pages -> readOn(pages, Usage.ZERO), onRefusal));
+            }
+        }
 
         void readOn(RangePages pages, Usage sum) {
             Reply<RangePages.Page> reply = Reply.of(page -> onPage(pages, sum, page), refusal -> {

@@ -84,6 +84,22 @@ class QuotaGuardTest {
     }
 
     @Test
+    void countAfterACrashIncludesTheLastWrites() {
+        store.put("a/1", 0);
+        store.unapplied.add("a/2");
+        limit("a/=2keys");
+        assertExceeds("a/", put("a/3", 0));
+    }
+
+    @Test
+    void memberWithoutAQuorumCountsItsOwnState() {
+        store.put("a/1", 7);
+        store.lacksQuorum = true;
+        limit("a/=2keys");
+        assertUsage(1, 10);
+    }
+
+    @Test
     void writeFarFromTheQuotaNeedsNoLookUp() {
         limit("a/=9keys,a/=1kB");
         assertNotNull(put("a/1", 100).answer());

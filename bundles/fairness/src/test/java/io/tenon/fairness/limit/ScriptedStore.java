@@ -26,7 +26,10 @@ import java.util.TreeMap;
 /** A keyspace whose watchers get events only when the test delivers them. */
 final class ScriptedStore {
     final List<Watcher> watchers = new ArrayList<>();
+    /** The keys of committed puts that only a linearizable read waits for. */
+    final List<String> unapplied = new ArrayList<>();
     boolean refusesReads;
+    boolean lacksQuorum;
     int lookUps;
     int openPages;
     private final Map<String, KeyValue> keys = new TreeMap<>();
@@ -38,7 +41,11 @@ final class ScriptedStore {
         KeyValues reads = (KeyValues) Proxy.newProxyInstance(KeyValues.class.getClassLoader(), new Class<?>[] {KeyValues.class}, (_, method, arguments) -> {
             String key = ((RangeRequest) arguments[0]).getKey().toStringUtf8();
             Reply<Object> reply = (Reply<Object>) arguments[2];
-            if (refusesReads) {
+            boolean linearizable = !((RangeRequest) arguments[0]).getSerializable();
+            while (linearizable && !unapplied.isEmpty()) {
+                put(unapplied.removeFirst(), 0);
+            }
+            if (refusesReads || (linearizable && lacksQuorum)) {
                 reply.refuse(Refusals.SERVER_STOPPED);
             } else {
                 reply.accept(method.getName().equals("range") ? lookUp(key) : new Pages(key));
