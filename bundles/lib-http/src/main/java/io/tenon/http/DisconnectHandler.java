@@ -4,6 +4,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.channel.socket.DuplexChannel;
 import java.util.concurrent.CompletableFuture;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.server.Request;
@@ -36,7 +37,8 @@ public final class DisconnectHandler extends ChannelInboundHandlerAdapter {
     public static Runnable watch(Channel connection, Runnable gone) {
         var watching = new DisconnectHandler(gone);
         connection.pipeline().addFirst(watching);
-        if (connection.isActive()) {
+        // The end of the input is reported only once, and may have come with the request.
+        if (connection.isActive() && !(connection instanceof DuplexChannel duplex && duplex.isInputShutdown())) {
             // Bytes that arrive are kept for the HTTP threads; one read is enough to see the end.
             connection.read();
         } else {
