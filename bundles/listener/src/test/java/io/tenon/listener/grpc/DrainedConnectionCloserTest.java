@@ -3,13 +3,17 @@ package io.tenon.listener.grpc;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2ConnectionHandlerBuilder;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameAdapter;
+import io.netty.handler.codec.http2.Http2FrameTypes;
 import io.netty.handler.codec.http2.Http2Stream;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -32,8 +36,14 @@ class DrainedConnectionCloserTest {
         handler.goAway(channel.pipeline().context(handler), lastStreamId, 0, Unpooled.EMPTY_BUFFER, channel.newPromise());
     }
 
-    private boolean staysOpen() {
+    /** Returns whether the connection is open after the client has read all frames, and has acknowledged a PING at their end. */
+    private boolean staysOpen() throws Http2Exception {
         channel.runPendingTasks();
+        assertTrue(channel.isOpen(), "the client has not read its answers yet");
+        if (!channel.outboundMessages().isEmpty() && List.copyOf(channel.outboundMessages()).getLast() instanceof ByteBuf last
+                && last.readableBytes() == Http2CodecUtil.FRAME_HEADER_LENGTH + Long.BYTES && last.getByte(3) == Http2FrameTypes.PING) {
+            handler.decoder().frameListener().onPingAckRead(channel.pipeline().context(handler), last.getLong(Http2CodecUtil.FRAME_HEADER_LENGTH));
+        }
         return channel.isOpen();
     }
 
