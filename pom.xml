@@ -88,7 +88,7 @@
     <!-- Failsafe does not read skipTests. -->
     <skipTests>false</skipTests>
     <skipITs>${skipTests}</skipITs>
-    <!-- etcd and its tools, which the build fetches: tests that need them are skipped where they cannot be had, or the build fails if they are "required". -->
+    <!-- etcd and its tools, which -Pfull fetches: tests that need them are skipped where they cannot be had, or the build fails if they are "required". -->
     <test.programs>optional</test.programs>
     <!-- Felix reads Unsafe, Netty loads native code: both are known, neither should fill the log. -->
     <test.jvm>--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED -Xmx1g -XX:+UseSerialGC ${test.pages} -Dtest.log=${test.log} ${test.compiler}</test.jvm>
@@ -238,7 +238,7 @@
       <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>${junit.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>org.ops4j.pax.exam</groupId><artifactId>pax-exam-container-native</artifactId><version>${pax.exam.version}</version></dependency>
       <dependency><groupId>io.etcd</groupId><artifactId>jetcd-core</artifactId><version>0.8.7</version></dependency>
-      <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>1.87</version></dependency>
+      <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>1.84</version></dependency>
       <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>2.2.2</version></dependency>
     </dependencies>
   </dependencyManagement>
@@ -417,6 +417,28 @@
                     <exclude>**/*-${project.version}.*</exclude>
                     <exclude>**/*-${project.version}-*</exclude>
                   </excludes>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- The same holds for the jars of libraries after their update. The build copies the current ones again, with the same times. -->
+            <id>libraries</id>
+            <phase>prepare-package</phase>
+            <goals><goal>clean</goal></goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.build.directory}</directory>
+                  <includes>
+                    <include>bundles/*.jar</include>
+                    <include>lib/*.jar</include>
+                    <include>image/lib/*/*.jar</include>
+                    <include>tenon/lib/**/*.jar</include>
+                    <include>tenon/bundles/*/*.jar</include>
+                  </includes>
+                  <excludes><exclude>**/tenon-*.jar</exclude></excludes>
                 </fileset>
               </filesets>
             </configuration>

@@ -18,6 +18,8 @@ updates:
       # The testkit and the embedded library are made for JUnit 5.
       - dependency-name: org.junit*
         update-types: ["version-update:semver-major"]
+      # Tests need certificates with an empty issuer, which version 1.87 refuses to write.
+      - dependency-name: org.bouncycastle:*
       # Later versions of these three do not run in Maven 3.8.7.
       - dependency-name: io.github.ascopes:protobuf-maven-plugin
         update-types: ["version-update:semver-major"]
