@@ -18,6 +18,6 @@ jobs:
         part: [1, 2, 3, 4]
     uses: ./.github/workflows/tests.yml
     with:
-      # Tests count their seeds upwards, so each run gets 10,000 of its own. A repeated job gets the same ones again.
-      arguments: all ${{ matrix.part }}/4 -Plong --seed ${{ github.run_number }}0000
+      arguments: all ${{ matrix.part }}/4 -Plong
+      new-seeds: true
       timeout-minutes: 360

@@ -12,6 +12,9 @@ on:
         description: The commit before the change
         type: string
         default: ""
+      new-seeds:
+        type: boolean
+        default: false
       timeout-minutes:
         type: number
         required: true
@@ -53,11 +56,14 @@ jobs:
         env:
           ARGUMENTS: ${{ inputs.arguments }}
           BASE: ${{ inputs.base }}
+          NEW_SEEDS: ${{ inputs.new-seeds }}
         shell: bash
         run: |
           read -ra arguments <<< "$ARGUMENTS"
           # The first push of a branch has no base, and a forced push may have removed it.
           if git merge-base "$BASE" HEAD >/dev/null 2>&1; then arguments+=(--base "$BASE"); fi
+          # Tests count their seeds upwards, and some choose a variant by a remainder. A repeated job gets the same seeds again.
+          if [ "$NEW_SEEDS" = true ]; then arguments+=(--seed "$((GITHUB_RUN_NUMBER * 10007))"); fi
           .ci/run "${arguments[@]}"
       - if: failure()
         uses: actions/upload-artifact@v7

@@ -30,7 +30,7 @@ class PeerPortStopTest {
 
     /** A connection that is left open blocks the test. The deadline comes before the port's idle timeout could close it. */
     @Test
-    @Timeout(120)
+    @Timeout(90)
     void socketFileIsRemovedAndEveryConnectionIsClosed() throws Exception {
         TestNetwork network = new TestNetwork(List.of(1L), folder);
         Path file = folder.resolve("m1");

@@ -80,7 +80,7 @@ class ReleasedDirectoriesIT {
         assertTrue(lines.stream().allMatch(line -> line.startsWith("{\"level\":\"info\"")), lines::toString);
     }
 
-    /** The continuous backup of the mvstore member. Each build recovers its base, a revision in the middle, the corrected one, and the last one. */
+    /** The continuous backup of the mvstore member. An ordinary run recovers its base, a revision in the middle, the corrected one, and the last one. */
     @ParameterizedTest
     @CsvSource({"424c18bb, 1 32 63", "6d02ea62, 1 32 63", "f4b029e7, 1 38 73 75"})
     void backupOfARecentReleaseGivesItsRevisions(String release, String sample) throws IOException {

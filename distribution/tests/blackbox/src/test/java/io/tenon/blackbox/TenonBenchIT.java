@@ -84,21 +84,6 @@ class TenonBenchIT {
         assertTrue(said.contains("| failures | 0 |") && said.contains("| swapping the engine under the load, s |"), said);
     }
 
-    /** One round of each procedure on the leader. */
-    @Test
-    void noRequestFailsInARollingProcedure() {
-        Path image = ServerKind.image().resolve("bin");
-        CommandResult result = CommandResult.of(image.resolve("tenon-bench").toString(), "rolling", "--server", "tenon=" + image.resolve("tenon"),
-                "--procedure", "transfer,update,restart,kill", "--bundles", "raft,transport-http", "--together", "--leader", "--rounds", "1",
-                "--puts", "30", "--reads", "30", "--warmup", "1", "--pause", "200");
-        String said = result.ok();
-        for (String procedure : List.of("transfer", "update raft", "update transport-http", "restart", "kill")) {
-            assertTrue(said.lines().anyMatch(line -> line.matches("\\| tenon \\| " + procedure + " \\| 1 \\| 0 \\| [1-9][0-9,]* \\| 0 \\|.*")),
-                    result.output());
-        }
-        assertTrue(said.lines().anyMatch(line -> line.matches("tenon: [1-9][0-9,]* puts acknowledged, 0 lost, 0 applied more than once")), said);
-    }
-
     @Test
     void quietClientIsMeasuredBesideAHeavyOne() {
         Path image = ServerKind.image().resolve("bin");

@@ -6,9 +6,9 @@ import io.tenon.simulator.disk.EngineKind;
 import io.tenon.testkit.TestEffort;
 import org.junit.jupiter.api.Test;
 
-/** Runs the same seeds in every build, so that a failure comes from a change. The simulate command runs new seeds. */
+/** Runs fixed seeds, so that a failure comes from a change. {@code -Dtenon.simulator.first} and the simulate command run new seeds. */
 class SeedRunnerIT {
-    private static final long FIRST = 1_000_000;
+    private static final long FIRST = 1_000_000 + Long.getLong("tenon.simulator.first", 0);
     private static final long SEEDS = TestEffort.of(200, 600);
 
     @Test

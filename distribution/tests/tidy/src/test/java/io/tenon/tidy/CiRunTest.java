@@ -81,7 +81,7 @@ class CiRunTest {
     @Test
     void longRunOfAllExcludesNothingAndEndsStrictly() throws IOException {
         String output = runWithReport("io.tenon.wal.CrashTest", "", "all", "-Plong", "--seed", "70000").ok();
-        assertLinesMatch(List.of("mvn .*", "mvn .* -Dtenon.chaos.seed=70000 .* -Plong without \\S+", "run .*IT -Dtenon.test.strict=true"), calls());
+        assertLinesMatch(List.of("mvn .*", "mvn .* -Dtenon.chaos.seed=70000 .* -Plong without \\S+", "run .*IT .* -Dtenon.test.strict=true"), calls());
         assertTrue(output.endsWith("with --seed 70000.\nNo group was left out."), output);
     }
 

@@ -66,6 +66,22 @@ class TestGroupsTest {
     }
 
     @Test
+    void commitWithAnOldDateHidesNoEarlierOne() throws IOException {
+        commit("b/file", 99);
+        commit("other", 1);
+        commit("c/file", 100);
+        assertEquals(List.of("b", "c"), groups(TOUCHED));
+    }
+
+    @Test
+    void shallowCloneRotatesByTheTimeOfItsCommit() throws IOException {
+        write(".ci/class-times", "1000 io.tenon.a.OneIT\n1000 io.tenon.b.OneIT\n1000 io.tenon.c.OneIT\n");
+        assertEquals(List.of("b"), groups("run .*"));
+        write(".git/shallow", CommandResult.of("git", "-C", tree.toString(), "rev-parse", "HEAD").ok() + "\n");
+        assertEquals(List.of("c"), groups("run .*"));
+    }
+
+    @Test
     void movedFileTouchesBothGroups() throws IOException {
         Files.move(tree.resolve("a"), tree.resolve("b"));
         commit("other", 100);
@@ -109,6 +125,7 @@ class TestGroupsTest {
     @Test
     void unknownBaseAndMalformedLineAreRefused() throws IOException {
         assertEquals(2, select("--base", "missing").exitCode());
+        assertEquals(2, select("--runners", "0").exitCode());
         write(".ci/groups", "[a]\npath a/\n");
         CommandResult result = select();
         assertEquals(2, result.exitCode());

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Programs that integration tests need and a machine may lack: {@code etcd}, {@code etcdctl}, {@code etcdutl} and {@code script}. The build fetches them by
+ * Programs that integration tests need and a machine may lack: {@code etcd}, {@code etcdctl}, {@code etcdutl} and {@code script}. {@code -Pfull} fetches them by
  * {@code distribution/tests/programs/fetch}; the path is never searched. The system property {@code tenon.test.programs} is for programs that run elsewhere
  * than in a module of {@code distribution}.
  */

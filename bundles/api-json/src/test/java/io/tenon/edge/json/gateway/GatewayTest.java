@@ -256,13 +256,14 @@ class GatewayTest {
     void expiredTimeoutIsReportedToClientAndMethod() throws Exception {
         open(Compat.V3_6).close();
         // On a slow machine, a timeout may expire before the request has reached the method.
-        for (int timeoutMillis = 50; !asked.isDone(); timeoutMillis *= 2) {
+        for (int timeoutMillis = 50; ; timeoutMillis *= 2) {
             try (Client client = new Client()) {
                 client.post("/v3/kv/range", "Grpc-Timeout: " + timeoutMillis + "m\r\n");
                 client.send("f\r\n{\"revision\":-1}\r\n0\r\n\r\n");
                 assertEquals("504", client.status());
                 if (asked.isDone()) {
                     left.get(30, TimeUnit.SECONDS);
+                    return;
                 }
             }
         }

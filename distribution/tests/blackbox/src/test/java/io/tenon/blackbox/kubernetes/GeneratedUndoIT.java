@@ -8,6 +8,7 @@ import com.google.gson.JsonParser;
 import io.tenon.blackbox.kubernetes.UndoCluster.Variant;
 import io.tenon.servers.Await;
 import io.tenon.servers.CommandResult;
+import io.tenon.testkit.TestEffort;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -26,7 +27,8 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
+import java.util.stream.Gatherers;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -70,12 +72,16 @@ class GeneratedUndoIT {
     @Timeout(value = 24, unit = TimeUnit.HOURS)
     void everyObjectIsAsItWasOrIsNamed() throws Exception {
         ControlPlane.assumePrograms();
-        for (int round = 0; round * ROUND_SEEDS < SEEDS; round++) {
+        List<List<Long>> rounds = new ArrayList<>(LongStream.range(FIRST, FIRST + SEEDS).boxed().gather(Gatherers.windowFixed(ROUND_SEEDS)).toList());
+        if (TestEffort.LONG && FIRST != 1) {
+            // Any new seed may end with a conflict, so only these show that undo succeeds.
+            rounds.add(REVERSIBLE_SEEDS.stream().sorted().toList());
+        }
+        for (int round = 0; round < rounds.size(); round++) {
             try (UndoCluster cluster = new UndoCluster(folder.resolve("round-" + round), VARIANTS.get(round % VARIANTS.size()))) {
                 List<ApiResource> kinds = ClusterDump.kinds(cluster.plane());
                 assertEquals(List.of(), kinds.stream().filter(kind -> !GeneratedAccident.SAMPLES.containsKey(kind.kind())).toList(), "kinds without a sample");
-                run(cluster, IntStream.range(round * ROUND_SEEDS, Math.min(SEEDS, (round + 1) * ROUND_SEEDS))
-                        .mapToObj(index -> new GeneratedAccident(FIRST + index, cluster.api(), kinds)).toList());
+                run(cluster, rounds.get(round).stream().map(seed -> new GeneratedAccident(seed, cluster.api(), kinds)).toList());
             }
         }
         String summary = SEEDS + " seeds: " + faults.size() + " faults; " + refused + " of " + counted + " without a rotation ended with a conflict";
