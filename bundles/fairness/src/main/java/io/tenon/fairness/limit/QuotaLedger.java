@@ -18,6 +18,8 @@ final class QuotaLedger {
     /** Empty while it is being counted. */
     private Optional<Usage> used = Optional.empty();
     private long revision;
+    /** Writes wait until the usage includes this revision. After {@link #COUNT_TIMEOUT}, they are judged by the older usage. */
+    private long expectedRevision;
     /** The amount that is held for writes that are not answered, and for those in {@link #settling}. */
     private Usage reserved = Usage.ZERO;
     /** Writes that were answered with a later revision than {@link #revision}. */
@@ -42,14 +44,23 @@ final class QuotaLedger {
         if (Usage.ZERO.equals(growth) || quota.isNone()) {
             return Verdict.FITS;
         }
-        if (used.isEmpty()) {
+        if (used.isEmpty() || revision < expectedRevision) {
             countAwaitedNanos = OptionalLong.of(countAwaitedNanos.orElse(nowNanos));
-            return nowNanos - countAwaitedNanos.getAsLong() < COUNT_TIMEOUT.toNanos() ? Verdict.COUNTING : Verdict.FITS;
+            if (nowNanos - countAwaitedNanos.getAsLong() < COUNT_TIMEOUT.toNanos()) {
+                return Verdict.COUNTING;
+            }
+        }
+        if (used.isEmpty()) {
+            return Verdict.FITS;
         }
         if (used.get().plus(reserved).canGrow(growth, quota)) {
             return Verdict.FITS;
         }
         return revision < atRevision || used.get().canGrow(growth, quota) ? Verdict.UNCERTAIN : Verdict.EXCEEDS;
+    }
+
+    synchronized void expectRevision(long clusterRevision) {
+        expectedRevision = clusterRevision;
     }
 
     synchronized void reserve(Usage growth) {
@@ -86,6 +97,9 @@ final class QuotaLedger {
 
     /** Changes were missed. */
     synchronized void onLost() {
+        if (used.isPresent()) {
+            countAwaitedNanos = OptionalLong.empty();
+        }
         used = Optional.empty();
     }
 

@@ -24,7 +24,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,6 +34,8 @@ import org.slf4j.LoggerFactory;
 final class UsageCounter {
     private static final Logger LOG = LoggerFactory.getLogger(UsageCounter.class);
     static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
+    /** This is short, because the client ports open soon after the member has found a leader. */
+    private static final Duration REVISION_RETRY_PAUSE = Duration.ofMillis(50);
     /** A watcher that is catching up gets no answer to a request for progress. */
     private static final Duration PROGRESS_TIMEOUT = Duration.ofMillis(250);
 
@@ -62,6 +63,19 @@ final class UsageCounter {
 
     void start() {
         timer.schedule(Duration.ZERO, this::count);
+        timer.schedule(Duration.ZERO, this::readClusterRevision);
+    }
+
+    /**
+     * After a crash, the count lacks the last acknowledged writes, which the member applies once it has a leader. This linearizable read tells the ledger how
+     * far the watcher has to catch up. The count does not wait for it, so that a lagging member still enforces the quota.
+     */
+    private void readClusterRevision() {
+        if (!stopped) {
+            store.keys.range(RangeRequest.newBuilder().setKey(prefix).setCountOnly(true).build(), NodeOwner.READER,
+                    Reply.of(found -> ledger.expectRevision(found.header().getRevision()),
+                            _ -> timer.schedule(REVISION_RETRY_PAUSE, this::readClusterRevision)));
+        }
     }
 
     void stop() {
@@ -93,14 +107,12 @@ final class UsageCounter {
         }
     }
 
-    /**
-     * The read is linearizable, because after a crash the store lacks the last acknowledged writes until the member has a leader again. Clients could use
-     * their space a second time before the watcher has caught up. A member that cannot read in this way, such as one without a quorum, counts its own state.
-     */
     private void count() {
-        RangeRequest all = RangeRequest.newBuilder().setKey(prefix).setRangeEnd(KeyPrefix.end(prefix)).build();
-        Count count = new Count();
-        count.begin(all, _ -> timer.schedule(Duration.ZERO, () -> count.begin(all.toBuilder().setSerializable(true).build(), count::end)));
+        if (!stopped) {
+            RangeRequest all = RangeRequest.newBuilder().setKey(prefix).setRangeEnd(KeyPrefix.end(prefix)).setSerializable(true).build();
+            Count count = new Count();
+            store.keys.rangePages(all, NodeOwner.READER, Reply.of(pages -> count.readOn(pages, Usage.ZERO), count::end));
+        }
     }
 
     private String name() {
@@ -121,12 +133,6 @@ final class UsageCounter {
     /** One reading of the keys, and the watcher that follows it. */
     private final class Count implements WatchSink {
         private final AtomicBoolean ended = new AtomicBoolean();
-
-        void begin(RangeRequest all, Consumer<Refusal> onRefusal) {
-            if (!stopped) {
-                store.keys.rangePages(all, NodeOwner.READER, Reply.of(pages -> readOn(pages, Usage.ZERO), onRefusal));
-            }
-        }
 
         void readOn(RangePages pages, Usage sum) {
             Reply<RangePages.Page> reply = Reply.of(page -> onPage(pages, sum, page), refusal -> {

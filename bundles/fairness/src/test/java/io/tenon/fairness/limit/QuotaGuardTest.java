@@ -87,8 +87,13 @@ class QuotaGuardTest {
     void countAfterACrashIncludesTheLastWrites() {
         store.put("a/1", 0);
         store.unapplied.add("a/2");
+        store.lacksQuorum = true;
         limit("a/=2keys");
-        assertExceeds("a/", put("a/3", 0));
+        store.lacksQuorum = false;
+        timer.pass(Duration.ofSeconds(1));
+        RecordedReply<CallPermit> early = put("a/3", 0);
+        catchUp();
+        assertExceeds("a/", early);
     }
 
     @Test

@@ -42,11 +42,13 @@ final class ScriptedStore {
             String key = ((RangeRequest) arguments[0]).getKey().toStringUtf8();
             Reply<Object> reply = (Reply<Object>) arguments[2];
             boolean linearizable = !((RangeRequest) arguments[0]).getSerializable();
-            while (linearizable && !unapplied.isEmpty()) {
+            while (linearizable && !lacksQuorum && !unapplied.isEmpty()) {
                 put(unapplied.removeFirst(), 0);
             }
             if (refusesReads || (linearizable && lacksQuorum)) {
                 reply.refuse(Refusals.SERVER_STOPPED);
+            } else if (linearizable) {
+                reply.accept(new RangeResult(header(), List.of(), false, 0));
             } else {
                 reply.accept(method.getName().equals("range") ? lookUp(key) : new Pages(key));
             }
