@@ -12,6 +12,8 @@ import org.eclipse.jetty.server.Request;
 /** Notices that a client has disconnected while nothing is read or written: a watch may be silent for days. Runs on the connection's event loop. */
 public final class DisconnectHandler extends ChannelInboundHandlerAdapter {
     private final Runnable gone;
+    /** True once the caller has stopped watching. */
+    private boolean ended;
 
     private DisconnectHandler(Runnable gone) {
         this.gone = gone;
@@ -42,9 +44,15 @@ public final class DisconnectHandler extends ChannelInboundHandlerAdapter {
             // Bytes that arrive are kept for the HTTP threads; one read is enough to see the end.
             connection.read();
         } else {
-            gone.run();
+            // The caller may still be starting the call that this ends.
+            connection.eventLoop().execute(() -> {
+                if (!watching.ended) {
+                    gone.run();
+                }
+            });
         }
         return () -> {
+            watching.ended = true;
             // A closed connection has removed its handlers.
             if (connection.pipeline().context(watching) != null) {
                 connection.pipeline().remove(watching);

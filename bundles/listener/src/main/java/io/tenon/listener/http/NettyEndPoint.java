@@ -151,7 +151,7 @@ final class NettyEndPoint extends AbstractEndPoint {
         }
     }
 
-    /** Called on the event loop. Reading after the end of the input is an error to Netty, which then closes the channel with the answer still unsent. */
+    /** Called on the event loop. Some versions of Netty close the channel, with the answer unsent, at a read after the end of the input. */
     private void readMore() {
         boolean more;
         synchronized (received) {

@@ -281,6 +281,15 @@ class GatewayTest {
     }
 
     @Test
+    void inputThatEndsWithTheRequestCancelsMethod() throws Exception {
+        try (Client client = open(Compat.V3_6)) {
+            client.send("POST /v3/kv/range HTTP/1.1\r\nHost: test\r\nContent-Length: 15\r\n\r\n{\"revision\":-1}");
+            client.socket.shutdownOutput();
+            left.get(30, TimeUnit.SECONDS);
+        }
+    }
+
+    @Test
     void requestBeyondSizeLimitIsRefused() throws Exception {
         try (Client client = open(Compat.V3_6)) {
             client.post("/v3/kv/range");
