@@ -156,6 +156,8 @@ public final class ShellClient {
 
         /** @throws IOException the node closed the connection */
         static int run(NodeConnection connection) throws IOException {
+            // The terminal sends the signal for Ctrl-C. If JLine raised one too, a single key could also discard the next line.
+            System.setProperty(TerminalBuilder.PROP_SOFTWARE_SIGNALS, "false");
             // Asking the terminal whether it supports grapheme clusters would delay the prompt, and read the keys that were typed ahead.
             try (Terminal terminal = TerminalBuilder.builder().system(true).encoding(StandardCharsets.UTF_8).graphemeCluster(false).build()) {
                 new InteractiveShell(connection, terminal).readAll();

@@ -188,6 +188,24 @@ class ShellIT {
         assertEquals("rwx------", PosixFilePermissions.toString(Files.getPosixFilePermissions(socket.getParent())));
     }
 
+    /** Ctrl-D lists the completions, so each Ctrl-C arrives while the shell is busy. */
+    @Test
+    void ctrlCDiscardsExactlyOneLine() throws Exception {
+        int lines = 200;
+        try (PseudoTerminal terminal = new PseudoTerminal(OperatorShell.command(SERVER.dataDirectory()), home)) {
+            terminal.await("default> ");
+            for (int line = 0; line < lines; line++) {
+                terminal.type("members");
+                terminal.await("members");
+                terminal.type(PseudoTerminal.CTRL_D + PseudoTerminal.CTRL_C);
+                terminal.await("default> ");
+            }
+            terminal.type(PseudoTerminal.CTRL_D);
+            assertEquals(0, terminal.exitCode());
+            assertEquals(lines + 1, Pattern.compile("default> ").matcher(terminal.text()).results().count());
+        }
+    }
+
     @Test
     void terminalHasCompletionAndHistory() throws Exception {
         try (PseudoTerminal terminal = new PseudoTerminal(OperatorShell.command(SERVER.dataDirectory()), home)) {
