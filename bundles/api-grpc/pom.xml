@@ -12,10 +12,11 @@
 
   <artifactId>tenon-api-grpc</artifactId>
   <name>Tenon bundle: api-grpc</name>
-  <description>The gRPC edge: etcd's v3 services.</description>
+  <description>Serves etcd's v3 API over gRPC.</description>
 
   <properties>
     <bundle.name>io.tenon.edge.grpc</bundle.name>
+    <bundle.category>Client APIs</bundle.category>
     <bundle.folder>4-edges</bundle.folder>
   </properties>
 

@@ -12,10 +12,11 @@
 
   <artifactId>tenon-api-json</artifactId>
   <name>Tenon bundle: api-json</name>
-  <description>The JSON gateway and the operations endpoints.</description>
+  <description>Serves the v3 API as JSON, and health checks.</description>
 
   <properties>
     <bundle.name>io.tenon.edge.json</bundle.name>
+    <bundle.category>Client APIs</bundle.category>
     <bundle.folder>4-edges</bundle.folder>
   </properties>
 

@@ -12,10 +12,11 @@
 
   <artifactId>tenon-api-v2</artifactId>
   <name>Tenon bundle: api-v2</name>
-  <description>The v2 API: keys, members, statistics, users.</description>
+  <description>Serves etcd's old v2 API.</description>
 
   <properties>
     <bundle.name>io.tenon.edge.v2</bundle.name>
+    <bundle.category>Client APIs</bundle.category>
     <bundle.folder>4-edges</bundle.folder>
   </properties>
 

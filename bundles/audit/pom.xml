@@ -12,9 +12,10 @@
 
   <artifactId>tenon-audit</artifactId>
   <name>Tenon bundle: audit</name>
-  <description>Writes an audit log of changes, administration, logins and denials.</description>
+  <description>Logs changes, logins and denied requests.</description>
 
   <properties>
     <bundle.name>io.tenon.audit</bundle.name>
+    <bundle.category>Protection</bundle.category>
   </properties>
 </project>

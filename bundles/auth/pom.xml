@@ -12,10 +12,11 @@
 
   <artifactId>tenon-auth</artifactId>
   <name>Tenon bundle: auth</name>
-  <description>Users, roles and permissions as a part of the replicated state.</description>
+  <description>Checks users, roles and permissions.</description>
 
   <properties>
     <bundle.name>io.tenon.auth</bundle.name>
+    <bundle.category>Replicated state</bundle.category>
   </properties>
 
   <dependencies>

@@ -12,10 +12,11 @@
 
   <artifactId>tenon-backup-directory</artifactId>
   <name>Tenon bundle: backup-directory</name>
-  <description>Stores the objects of a continuous backup in a directory.</description>
+  <description>Stores the continuous backup in a directory.</description>
 
   <properties>
     <!-- Not among the tools, so that it stops after the bundle backup, which uploads its last changes. -->
     <bundle.name>io.tenon.backup.directory</bundle.name>
+    <bundle.category>Undo and backup</bundle.category>
   </properties>
 </project>

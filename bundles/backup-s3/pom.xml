@@ -12,11 +12,12 @@
 
   <artifactId>tenon-backup-s3</artifactId>
   <name>Tenon bundle: backup-s3</name>
-  <description>Stores the objects of a continuous backup in S3 or a compatible server, with the SDK of AWS.</description>
+  <description>Stores the continuous backup in S3.</description>
 
   <properties>
     <!-- Not among the tools, so that it stops after the bundle backup, which uploads its last changes. -->
     <bundle.name>io.tenon.backup.s3</bundle.name>
+    <bundle.category>Undo and backup</bundle.category>
   </properties>
 
   <dependencies>

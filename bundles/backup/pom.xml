@@ -12,10 +12,11 @@
 
   <artifactId>tenon-backup</artifactId>
   <name>Tenon bundle: backup</name>
-  <description>Scheduled snapshots, and the continuous backup with its format and its recovery.</description>
+  <description>Saves snapshots and a continuous backup.</description>
 
   <properties>
     <bundle.name>io.tenon.backup</bundle.name>
+    <bundle.category>Undo and backup</bundle.category>
     <bundle.folder>5-tools</bundle.folder>
   </properties>
 

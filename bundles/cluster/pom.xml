@@ -12,10 +12,11 @@
 
   <artifactId>tenon-cluster</artifactId>
   <name>Tenon bundle: cluster</name>
-  <description>Membership, cluster version and what else the log says about the cluster itself.</description>
+  <description>Tracks the members and the cluster version.</description>
 
   <properties>
     <bundle.name>io.tenon.cluster</bundle.name>
+    <bundle.category>Replicated state</bundle.category>
   </properties>
 
   <dependencies>

@@ -12,10 +12,11 @@
 
   <artifactId>tenon-console</artifactId>
   <name>Tenon bundle: console</name>
-  <description>The web console: its port, its JSON API and its pages.</description>
+  <description>Serves the web console.</description>
 
   <properties>
     <bundle.name>io.tenon.console</bundle.name>
+    <bundle.category>Administration</bundle.category>
     <bundle.folder>5-tools</bundle.folder>
     <web.libraries>${project.build.outputDirectory}/console-web/lib</web.libraries>
   </properties>

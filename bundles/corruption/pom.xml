@@ -12,9 +12,10 @@
 
   <artifactId>tenon-corruption</artifactId>
   <name>Tenon bundle: corruption</name>
-  <description>Members compare their keyspaces.</description>
+  <description>Detects members whose data differs.</description>
 
   <properties>
     <bundle.name>io.tenon.corruption</bundle.name>
+    <bundle.category>Protection</bundle.category>
   </properties>
 </project>

@@ -12,9 +12,10 @@
 
   <artifactId>tenon-delete-limit</artifactId>
   <name>Tenon bundle: delete-limit</name>
-  <description>Refuses requests of clients that would delete too many keys.</description>
+  <description>Refuses requests that delete too many keys.</description>
 
   <properties>
     <bundle.name>io.tenon.delete.limit</bundle.name>
+    <bundle.category>Protection</bundle.category>
   </properties>
 </project>

@@ -12,10 +12,11 @@
 
   <artifactId>tenon-discovery</artifactId>
   <name>Tenon bundle: discovery</name>
-  <description>Finds the members of a new cluster in another etcd.</description>
+  <description>Finds the members of a new cluster.</description>
 
   <properties>
     <bundle.name>io.tenon.discovery</bundle.name>
+    <bundle.category>Peers</bundle.category>
   </properties>
 
   <dependencies>

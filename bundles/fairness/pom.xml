@@ -12,9 +12,10 @@
 
   <artifactId>tenon-fairness</artifactId>
   <name>Tenon bundle: fairness</name>
-  <description>Shares the member among its clients, and enforces rate limits and quotas.</description>
+  <description>Enforces fair queues, rate limits and quotas.</description>
 
   <properties>
     <bundle.name>io.tenon.fairness</bundle.name>
+    <bundle.category>Protection</bundle.category>
   </properties>
 </project>

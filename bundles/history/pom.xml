@@ -12,10 +12,11 @@
 
   <artifactId>tenon-history</artifactId>
   <name>Tenon bundle: history</name>
-  <description>Records what was deleted, saves the values before a compaction, and restores them.</description>
+  <description>Records deletions and restores keys.</description>
 
   <properties>
     <bundle.name>io.tenon.history</bundle.name>
+    <bundle.category>Undo and backup</bundle.category>
     <bundle.folder>5-tools</bundle.folder>
   </properties>
 

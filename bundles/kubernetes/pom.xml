@@ -12,10 +12,11 @@
 
   <artifactId>tenon-kubernetes</artifactId>
   <name>Tenon bundle: kubernetes</name>
-  <description>Decodes the objects of Kubernetes, and plans their restore.</description>
+  <description>Restores objects of Kubernetes safely.</description>
 
   <properties>
     <bundle.name>io.tenon.kubernetes</bundle.name>
+    <bundle.category>Undo and backup</bundle.category>
     <bundle.folder>5-tools</bundle.folder>
   </properties>
 

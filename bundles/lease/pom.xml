@@ -12,9 +12,10 @@
 
   <artifactId>tenon-lease</artifactId>
   <name>Tenon bundle: lease</name>
-  <description>Leases: who holds them, when they end, what hangs on them.</description>
+  <description>Expires leases and deletes their keys.</description>
 
   <properties>
     <bundle.name>io.tenon.lease</bundle.name>
+    <bundle.category>Replicated state</bundle.category>
   </properties>
 </project>

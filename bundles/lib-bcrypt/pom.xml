@@ -12,10 +12,11 @@
 
   <artifactId>tenon-lib-bcrypt</artifactId>
   <name>Tenon library bundle: lib-bcrypt</name>
-  <description>Hashes of passwords, for users of v3 and of v2.</description>
+  <description>Hashes passwords.</description>
 
   <properties>
     <bundle.name>io.tenon.lib.bcrypt</bundle.name>
+    <bundle.category>Libraries</bundle.category>
   </properties>
 
   <dependencies>

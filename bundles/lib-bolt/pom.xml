@@ -12,10 +12,11 @@
 
   <artifactId>tenon-lib-bolt</artifactId>
   <name>Tenon library bundle: lib-bolt</name>
-  <description>Reads, checks and writes bolt files. Knows nothing of the kernel.</description>
+  <description>Reads and writes etcd's database files.</description>
 
   <properties>
     <bundle.name>io.tenon.lib.bolt</bundle.name>
+    <bundle.category>Libraries</bundle.category>
     <!-- A second JVM would compile the same code again. -->
     <test.forks>1</test.forks>
   </properties>

@@ -12,10 +12,11 @@
 
   <artifactId>tenon-lib-grpc</artifactId>
   <name>Tenon library bundle: lib-grpc</name>
-  <description>gRPC, Netty with epoll, PerfMark and com.google.rpc in one bundle: upstream's jars are no bundles. Keeps the sockets that clients connect to.</description>
+  <description>Provides gRPC and Netty.</description>
 
   <properties>
     <bundle.name>io.tenon.lib.grpc</bundle.name>
+    <bundle.category>Libraries</bundle.category>
   </properties>
 
   <dependencies>

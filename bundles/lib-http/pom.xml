@@ -12,10 +12,11 @@
 
   <artifactId>tenon-lib-http</artifactId>
   <name>Tenon library bundle: lib-http</name>
-  <description>What the HTTP handlers of the client port and the peer port share.</description>
+  <description>Handles HTTP for the client and peer ports.</description>
 
   <properties>
     <bundle.name>io.tenon.lib.http</bundle.name>
+    <bundle.category>Libraries</bundle.category>
   </properties>
 
   <dependencies>

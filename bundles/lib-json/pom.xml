@@ -12,10 +12,11 @@
 
   <artifactId>tenon-lib-json</artifactId>
   <name>Tenon library bundle: lib-json</name>
-  <description>Gson, for the answers of the shell and of the console.</description>
+  <description>Reads and writes JSON, with Gson.</description>
 
   <properties>
     <bundle.name>io.tenon.lib.json</bundle.name>
+    <bundle.category>Libraries</bundle.category>
     <bundle.folder>5-tools</bundle.folder>
   </properties>
 

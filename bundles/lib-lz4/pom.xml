@@ -12,10 +12,11 @@
 
   <artifactId>tenon-lib-lz4</artifactId>
   <name>Tenon library bundle: lib-lz4</name>
-  <description>Compression with LZ4, and the loading of its native code.</description>
+  <description>Compresses data with LZ4.</description>
 
   <properties>
     <bundle.name>io.tenon.lib.lz4</bundle.name>
+    <bundle.category>Libraries</bundle.category>
   </properties>
 
   <dependencies>

@@ -12,10 +12,11 @@
 
   <artifactId>tenon-lib-rocksdb</artifactId>
   <name>Tenon library bundle: lib-rocksdb</name>
-  <description>RocksDB's Java binding, with its native libraries for Linux (glibc) on x86-64 and aarch64.</description>
+  <description>Provides RocksDB and its native code.</description>
 
   <properties>
     <bundle.name>io.tenon.lib.rocksdb</bundle.name>
+    <bundle.category>Libraries</bundle.category>
   </properties>
 
   <dependencies>

@@ -12,10 +12,11 @@
 
   <artifactId>tenon-lib-tls</artifactId>
   <name>Tenon library bundle: lib-tls</name>
-  <description>TLS for servers and clients: PEM files that may change while the process runs, and who may connect. Knows nothing of the kernel.</description>
+  <description>Loads and checks TLS certificates.</description>
 
   <properties>
     <bundle.name>io.tenon.lib.tls</bundle.name>
+    <bundle.category>Libraries</bundle.category>
   </properties>
 
   <dependencies>

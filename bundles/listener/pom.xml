@@ -12,10 +12,11 @@
 
   <artifactId>tenon-listener</artifactId>
   <name>Tenon bundle: listener</name>
-  <description>The client ports: TLS, HTTP/2 to gRPC services, HTTP/1.1 to Jetty handlers.</description>
+  <description>Opens the client ports, with TLS.</description>
 
   <properties>
     <bundle.name>io.tenon.listener</bundle.name>
+    <bundle.category>Client APIs</bundle.category>
     <bundle.folder>4-edges</bundle.folder>
     <!-- The tests wait for sockets and timeouts most of the time. -->
     <test.forks>2</test.forks>

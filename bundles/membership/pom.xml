@@ -12,10 +12,11 @@
 
   <artifactId>tenon-membership</artifactId>
   <name>Tenon bundle: membership</name>
-  <description>Lets members found, join and leave their cluster by themselves.</description>
+  <description>Adds and removes members automatically.</description>
 
   <properties>
     <bundle.name>io.tenon.membership</bundle.name>
+    <bundle.category>Peers</bundle.category>
   </properties>
 
   <dependencies>

@@ -12,10 +12,11 @@
 
   <artifactId>tenon-metrics</artifactId>
   <name>Tenon bundle: metrics</name>
-  <description>What all parts report of themselves, at /metrics.</description>
+  <description>Serves Prometheus metrics at /metrics.</description>
 
   <properties>
     <bundle.name>io.tenon.metrics</bundle.name>
+    <bundle.category>Administration</bundle.category>
     <bundle.folder>4-edges</bundle.folder>
   </properties>
 

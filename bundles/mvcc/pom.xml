@@ -12,9 +12,10 @@
 
   <artifactId>tenon-mvcc</artifactId>
   <name>Tenon bundle: mvcc</name>
-  <description>The versioned key space: index, revisions, transactions, compaction.</description>
+  <description>Stores keys, values and their revisions.</description>
 
   <properties>
     <bundle.name>io.tenon.mvcc</bundle.name>
+    <bundle.category>Replicated state</bundle.category>
   </properties>
 </project>

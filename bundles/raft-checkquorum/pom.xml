@@ -12,9 +12,10 @@
 
   <artifactId>tenon-raft-checkquorum</artifactId>
   <name>Tenon bundle: raft-checkquorum</name>
-  <description>Raft option: a leader without a quorum steps down, and a live one is protected.</description>
+  <description>Makes a leader without a quorum step down.</description>
 
   <properties>
     <bundle.name>io.tenon.raft.checkquorum</bundle.name>
+    <bundle.category>Consensus and log</bundle.category>
   </properties>
 </project>

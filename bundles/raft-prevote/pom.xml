@@ -12,9 +12,10 @@
 
   <artifactId>tenon-raft-prevote</artifactId>
   <name>Tenon bundle: raft-prevote</name>
-  <description>Raft option: a poll before each campaign.</description>
+  <description>Prevents elections that cannot be won.</description>
 
   <properties>
     <bundle.name>io.tenon.raft.prevote</bundle.name>
+    <bundle.category>Consensus and log</bundle.category>
   </properties>
 </project>

@@ -12,9 +12,10 @@
 
   <artifactId>tenon-raft-priority</artifactId>
   <name>Tenon bundle: raft-priority</name>
-  <description>Raft option: leadership moves to the healthy member with the highest priority.</description>
+  <description>Moves leadership to the preferred member.</description>
 
   <properties>
     <bundle.name>io.tenon.raft.priority</bundle.name>
+    <bundle.category>Consensus and log</bundle.category>
   </properties>
 </project>

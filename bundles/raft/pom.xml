@@ -12,10 +12,11 @@
 
   <artifactId>tenon-raft</artifactId>
   <name>Tenon bundle: raft</name>
-  <description>The Raft core, which is pure, and the driver that runs it on one thread.</description>
+  <description>Elects a leader and replicates the log.</description>
 
   <properties>
     <bundle.name>io.tenon.raft</bundle.name>
+    <bundle.category>Consensus and log</bundle.category>
     <!-- A second JVM would compile the same code again. -->
     <test.forks>1</test.forks>
   </properties>

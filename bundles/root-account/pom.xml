@@ -12,9 +12,10 @@
 
   <artifactId>tenon-root-account</artifactId>
   <name>Tenon bundle: root-account</name>
-  <description>Enables authentication before a member serves its first client.</description>
+  <description>Enables authentication before the first client.</description>
 
   <properties>
     <bundle.name>io.tenon.root.account</bundle.name>
+    <bundle.category>Protection</bundle.category>
   </properties>
 </project>

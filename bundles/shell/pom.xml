@@ -12,10 +12,11 @@
 
   <artifactId>tenon-shell</artifactId>
   <name>Tenon bundle: shell</name>
-  <description>Commands for operators, and the way to them on a running node.</description>
+  <description>Runs the commands of tenon shell.</description>
 
   <properties>
     <bundle.name>io.tenon.shell</bundle.name>
+    <bundle.category>Administration</bundle.category>
     <bundle.folder>5-tools</bundle.folder>
   </properties>
 

@@ -12,10 +12,11 @@
 
   <artifactId>tenon-storage-bolt</artifactId>
   <name>Tenon bundle: storage-bolt</name>
-  <description>A storage engine that works on etcd's own database file.</description>
+  <description>Stores data in etcd's own database file.</description>
 
   <properties>
     <bundle.name>io.tenon.storage.bolt</bundle.name>
+    <bundle.category>Storage engines</bundle.category>
     <!-- These tests compute for long enough that the optimizing compiler pays. -->
     <test.compiler/>
     <!-- A second JVM would compile the same code again. -->

@@ -12,9 +12,10 @@
 
   <artifactId>tenon-storage-memory</artifactId>
   <name>Tenon bundle: storage-memory</name>
-  <description>A storage engine that keeps everything in memory and checkpoints to a file.</description>
+  <description>Stores data in memory, with checkpoints.</description>
 
   <properties>
     <bundle.name>io.tenon.storage.memory</bundle.name>
+    <bundle.category>Storage engines</bundle.category>
   </properties>
 </project>

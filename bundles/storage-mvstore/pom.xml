@@ -12,10 +12,11 @@
 
   <artifactId>tenon-storage-mvstore</artifactId>
   <name>Tenon bundle: storage-mvstore</name>
-  <description>The default storage engine, on H2 MVStore.</description>
+  <description>Stores data in H2 MVStore, the default.</description>
 
   <properties>
     <bundle.name>io.tenon.storage.mvstore</bundle.name>
+    <bundle.category>Storage engines</bundle.category>
     <!-- These tests compute for long enough that the optimizing compiler pays. -->
     <test.compiler/>
     <!-- A second JVM would compile the same code again. -->

@@ -12,10 +12,11 @@
 
   <artifactId>tenon-storage-rocksdb</artifactId>
   <name>Tenon bundle: storage-rocksdb</name>
-  <description>A storage engine on RocksDB, for data far larger than the memory.</description>
+  <description>Stores data in RocksDB, for large stores.</description>
 
   <properties>
     <bundle.name>io.tenon.storage.rocksdb</bundle.name>
+    <bundle.category>Storage engines</bundle.category>
     <!-- The tests wait for the disk most of the time. -->
     <test.forks>2</test.forks>
   </properties>

@@ -12,9 +12,10 @@
 
   <artifactId>tenon-top</artifactId>
   <name>Tenon bundle: top</name>
-  <description>Finds the clients, prefixes and kinds of request that cause the load.</description>
+  <description>Finds the clients and keys that cause load.</description>
 
   <properties>
     <bundle.name>io.tenon.top</bundle.name>
+    <bundle.category>Administration</bundle.category>
   </properties>
 </project>

@@ -12,11 +12,12 @@
 
   <artifactId>tenon-tracing</artifactId>
   <name>Tenon bundle: tracing</name>
-  <description>Sends a span of each sampled gRPC call to a collector, with OpenTelemetry's SDK.</description>
+  <description>Sends traces of calls to OpenTelemetry.</description>
 
   <properties>
     <!-- It starts before the client port, so that the first call is traced. -->
     <bundle.name>io.tenon.tracing</bundle.name>
+    <bundle.category>Administration</bundle.category>
   </properties>
 
   <dependencies>

@@ -12,10 +12,11 @@
 
   <artifactId>tenon-transport-http</artifactId>
   <name>Tenon bundle: transport-http</name>
-  <description>etcd's protocol between members over HTTP.</description>
+  <description>Connects members by etcd's peer protocol.</description>
 
   <properties>
     <bundle.name>io.tenon.transport.http</bundle.name>
+    <bundle.category>Peers</bundle.category>
   </properties>
 
   <dependencies>

@@ -12,10 +12,11 @@
 
   <artifactId>tenon-transport-local</artifactId>
   <name>Tenon bundle: transport-local</name>
-  <description>Peers in one JVM, for tests and embedding.</description>
+  <description>Connects members within one JVM, for tests.</description>
 
   <properties>
     <bundle.name>io.tenon.transport.local</bundle.name>
+    <bundle.category>Peers</bundle.category>
   </properties>
 
   <dependencies>

@@ -12,9 +12,10 @@
 
   <artifactId>tenon-v2store</artifactId>
   <name>Tenon bundle: v2store</name>
-  <description>The tree of the v2 API, as far as it is replicated.</description>
+  <description>Stores the keys of the v2 API.</description>
 
   <properties>
     <bundle.name>io.tenon.v2store</bundle.name>
+    <bundle.category>Replicated state</bundle.category>
   </properties>
 </project>

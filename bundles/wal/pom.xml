@@ -12,10 +12,11 @@
 
   <artifactId>tenon-wal</artifactId>
   <name>Tenon bundle: wal</name>
-  <description>Log segments and snapshot files in etcd's own format.</description>
+  <description>Writes the Raft log to disk.</description>
 
   <properties>
     <bundle.name>io.tenon.wal</bundle.name>
+    <bundle.category>Consensus and log</bundle.category>
   </properties>
 
   <build>

@@ -12,10 +12,11 @@
 
   <artifactId>tenon-warm-up</artifactId>
   <name>Tenon bundle: warm-up</name>
-  <description>Lets the JVM compile the path of requests before a member that restarts in a busy cluster serves clients.</description>
+  <description>Warms up the JVM before clients return.</description>
 
   <properties>
     <bundle.name>io.tenon.warm.up</bundle.name>
+    <bundle.category>Client APIs</bundle.category>
   </properties>
 
   <dependencies>

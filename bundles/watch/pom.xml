@@ -12,9 +12,10 @@
 
   <artifactId>tenon-watch</artifactId>
   <name>Tenon bundle: watch</name>
-  <description>Watchers: matching events to cursors and catching up slow ones.</description>
+  <description>Sends changes of keys to watchers.</description>
 
   <properties>
     <bundle.name>io.tenon.watch</bundle.name>
+    <bundle.category>Replicated state</bundle.category>
   </properties>
 </project>

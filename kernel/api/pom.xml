@@ -12,10 +12,11 @@
 
   <artifactId>tenon-api</artifactId>
   <name>Tenon kernel: api</name>
-  <description>Contracts and value types. Exported, versioned per package, never replaced on a running node.</description>
+  <description>Defines the contracts between bundles.</description>
 
   <properties>
     <bundle.name>io.tenon.api</bundle.name>
+    <bundle.category>Kernel</bundle.category>
   </properties>
 
   <dependencies>

@@ -12,10 +12,11 @@
 
   <artifactId>tenon-runtime</artifactId>
   <name>Tenon kernel: runtime</name>
-  <description>The microkernel: hosts a member in an OSGi framework, with slots and supervised updates. Exports nothing.</description>
+  <description>Runs the member and supervises its bundles.</description>
 
   <properties>
     <bundle.name>io.tenon.runtime</bundle.name>
+    <bundle.category>Kernel</bundle.category>
     <bundle.folder>2-runtime</bundle.folder>
   </properties>
 

@@ -12,10 +12,11 @@
 
   <artifactId>tenon-wire</artifactId>
   <name>Tenon kernel: wire</name>
-  <description>etcd's protobuf messages, generated: what is logged, stored or sent. Unknown fields survive.</description>
+  <description>Defines etcd's protobuf messages.</description>
 
   <properties>
     <bundle.name>io.tenon.wire</bundle.name>
+    <bundle.category>Kernel</bundle.category>
     <java.lint>-Xlint:none</java.lint>
     <java.warnings.fail>false</java.warnings.fail>
   </properties>
