@@ -34,6 +34,14 @@
       </exclusions>
     </dependency>
     <dependency>
+      <!-- For the plan of bundles. -->
+      <groupId>io.tenon</groupId>
+      <artifactId>tenon-runtime</artifactId>
+      <exclusions>
+        <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <groupId>io.tenon</groupId>
       <artifactId>tenon-lib-bolt</artifactId>
     </dependency>

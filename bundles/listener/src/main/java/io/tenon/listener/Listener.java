@@ -40,6 +40,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.eclipse.jetty.server.Handler;
+import org.osgi.annotation.bundle.Capability;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
@@ -60,6 +61,8 @@ import org.slf4j.LoggerFactory;
  * The sockets belong to the library and stay when this component goes.
  */
 @Component(service = {}, immediate = true)
+// The constructor registers this service. The declaration tells the plan of bundles that the APIs need the listener.
+@Capability(namespace = "osgi.service", effective = "active", attribute = "objectClass:List<String>=io.tenon.grpc.call.NodeCalls")
 public final class Listener {
     /** Framework property: number of event-loop threads. */
     static final String THREADS = "tenon.listener.threads";

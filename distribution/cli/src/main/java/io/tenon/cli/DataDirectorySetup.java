@@ -2,6 +2,7 @@ package io.tenon.cli;
 
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.disk.DurableFiles;
+import io.tenon.runtime.plan.ChoiceStore;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -45,6 +46,7 @@ record DataDirectorySetup(Path path) {
             throw new IOException("the recovered data in " + directory + " is not used, because " + member + " has a log");
         }
         try {
+            ChoiceStore.ofMember(member).moveTo(ChoiceStore.in(directory));
             DurableFiles.deleteTree(member);
             DurableFiles.rename(directory.resolve("member"), member);
             DurableFiles.deleteTree(directory.getParent());

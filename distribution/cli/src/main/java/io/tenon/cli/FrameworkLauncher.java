@@ -1,7 +1,7 @@
 package io.tenon.cli;
 
-import io.tenon.api.config.Flags;
 import io.tenon.api.config.NodeConfig;
+import io.tenon.api.deploy.PlannedBundle.RunState;
 import io.tenon.classpath.ClassPathConnector;
 import io.tenon.cli.command.BuildInfo;
 import io.tenon.cli.log.RuntimeLogLevels;
@@ -9,6 +9,9 @@ import io.tenon.cli.process.Signals;
 import io.tenon.cli.process.SystemdNotifier;
 import io.tenon.cli.profile.MissingPackages;
 import io.tenon.launcher.framework.NodeFramework;
+import io.tenon.runtime.plan.BundleJar;
+import io.tenon.runtime.plan.Installation;
+import io.tenon.runtime.plan.Plan;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -53,9 +56,6 @@ final class FrameworkLauncher {
     private static final Duration TOOLS_PAUSE = Duration.ofSeconds(2);
     /** A node without a quorum serves late, and its operator needs the tools. */
     private static final Duration TOOLS_WAIT_MAX = Duration.ofSeconds(10);
-    /** A bundle with this header is installed, and started if the flag that it names is on. */
-    private static final String STARTS_WITH = "Tenon-Starts-With";
-    private static final String DEPLOY_FOLDER = "tenon.deploy.folder";
     private static final long STOP_POLL_MILLIS = 50;
 
     private final Framework framework;
@@ -81,7 +81,7 @@ final class FrameworkLauncher {
         Image image = Image.current();
         var properties = new HashMap<>(more);
         properties.putAll(toolProperties(image, cache));
-        properties.putAll(deployProperties(image));
+        properties.putAll(image.properties());
         BuildInfo build = BuildInfo.current();
         properties.putAll(Map.of("tenon.build.version", build.version(), "tenon.build.commit", build.gitSha()));
         ClassPathConnector connector = ClassPathConnector.ofThisProcess();
@@ -154,32 +154,29 @@ final class FrameworkLauncher {
                 "gosh.args", "--nointeractive --noshutdown");
     }
 
-    /** For the kernel. A system property of the same name takes precedence, so that nodes of one image may have folders of their own. */
-    private static Map<String, String> deployProperties(Image image) {
-        return Map.of(DEPLOY_FOLDER, System.getProperty(DEPLOY_FOLDER, image.deployFolder().toString()),
-                "tenon.deploy.conf", image.configuration("deploy.conf").toString());
-    }
-
     /**
-     * Installs all bundles and starts the node's.
+     * Installs the plan's bundles from the installation, and starts the node's.
      *
      * @return a line for each part that did not start; if there is one, the node must be stopped
      */
-    List<String> start(List<Image.StartLevel> levels) throws BundleException {
+    List<String> start(Installation installation, Plan plan) throws BundleException {
         var failures = Collections.synchronizedList(new ArrayList<String>());
         framework.getBundleContext().addFrameworkListener(event -> {
             if (event.getType() == FrameworkEvent.ERROR && isOfNode(event.getBundle())) {
                 failures.add("bundle " + MissingPackages.name(event.getBundle()) + ": " + event.getThrowable().getMessage());
             }
         });
-        for (Image.StartLevel level : levels) {
-            framework.adapt(FrameworkStartLevel.class).setInitialBundleStartLevel(level.number());
-            for (Path jar : level.bundles()) {
-                install(jar);
+        for (BundleJar jar : installation.jars().stream().filter(each -> plan.state(each.symbolicName()) != RunState.ABSENT).toList()) {
+            framework.adapt(FrameworkStartLevel.class).setInitialBundleStartLevel(installation.levels().get(jar.symbolicName()));
+            Bundle bundle = framework.getBundleContext().installBundle(connector.location(jar.file()));
+            if (bundle.getHeaders().get(Constants.FRAGMENT_HOST) == null && plan.state(jar.symbolicName()) == RunState.RUNNING) {
+                // Not yet: the framework is at level 0 and only notes it.
+                bundle.start();
             }
         }
-        // The runtime installs deployed bundles before those that may need them.
-        Set<String> deployed = MissingPackages.exportedIn(Path.of(framework.getBundleContext().getProperty(DEPLOY_FOLDER)));
+        // The runtime installs the added jars before the bundles start that may need them.
+        Set<String> deployed = Set.copyOf(plan.bundles().values().stream().map(Plan.Entry::jar).filter(jar -> !jar.isShipped())
+                .flatMap(jar -> jar.manifest().mandatory(Constants.EXPORT_PACKAGE).stream()).flatMap(clause -> clause.paths().stream()).toList());
         List<String> missing = MissingPackages.missing(framework.getBundleContext().getBundles(), deployed, FrameworkLauncher::isOfNode);
         if (!missing.isEmpty()) {
             return missing;
@@ -190,19 +187,6 @@ final class FrameworkLauncher {
             framework.start();
         }
         return List.copyOf(failures);
-    }
-
-    private void install(Path jar) throws BundleException {
-        Bundle bundle = framework.getBundleContext().installBundle(connector.location(jar));
-        if (bundle.getHeaders().get(Constants.FRAGMENT_HOST) == null && isWanted(bundle)) {
-            // Not yet: the framework is at level 0 and only notes it.
-            bundle.start();
-        }
-    }
-
-    private boolean isWanted(Bundle bundle) {
-        String flag = bundle.getHeaders().get(STARTS_WITH);
-        return flag == null || Flags.isOn(Map.of(flag, framework.getBundleContext().getProperty(Flags.PROPERTY_PREFIX + flag)), flag);
     }
 
     private static boolean isOfNode(Bundle bundle) {

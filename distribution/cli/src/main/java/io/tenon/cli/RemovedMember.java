@@ -2,6 +2,7 @@ package io.tenon.cli;
 
 import io.tenon.api.config.ManagedDirectory;
 import io.tenon.api.config.NodeConfig;
+import io.tenon.runtime.plan.ChoiceStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -29,6 +30,7 @@ final class RemovedMember {
         if (cluster.isPresent() && !moved) {
             Path folder = new ManagedDirectory(config.dataDirectory()).setAside(cluster.get());
             moved = true;
+            ChoiceStore.ofMember(folder).moveTo(ChoiceStore.in(config.dataDirectory()));
             LOG.info("moved the data of the removed member aside folder=\"{}\"", folder);
         }
         return cluster.isPresent();

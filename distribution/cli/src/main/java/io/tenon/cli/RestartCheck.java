@@ -6,13 +6,12 @@ import io.tenon.api.config.DataVersions;
 import io.tenon.api.config.DeclaredFlags;
 import io.tenon.api.config.LogChoice;
 import io.tenon.api.config.NodeConfig;
-import io.tenon.api.deploy.BundleName;
 import io.tenon.cli.command.BuildInfo;
 import io.tenon.cli.command.StartupAction;
 import io.tenon.cli.compat.CompatChoice;
 import io.tenon.cli.process.FileStamps;
 import io.tenon.cli.process.ProcessRestart;
-import io.tenon.cli.profile.BundleSelection.ProfileException;
+import io.tenon.runtime.plan.Plan;
 import io.tenon.tls.TlsFileCheck;
 import io.tenon.tls.TlsFlags;
 import io.tenon.tls.TlsSettings;
@@ -27,8 +26,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -88,19 +85,12 @@ final class RestartCheck {
             }
             requireSameSettings(settingsFor(running.compat().clusterVersion()));
             NodeConfig next = settingsFor(clusterVersion);
-            image.startLevels(next.text("profile"), shipped(DeclaredFlags.neededBundles(next)));
             requireLogFiles(next);
             requireTlsFiles(next);
-            return Optional.empty();
-        } catch (IOException | ProfileException | BadFlagException refused) {
+            return Plan.of(image.inputs(next.dataDirectory()), Plan.Request.of(next)).errors().stream().findFirst();
+        } catch (IOException | BadFlagException refused) {
             return Optional.of(String.valueOf(refused.getMessage()));
         }
-    }
-
-    /** The start has found the other bundles in the folder deploy. */
-    private Set<String> shipped(Set<String> bundles) throws IOException {
-        return image.startLevels().stream().flatMap(level -> level.bundles().stream()).map(jar -> BundleName.ofFile(jar.getFileName().toString()))
-                .filter(bundles::contains).collect(Collectors.toSet());
     }
 
     private NodeConfig settingsFor(String clusterVersion) {

@@ -7,6 +7,7 @@ import io.tenon.api.config.ManagedDirectory;
 import io.tenon.api.config.ManagingBundle;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.config.UrlAddress;
+import io.tenon.api.deploy.PlannedBundle.RunState;
 import io.tenon.cli.command.BuildInfo;
 import io.tenon.cli.command.LateFlags;
 import io.tenon.cli.command.StartupAction;
@@ -23,7 +24,9 @@ import io.tenon.cli.process.MemoryLock;
 import io.tenon.cli.process.ProcessRestart;
 import io.tenon.cli.process.Signals;
 import io.tenon.cli.process.SystemdNotifier;
-import io.tenon.cli.profile.BundleSelection.ProfileException;
+import io.tenon.runtime.host.deploy.Supervisor;
+import io.tenon.runtime.plan.Installation;
+import io.tenon.runtime.plan.Plan;
 import io.tenon.spi.transport.ClusterLookup;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -54,8 +57,6 @@ public final class ServerMain {
 
     /** Set by the bundle that ends the node. */
     static final String EXIT_CODE = "tenon.exit.code";
-    /** Set by the kernel when a bundle of the folder {@code deploy} has stopped the node; the next start leaves it out. */
-    private static final String AGAIN = "tenon.deploy.again";
     /** Set when the node has stopped because its cluster or its peers have this version, and not the one that the node followed. */
     private static final String CLUSTER_VERSION = "tenon.cluster.version";
     /** Set when an applicant has stopped to become the recovered member in this directory. */
@@ -73,7 +74,7 @@ public final class ServerMain {
     private static final CountDownLatch DONE = new CountDownLatch(1);
 
     /** The bundles of this start, and their flags. */
-    private record Bundles(List<Image.StartLevel> levels, InstalledFlags flags, LateFlags lateFlags) {
+    private record Bundles(Installation installation, Plan plan, InstalledFlags flags, LateFlags lateFlags) {
     }
 
     private ServerMain() {
@@ -110,19 +111,16 @@ public final class ServerMain {
     /** @return the exit code */
     private static int serve(List<String> arguments) {
         try {
-            InstalledFlags all = InstalledFlags.declare(Image.current().home());
-            StartupAction asked = invocation(arguments, StoredVersions::of);
-            // The list of failed jars is in the data directory, which only the flags name.
-            Optional<InstalledFlags> working = asked instanceof StartupAction.Start start
-                    ? all.withoutFailed(start.config().dataDirectory()) : Optional.empty();
-            InstalledFlags bundles = working.orElse(all);
-            StartupAction counted = working.isPresent() ? invocation(arguments, StoredVersions::of) : asked;
-            StartupAction checked = counted.checkedBy(bundles);
+            Image image = Image.current();
+            Optional<Path> directory = StartupAction.dataDirectory(arguments, System.getenv());
+            Optional<Plan.Inputs> inputs = directory.isPresent() ? Optional.of(image.inputs(directory.get())) : Optional.empty();
+            InstalledFlags bundles = inputs.isPresent() ? InstalledFlags.declare(image.home(), Plan.jars(inputs.get())) : InstalledFlags.declare(image.home());
+            StartupAction checked = invocation(arguments, StoredVersions::of).checkedBy(bundles);
             if (checked instanceof StartupAction.Start start && start.versionFixedBy().isEmpty() && System.getenv(CompatChoice.CLUSTER_VERSION) == null
                     && !DataDirectorySetup.hasLog(start.config())) {
                 checked = start.asFirstStart(ServerMain::lookup, data -> invocation(arguments, data).checkedBy(bundles));
             }
-            return answer(checked, start -> run(start, arguments, bundles));
+            return answer(checked, start -> run(start, arguments, bundles, inputs.filter(_ -> directory.equals(Optional.of(start.config().dataDirectory())))));
         } catch (IOException e) {
             log(new LogLine(Severity.FATAL, "cannot start").with("error", e.getMessage()));
             return 1;
@@ -152,7 +150,8 @@ public final class ServerMain {
 
     /** True if the process starts again when the node has stopped. */
     static boolean isRestarting() {
-        return !Signals.isEnding() && Stream.of(CLUSTER_VERSION, RemovedMember.REMOVED_FROM, RECOVERED).anyMatch(reason -> System.getProperty(reason) != null);
+        return !Signals.isEnding() && Stream.of(CLUSTER_VERSION, RemovedMember.REMOVED_FROM, RECOVERED, Supervisor.AGAIN_PROPERTY)
+                .anyMatch(reason -> System.getProperty(reason) != null);
     }
 
     /** Stops the node, and leaves the reason for its restart in a property. {@link StopWatchdog} takes over if the stop hangs. */
@@ -182,7 +181,8 @@ public final class ServerMain {
         return 1;
     }
 
-    private static int run(StartupAction.Start start, List<String> arguments, InstalledFlags bundles) {
+    /** @param read the inputs of the plan, if they have been read for this data directory */
+    private static int run(StartupAction.Start start, List<String> arguments, InstalledFlags bundles, Optional<Plan.Inputs> read) {
         // On a thread of its own, because the first call of a C function takes some milliseconds.
         Thread.ofPlatform().daemon().name("tenon-priority").start(ServerMain::lowerCompiler);
         HeapHeadroom.start();
@@ -198,13 +198,17 @@ public final class ServerMain {
                 BootstrapCheck.check(config, UrlAddress::lookUp);
             }
             // Before anything is installed, so that an incomplete profile is reported at once.
-            List<Image.StartLevel> levels = startLevels(config, bundles);
+            Plan.Inputs inputs = read.isPresent() ? read.get() : Image.current().inputs(config.dataDirectory());
+            Plan plan = Plan.of(inputs, Plan.Request.of(config));
+            if (!check(plan, config)) {
+                return 1;
+            }
             directory.create();
             LoggingSetup.replaceStandardStreams();
             var restartCheck = new RestartCheck(arguments, System.getenv(), start.config(), Image.current());
             int exitCode;
             try (DataDirectorySetup.FrameworkCache cache = directory.claimCache()) {
-                exitCode = runFramework(config, cache.folder(), new Bundles(levels, bundles, new LateFlags(arguments, System.getenv())),
+                exitCode = runFramework(config, cache.folder(), new Bundles(inputs.installation(), plan, bundles, new LateFlags(arguments, System.getenv())),
                         new CompatRestart(start.versionFixedBy(), restartCheck::refusal));
             }
             if (RemovedMember.setAside(config) && !Signals.isEnding()) {
@@ -212,15 +216,12 @@ public final class ServerMain {
             } else if (System.getProperty(RECOVERED) != null && !Signals.isEnding()) {
                 DataDirectorySetup.installRecovered(Path.of(System.getProperty(RECOVERED)), config);
                 ProcessRestart.begin(Map.of());
-            } else if (exitCode != 0 && Boolean.getBoolean(AGAIN) && !Signals.isEnding()) {
-                // A bundle of the folder deploy has kept the node from starting; the kernel has recorded it, and will leave it out.
-                ProcessRestart.begin(Map.of());
+            } else if (exitCode != 0 && System.getProperty(Supervisor.AGAIN_PROPERTY) != null && !Signals.isEnding()) {
+                ProcessRestart.begin(Map.of(Supervisor.DEFER_VARIABLE, System.getProperty(Supervisor.AGAIN_PROPERTY)));
             }
             return exitCode;
         } catch (BadFlagException e) {
             log(new LogLine(Severity.FATAL, "discovery failed").with("error", e.getMessage()));
-        } catch (ProfileException e) {
-            log(new LogLine(Severity.FATAL, "cannot start").with("error", e.getMessage()));
         } catch (IOException e) {
             log(new LogLine(Severity.FATAL, e.getMessage()));
         } catch (BundleException e) {
@@ -236,11 +237,13 @@ public final class ServerMain {
         return 1;
     }
 
-    private static List<Image.StartLevel> startLevels(NodeConfig config, InstalledFlags bundles) throws IOException, ProfileException {
-        List<Image.StartLevel> levels = Image.current().startLevels(config.text("profile"), bundles.neededBy(config));
-        bundles.withoutEffect(config, levels.stream().flatMap(level -> level.bundles().stream()).toList()).forEach((flag, bundle) ->
+    /** Logs the mistakes in the profile and the flags. False if they end the start. */
+    private static boolean check(Plan plan, NodeConfig config) {
+        plan.errors().forEach(error -> log(new LogLine(Severity.FATAL, "cannot start").with("error", error)));
+        InstalledFlags.withoutEffect(config, plan.bundles().values().stream().filter(entry -> entry.state() == RunState.RUNNING || !plan.errors().isEmpty())
+                .map(entry -> entry.jar().name()).toList()).forEach((flag, bundle) ->
                 log(new LogLine(Severity.WARN, "flag has no effect, because its bundle does not run").with("flag", flag).with("bundle", bundle)));
-        return levels;
+        return plan.errors().isEmpty();
     }
 
     private static Optional<ClusterLookup> lookup() {
@@ -279,7 +282,7 @@ public final class ServerMain {
         Signals.delayBy(delay::await);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stopOnSignal(framework, delay), "tenon-stop"));
         try {
-            if (!start(framework, bundles.levels, notifier)) {
+            if (!start(framework, bundles, notifier)) {
                 return 1;
             }
             framework.awaitEnd();
@@ -291,10 +294,10 @@ public final class ServerMain {
     }
 
     /** @return false when a part did not start and the node was stopped again */
-    private static boolean start(FrameworkLauncher framework, List<Image.StartLevel> levels, SystemdNotifier notifier) throws BundleException,
+    private static boolean start(FrameworkLauncher framework, Bundles bundles, SystemdNotifier notifier) throws BundleException,
             InterruptedException {
         try {
-            List<String> failures = framework.start(levels);
+            List<String> failures = framework.start(bundles.installation, bundles.plan);
             if (!failures.isEmpty() && !Signals.isEnding()) {
                 failures.forEach(failure -> log(new LogLine(Severity.FATAL, "cannot start").with("error", failure)));
                 framework.stop(STOP_MAX);

@@ -1,7 +1,10 @@
 package io.tenon.runtime;
 
+import io.tenon.api.config.LogLevels;
+import io.tenon.api.deploy.BundleChoices;
 import io.tenon.api.deploy.Deployments;
 import io.tenon.runtime.host.Kernel;
+import io.tenon.runtime.host.LauncherLog;
 import io.tenon.runtime.host.deploy.DeploymentService;
 import io.tenon.runtime.host.deploy.NodeFlags;
 import io.tenon.runtime.host.deploy.TrialVersions;
@@ -24,10 +27,14 @@ public final class RuntimeActivator implements BundleActivator {
     public void start(BundleContext bundles) throws Exception {
         TrialVersions trialVersions = new TrialVersions();
         NodeFlags flags = new NodeFlags(name -> Optional.ofNullable(bundles.getProperty(name)), lateValues(bundles));
+        LauncherLog log = new LauncherLog(bundles);
+        if (flags.isKept("log-level") && !log.levels().isEmpty()) {
+            log.set(LogLevels.ROOT, flags.config().text("log-level"));
+        }
         kernel = new Kernel(bundles, flags.config(), trialVersions);
         deployment = new DeploymentService(bundles, kernel.health(), trialVersions, flags);
         Kernel.register(bundles, Deployments.class, deployment);
-        deployment.begin();
+        Kernel.register(bundles, BundleChoices.class, deployment);
         kernel.start();
     }
 

@@ -132,6 +132,28 @@ public sealed interface StartupAction {
         }
     }
 
+    /**
+     * The data directory, found before the flags are parsed: jars in it may declare flags, and an unknown flag ends the parsing.
+     *
+     * @return empty if only help is requested, or if the arguments have a mistake, which {@link #of} then reports
+     */
+    static Optional<Path> dataDirectory(List<String> arguments, Map<String, String> environment) {
+        Map<String, String> given = new HashMap<>();
+        for (int at = 0; at < arguments.size(); at++) {
+            String[] halves = arguments.get(at).split("=", 2);
+            if (halves[0].startsWith("-")) {
+                given.put(halves[0].replaceFirst("--?", ""), halves.length > 1 ? halves[1] : at + 1 < arguments.size() ? arguments.get(at + 1) : "");
+            }
+        }
+        try {
+            Optional<String> file = configFile(given, environment);
+            return Optional.of((file.isPresent() ? new CompatFlag(ConfigFile.read(file.get()).flags(), Map.of()) : new CompatFlag(given, environment))
+                    .dataDirectory()).filter(_ -> Stream.of("h", "help", "version").noneMatch(given::containsKey));
+        } catch (ConfigFileException | InvalidPathException reportedLater) {
+            return Optional.empty();
+        }
+    }
+
     /** The configuration file that the flags of the command line or the variables name. */
     static Optional<String> configFile(Map<String, String> given, Map<String, String> environment) {
         return Optional.of(given.getOrDefault(CONFIG_FILE, "")).filter(file -> !file.isEmpty())
@@ -262,12 +284,16 @@ public sealed interface StartupAction {
         Compat choose(VersionSource data, List<LogLine> notices) throws CompatException {
             DataVersions versions = DataVersions.NONE;
             try {
-                versions = data.versions(Path.of(value("data-dir").orElseGet(() -> value("name").orElse("default") + ".etcd")));
+                versions = data.versions(dataDirectory());
             } catch (IOException | InvalidPathException unreadable) {
                 notices.add(new LogLine(Severity.WARN, "cannot read the version of the data").with("error", String.valueOf(unreadable.getMessage())));
             }
             Optional<String> cluster = Optional.ofNullable(environment.get(CompatChoice.CLUSTER_VERSION));
             return CompatChoice.choose(flag(), cluster.isEmpty() ? versions : new DataVersions(Optional.empty(), cluster, Optional.empty()), Compat.V3_5);
+        }
+
+        private Path dataDirectory() {
+            return Path.of(value("data-dir").orElseGet(() -> value("name").orElse("default") + ".etcd"));
         }
 
         private Optional<String> value(String flag) {

@@ -5,13 +5,13 @@ import io.tenon.api.config.BundleFlags;
 import io.tenon.api.config.DeclaredFlags;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.deploy.BundleName;
+import io.tenon.runtime.plan.BundleJar;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -81,14 +81,17 @@ public final class InstalledFlags {
     }
 
     /**
-     * Declares the flags again if the node will leave out jars of the folder because they have failed. Their flags stay valid, but their defaults and their
-     * checks do not count.
+     * As {@link #declare(Path)}, for the start of a node. The flags of a jar in the folder stay valid if the plan leaves it out, but its defaults and its check
+     * do not count.
      *
-     * @return empty if no jar is left out
+     * @param planned the jars of the plan, which may be in the data directory
      */
-    public Optional<InstalledFlags> withoutFailed(Path dataDirectory) throws IOException {
-        Set<Path> failed = installed.failedIn(dataDirectory);
-        return failed.isEmpty() ? Optional.empty() : Optional.of(new InstalledFlags(home, installed, failed).declared());
+    public static InstalledFlags declare(Path home, List<BundleJar> planned) throws IOException {
+        InstalledJars installed = InstalledJars.of(home);
+        List<Path> used = planned.stream().filter(jar -> !jar.isShipped()).map(BundleJar::copy).toList();
+        List<Path> unused = installed.deployed().stream().filter(jar -> !used.contains(jar)).toList();
+        return new InstalledFlags(home, new InstalledJars(installed.shipped(), Stream.concat(used.stream(), unused.stream()).toList(), installed.refused()),
+                Set.copyOf(unused)).declared();
     }
 
     private InstalledFlags declared() throws IOException {
@@ -200,31 +203,12 @@ public final class InstalledFlags {
         return Map.of("tenon.flags.shipped", DeclaredFlags.format(shipped), "tenon.flags.deployed", DeclaredFlags.format(deployed));
     }
 
-    /**
-     * The bundles that the flags add to the profile, without those that only the folder {@code deploy} has.
-     *
-     * @throws BadFlagException a flag starts a bundle whose jar was removed
-     */
-    public Set<String> neededBy(NodeConfig config) {
-        Set<String> needed = new HashSet<>(DeclaredFlags.neededBundles(config));
-        needed.removeIf(bundle -> deployedBundles.contains(bundle) && !present.contains(bundle));
-        DeclaredFlags.startedBundles(config).forEach((bundle, flag) -> {
-            if (needed.contains(bundle) && missing.contains(bundle)) {
-                throw BadFlagException.refused("--" + flag + " needs the bundle " + bundle + ", whose jar is neither below bundles/ nor in deploy/");
-            }
-        });
-        return needed;
-    }
-
     /** The flags that were changed although their bundle does not run, each with the name of that bundle. */
-    public Map<String, String> withoutEffect(NodeConfig config, Collection<Path> running) {
+    public static Map<String, String> withoutEffect(NodeConfig config, List<BundleName> running) {
         Map<String, String> flags = new TreeMap<>();
         for (BundleFlags declared : DeclaredFlags.bundles()) {
-            List<String> changed = declared.changed(config);
-            if (!changed.isEmpty() && !deployedBundles.contains(declared.bundle()) && running.stream().noneMatch(
-                    jar -> jar.equals(jars.get(declared.bundle())) || BundleName.ofFile(jar.getFileName().toString()).equals(declared.bundle()))) {
-                changed.forEach(flag -> flags.put(flag, declared.bundle()));
-            }
+            declared.changed(config).stream().filter(_ -> running.stream().noneMatch(name -> name.isCalled(declared.bundle())))
+                    .forEach(flag -> flags.put(flag, declared.bundle()));
         }
         return flags;
     }
@@ -235,7 +219,11 @@ public final class InstalledFlags {
      * @throws BadFlagException one refuses them, or is missing
      */
     public void check(NodeConfig config) throws IOException {
-        neededBy(config);
+        DeclaredFlags.startedBundles(config).forEach((bundle, flag) -> {
+            if (missing.contains(bundle) && !deployedBundles.contains(bundle)) {
+                throw BadFlagException.refused("--" + flag + " needs the bundle " + bundle + ", whose jar is neither below bundles/ nor in deploy/");
+            }
+        });
         for (BundleFlags flags : DeclaredFlags.bundles()) {
             if (jars.containsKey(flags.bundle()) && flags.setting(BundleFlags.Setting.CHECK).isPresent() && !flags.changed(config).isEmpty()) {
                 check(flags, jars.get(flags.bundle()), config);

@@ -1,26 +1,19 @@
 package io.tenon.cli.image;
 
 import io.tenon.api.deploy.DeploySettings;
-import io.tenon.api.deploy.FailedJarsFile;
 import io.tenon.api.deploy.FileMetadata;
 import io.tenon.api.deploy.TrustPolicy;
+import io.tenon.runtime.plan.Inventory;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.DigestInputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -32,7 +25,7 @@ import java.util.stream.Stream;
  */
 public record InstalledJars(List<Path> shipped, List<Path> deployed, Map<Path, String> refused) {
     /** A system property that names another folder, so that nodes of one installation may have folders of their own. */
-    public static final String DEPLOY_FOLDER = "tenon.deploy.folder";
+    public static final String DEPLOY_FOLDER = Inventory.FOLDER_PROPERTY;
 
     /** Lists the files, and opens no jar. */
     public static InstalledJars of(Path home) throws IOException {
@@ -54,29 +47,6 @@ public record InstalledJars(List<Path> shipped, List<Path> deployed, Map<Path, S
         return Path.of(System.getProperty(DEPLOY_FOLDER, home.resolve("deploy").toString()));
     }
 
-    /** The deployed jars that the node with this data directory leaves out, because they have failed before. */
-    Set<Path> failedIn(Path dataDirectory) {
-        try {
-            Set<String> digests = deployed.isEmpty() ? Set.of() : FailedJarsFile.read(FailedJarsFile.in(dataDirectory)).keySet();
-            return digests.isEmpty() ? Set.of() : deployed.stream().filter(jar -> digestOf(jar).filter(digests::contains).isPresent()).collect(Collectors.toSet());
-        } catch (IOException unreadable) {
-            // The node reports this, and tries all jars again.
-            return Set.of();
-        }
-    }
-
-    /** Empty if the jar cannot be read, which the node reports. */
-    private static Optional<String> digestOf(Path jar) {
-        try (var content = new DigestInputStream(Files.newInputStream(jar), MessageDigest.getInstance("SHA-256"))) {
-            content.transferTo(OutputStream.nullOutputStream());
-            return Optional.of(HexFormat.of().formatHex(content.getMessageDigest().digest()));
-        } catch (IOException unreadable) {
-            return Optional.empty();
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException("every Java has SHA-256", impossible);
-        }
-    }
-
     private static Optional<String> complaint(Path home, Path jar) {
         try {
             Path file = home.resolve("conf/deploy.conf");
@@ -94,7 +64,7 @@ public record InstalledJars(List<Path> shipped, List<Path> deployed, Map<Path, S
     }
 
     /** A user without a name, as in many containers, owns files under its number. */
-    private static String self() throws IOException {
+    public static String self() throws IOException {
         String name = System.getProperty("user.name");
         return name.equals("?") ? Files.getOwner(Path.of("/proc/self")).getName() : name;
     }

@@ -2,11 +2,6 @@ package io.tenon.cli.profile;
 
 import io.tenon.api.deploy.BundleName;
 import io.tenon.classpath.BundlePackages;
-import java.io.IOException;
-import java.nio.file.DirectoryIteratorException;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -16,34 +11,10 @@ import org.osgi.framework.Bundle;
 import org.osgi.framework.Constants;
 import org.osgi.framework.wiring.BundleRequirement;
 import org.osgi.framework.wiring.BundleRevision;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Finds the bundles of an installation that import a package whose jar was removed, so that the start can say this in one line. */
 public final class MissingPackages {
-    private static final Logger LOG = LoggerFactory.getLogger(MissingPackages.class);
-
     private MissingPackages() {
-    }
-
-    /** The packages that the jars of a folder export; empty if there is no such folder. */
-    public static Set<String> exportedIn(Path folder) {
-        Set<String> exported = new HashSet<>();
-        try (DirectoryStream<Path> jars = Files.newDirectoryStream(folder, "*.jar")) {
-            jars.forEach(jar -> exported.addAll(exportedBy(jar)));
-        } catch (IOException | DirectoryIteratorException none) {
-            LOG.debug("no deployed bundles in {}: {}", folder, none.getMessage());
-        }
-        return exported;
-    }
-
-    private static Set<String> exportedBy(Path jar) {
-        try {
-            return ImageBundle.read(jar).packages();
-        } catch (IOException incomplete) {
-            LOG.debug("packages of {} are not counted: {}", jar, incomplete.getMessage());
-            return Set.of();
-        }
     }
 
     /**

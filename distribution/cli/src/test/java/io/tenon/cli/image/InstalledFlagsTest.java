@@ -10,7 +10,7 @@ import io.tenon.api.config.BundleFlags;
 import io.tenon.api.config.DeclaredFlags;
 import io.tenon.api.config.Flags;
 import io.tenon.api.config.NodeConfig;
-import io.tenon.api.deploy.FailedJarsFile;
+import io.tenon.api.deploy.BundleName;
 import io.tenon.spi.node.FlagCheck;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -19,12 +19,8 @@ import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.jar.JarFile;
 import java.util.zip.ZipEntry;
@@ -67,11 +63,11 @@ class InstalledFlagsTest {
 
     @Test
     void flagAddsItsBundleToTheProfile() throws IOException {
-        Path jar = jar(SHIPPED, MAIL);
-        InstalledFlags installed = InstalledFlags.declare(home);
+        jar(SHIPPED, MAIL);
+        InstalledFlags.declare(home);
         NodeConfig config = Flags.parse(Map.of("mail-server", "a"));
-        assertEquals(Set.of("mail"), installed.neededBy(config));
-        assertEquals(Map.of(), installed.withoutEffect(config, List.of(jar)));
+        assertEquals(Set.of("mail"), DeclaredFlags.neededBundles(config));
+        assertEquals(Map.of(), InstalledFlags.withoutEffect(config, List.of(new BundleName("mail", "org.mail", ""))));
     }
 
     @Test
@@ -80,14 +76,15 @@ class InstalledFlagsTest {
         InstalledFlags installed = InstalledFlags.declare(home);
         assertEquals("--mail-server needs the bundle mail, whose jar is neither below bundles/ nor in deploy/",
                 assertThrows(BadFlagException.class, () -> installed.check(Flags.parse(Map.of("mail-server", "a")))).getMessage());
-        assertEquals(Map.of("mail-from", "mail"), installed.withoutEffect(Flags.parse(Map.of("mail-from", "a")), List.of()));
+        assertEquals(Map.of("mail-from", "mail"), InstalledFlags.withoutEffect(Flags.parse(Map.of("mail-from", "a")), List.of()));
     }
 
     @Test
     void jarOfAnEarlierReleaseKeepsItsFlags() throws IOException {
         keepCopy();
         jar(SHIPPED, "old", "");
-        assertEquals(Set.of("mail"), InstalledFlags.declare(home).neededBy(Flags.parse(Map.of("mail-server", "a"))));
+        InstalledFlags.declare(home).check(Flags.parse(Map.of("mail-server", "a")));
+        assertEquals(Set.of("mail"), DeclaredFlags.neededBundles(Flags.parse(Map.of("mail-server", "a"))));
     }
 
     @Test
@@ -176,18 +173,14 @@ class InstalledFlagsTest {
     }
 
     @Test
-    void failedVersionGivesNeitherDefaultNorCheck() throws IOException, NoSuchAlgorithmException {
+    void failedVersionGivesNeitherDefaultNorCheck() throws IOException {
         jar(SHIPPED, MAIL + "default = shipped");
-        Path jar = deployedVersion("2.0", "check = " + Refusing.class.getName() + "\n" + MAIL + "default = failed\n[mail-port]\nhelp = x");
+        deployedVersion("2.0", "check = " + Refusing.class.getName() + "\n" + MAIL + "default = failed\n[mail-port]\nhelp = x");
         Map<String, String> given = Map.of("mail-server", "a", "mail-port", "25");
         InstalledFlags all = InstalledFlags.declare(home);
-        Path data = home.resolve("data");
-        assertEquals(Optional.empty(), all.withoutFailed(data));
         assertThrows(BadFlagException.class, () -> all.check(Flags.parse(given)));
 
-        Files.createDirectories(FailedJarsFile.in(data).getParent());
-        Files.writeString(FailedJarsFile.in(data), HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(Files.readAllBytes(jar))) + " no mail\n");
-        all.withoutFailed(data).orElseThrow().check(Flags.parse(given));
+        InstalledFlags.declare(home, List.of()).check(Flags.parse(given));
         assertEquals("shipped", Flags.parse(given).text("mail-from"));
     }
 }

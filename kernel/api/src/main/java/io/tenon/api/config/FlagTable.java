@@ -276,7 +276,7 @@ public final class FlagTable {
         served(Group.TENON, "tenon-compat", TEXT, "3.5", "etcd version to follow: 3.5 to 3.8 (default: that of the data directory and the cluster)");
         served(Group.TENON, "tenon-storage-engine", TEXT, "mvstore", "storage engine of a new data directory; an existing one keeps its engine");
         served(Group.TENON, "profile", TEXT, "full", "which bundles to run: a section of conf/profiles.conf");
-        served(Group.TENON, "tenon-bundles", COMMA_LIST, "", "comma-separated bundles of the installation that run in addition to the profile");
+        served(Group.TENON, "tenon-bundles", COMMA_LIST, "", "comma-separated changes of the profile: name or @group adds bundles, -name leaves one out");
         served(Group.TENON, "tenon-require-auth", BOOL, "false", "end the start if authentication is off; ETCD_ROOT_PASSWORD turns this on");
         served(Group.TENON, "tenon-cache-bytes", INT, "0", "page cache of the storage engine in bytes (0: the engine's default)");
         served(Group.TENON, "tenon-storage-check-interval", DURATION, "1h", "pause of 1s or more between checks of the store for damage (0s: no regular ones)");

@@ -9,7 +9,7 @@ import org.osgi.annotation.versioning.ProviderType;
  * change at a time, in the order of the calls. Provided by the kernel as a slot. Calls block until the change is over: never call this from a
  * loop.
  *
- * <p>Changes last until the node's next start, which uses the image and the folder {@code deploy}.
+ * <p>Changes last until the node's next start. {@link BundleChoices} can keep them.
  */
 @ProviderType
 public interface Deployments {

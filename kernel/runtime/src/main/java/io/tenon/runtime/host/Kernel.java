@@ -11,6 +11,7 @@ import io.tenon.api.config.LogLevels;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.consensus.LeaderView;
 import io.tenon.api.contract.Contracts;
+import io.tenon.api.deploy.Replacements;
 import io.tenon.api.loop.LoopHost;
 import io.tenon.api.loop.WorkerPool;
 import io.tenon.api.maintenance.LocalHealth;
@@ -110,6 +111,7 @@ public final class Kernel {
         bundles.registerService(MetricSource.class, sink -> requests.report(sink, "tenon_"), new Hashtable<>());
         registerServices(config, slots, proposals, maintenance, shutdown);
         filters = registerClientCalls(trialVersions);
+        register(bundles, Replacements.class, (Replacements) trialVersions::isBeingReplaced);
         register(bundles, Contracts.class, proxies);
         proxies.register();
         register(bundles, StatusBoard.class, status);

@@ -14,12 +14,12 @@ import org.osgi.framework.ServiceReference;
 
 /** The launcher's log. Bundles do not share its classes, so it offers a function of JDK types, registered with a property. */
 @SuppressWarnings("rawtypes") // The framework knows services by their raw type.
-final class LauncherLog implements LogLevels {
+public final class LauncherLog implements LogLevels {
     private static final String FILTER = "(tenon.log.levels=true)";
 
     private final BundleContext bundles;
 
-    LauncherLog(BundleContext bundles) {
+    public LauncherLog(BundleContext bundles) {
         this.bundles = bundles;
     }
 

@@ -81,6 +81,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Lifecycle implements ProviderTracker.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(Lifecycle.class);
+    private static final long WARNING_INTERVAL_NANOS = Duration.ofSeconds(10).toNanos();
     /** How long a member that is not ready waits before it compares its peer URLs; the cluster may be about to tell it of an update. */
     private static final long PEER_URLS_TIMEOUT_NANOS = Duration.ofSeconds(5).toNanos();
 
@@ -108,6 +109,8 @@ final class Lifecycle implements ProviderTracker.Listener {
     private volatile NodeState state;
     /** True once the peer URLs have been compared, or if the start updates them itself. */
     private boolean peerUrlsChecked;
+    private boolean isReady;
+    private volatile Optional<NodeHealth.StartListener> supervisor = Optional.empty();
 
     /** The kernel's own services that the lifecycle fills. */
     record Services(LoopThreads threads, NodeShutdown shutdown, Slots slots, ProposalService proposals, NodeMaintenance maintenance, ElectionOptions options,
@@ -128,13 +131,12 @@ final class Lifecycle implements ProviderTracker.Listener {
         node = new Node(config, new Node.Environment(services.loopsOfMember(), new LocalEngineDirectory(DataDirectory.of(config)),
                 System::currentTimeMillis, new Random()::nextLong, startKind, services.peerAddresses(), services.databaseFiles(), shutdown::fail));
         gate = new StartGate(node, providerTracker, new StartGate.Inputs(startKind, services.databaseFiles(), services.options()));
-        status = new StatusService(config, services, gate::lacks);
+        status = new StatusService(config, services, this::startLacks);
         authRequirement = new AuthRequirement(config, services.slots().service(Gate.class));
         var progress = new StartChecks.Progress(() -> services.slots().isProvided(Gate.class),
                 () -> bundles.getBundle(0).getState() == Bundle.STARTING || !trialVersions.isEmpty());
         startChecks = new StartChecks(config, () -> providerTracker.withBundleNames(StartCheck.class), progress, shutdown::fail);
-        readiness = new Readiness(thread, nowNanos -> !services.peerAddresses().isIsolated() && startChecks.passed(nowNanos),
-                services.slots().cluster()::clusterVersion, this::isEnding);
+        readiness = new Readiness(thread, this::mayServe, services.slots().cluster()::clusterVersion, this::isEnding);
         versions = new VersionsFile(config, services.slots().cluster(), thread);
         engineSwaps = new EngineSwapService(thread, () -> providerTracker.all(StorageEngine.class), this::handOver);
         registries = registries();
@@ -174,6 +176,31 @@ final class Lifecycle implements ProviderTracker.Listener {
         providerTracker.track(Stream.of(registered, services.slots().contracts().stream(), MemberSeats.CONTRACTS.stream(),
                         Stream.of(StartCheck.class, ClientDrain.class, Lack.class))
                 .flatMap(contracts -> contracts).distinct().toList());
+        thread.executeIn(WARNING_INTERVAL_NANOS, this::warnWhileWaiting);
+    }
+
+    void supervise(NodeHealth.StartListener listener) {
+        supervisor = Optional.of(listener);
+    }
+
+    private List<Lack> startLacks() {
+        return state instanceof NodeState.Running ? supervisor.map(NodeHealth.StartListener::lacks).orElse(List.of()) : gate.lacks();
+    }
+
+    /** The bundles are asked first, because one that starts may bring a check. The checks are asked in any case, because a missing one ends the start. */
+    private boolean mayServe(long nowNanos) {
+        boolean bundlesRun = startLacks().isEmpty();
+        return !services.peerAddresses().isIsolated() && startChecks.passed(nowNanos) && bundlesRun;
+    }
+
+    private void warnWhileWaiting() {
+        if (!isReady && !isEnding()) {
+            List<Lack> lacks = status.lacks();
+            (lacks.isEmpty() ? List.of(new Lack("the end of its start", "clients", "it catches up with the cluster, or a start check runs")) : lacks).forEach(
+                    lack -> LOG.warn("the start waits, and no client is served missing=\"{}\" reason=\"{}\"", lack.missing(),
+                            lack.reason().replace('"', '\'')));
+            thread.executeIn(WARNING_INTERVAL_NANOS, this::warnWhileWaiting);
+        }
     }
 
     /** Health of the member, for the supervisor of deployments. */
@@ -260,11 +287,12 @@ final class Lifecycle implements ProviderTracker.Listener {
             if (shutdown.outgrown(failure)) {
                 return;
             }
-            trialVersions.startFailed(failure);
+            supervisor.ifPresent(listener -> listener.onBootFailure(failure));
             throw failure;
         }
         state = running;
         running.seats().settle();
+        supervisor.ifPresent(NodeHealth.StartListener::onBoot);
         readiness.await(running.parts(), () -> ready(running.parts()));
         thread.executeIn(PEER_URLS_TIMEOUT_NANOS, () -> checkPeerUrls(running.parts()));
     }
@@ -321,6 +349,7 @@ final class Lifecycle implements ProviderTracker.Listener {
         authRequirement.check();
         checkPeerUrls(now);
         shutdown.serving();
+        isReady = true;
         // For the launcher, which does not share the kernel's classes.
         Supplier<Optional<String>> restartRefusal = () -> startChecks.restartRefusal().or(authRequirement::restartRefusal);
         bundles.registerService(Supplier.class, restartRefusal, new Hashtable<>(Map.of("tenon.restart.refusal", true)));

@@ -7,6 +7,7 @@ import io.tenon.runtime.host.deploy.NodeHealth;
 import io.tenon.runtime.member.leader.LeadershipHandover;
 import io.tenon.spi.consensus.ConsensusProvider;
 import io.tenon.spi.log.LogStore;
+import io.tenon.spi.storage.StorageEngine;
 import io.tenon.spi.transport.PeerTransport;
 import java.time.Duration;
 import java.util.List;
@@ -72,6 +73,27 @@ final class LifecycleHealth implements NodeHealth {
                 running.member().leadership().stay(LeadershipHandover.Reason.UPDATE);
             }
         });
+    }
+
+    @Override
+    public void supervise(StartListener listener) {
+        lifecycle.supervise(listener);
+    }
+
+    @Override
+    public Set<String> engines() {
+        Set<String> engines = new TreeSet<>();
+        if (lifecycle.state() instanceof NodeState.Running running) {
+            // The swap is read first: once it is over, the member has its new engine.
+            lifecycle.engineSwaps().progress().filter(swap -> swap.phase().isUnderWay()).ifPresent(swap -> engines.addAll(List.of(swap.from(), swap.to())));
+            engines.add(running.parts().generations().engineId());
+        }
+        return engines;
+    }
+
+    @Override
+    public List<String> enginesOf(Bundle bundle) {
+        return providerTracker.all(StorageEngine.class).stream().filter(providerTracker.of(bundle)::contains).map(StorageEngine::id).toList();
     }
 
     @Override

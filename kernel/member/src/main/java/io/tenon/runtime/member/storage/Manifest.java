@@ -67,7 +67,8 @@ public record Manifest(String engine, int formatVersion, long generation) {
         }
     }
 
-    static String crc(String text) {
+    /** The CRC-32C of a text of ASCII characters, in eight hexadecimal digits. */
+    public static String crc(String text) {
         CRC32C crc = new CRC32C();
         crc.update(text.getBytes(StandardCharsets.ISO_8859_1));
         return HexFormat.of().toHexDigits((int) crc.getValue());

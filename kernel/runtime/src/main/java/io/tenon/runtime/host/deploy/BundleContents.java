@@ -1,10 +1,13 @@
 package io.tenon.runtime.host.deploy;
 
-import io.tenon.runtime.host.deploy.BundleContent.Origin;
+import io.tenon.api.deploy.PlannedBundle.JarSource;
+import io.tenon.runtime.plan.BundleJar;
+import io.tenon.runtime.plan.InvalidJarException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -19,8 +22,8 @@ final class BundleContents {
 
     private final FrameworkBundles framework;
     private final JarStore jars;
-    private final Map<String, BundleContent> current = new TreeMap<>();
-    private final Map<String, BundleContent> image = new TreeMap<>();
+    private final Map<String, BundleJar> current = new TreeMap<>();
+    private final Map<String, BundleJar> image = new TreeMap<>();
     /** Bundles of the image that {@link #copyNext} has tried to copy. */
     private final Set<String> tried = new HashSet<>();
     /** Copies of the image's jars, by symbolic name, that have not been read yet. */
@@ -32,26 +35,27 @@ final class BundleContents {
     }
 
     /** The current content of a bundle; empty if there is no copy, so that an update could not be rolled back. */
-    Optional<BundleContent> current(String symbolicName) {
-        return Optional.ofNullable(current.get(symbolicName)).or(() -> framework.find(symbolicName).flatMap(this::copyOfImage));
+    Optional<BundleJar> current(String symbolicName) {
+        return added(symbolicName).or(() -> ofImage(symbolicName));
     }
 
-    /** The image's content of a bundle; it runs again when the jar in the folder is removed. */
-    Optional<BundleContent> ofImage(String symbolicName) {
-        return Optional.ofNullable(image.get(symbolicName))
-                .or(() -> unread.containsKey(symbolicName) ? framework.find(symbolicName).flatMap(this::copyOfImage) : Optional.empty());
+    /** The current content of a bundle, unless it is the image's. */
+    Optional<BundleJar> added(String symbolicName) {
+        return Optional.ofNullable(current.get(symbolicName)).filter(jar -> !jar.isShipped());
+    }
+
+    /** The image's content of an installed bundle. */
+    Optional<BundleJar> ofImage(String symbolicName) {
+        return framework.find(symbolicName).flatMap(this::copyOfImage);
     }
 
     /**
      * Copies the jar of one more bundle of the image, while the image's version runs. Called soon after the start, but one at a time and without reading
      * them, because clients are served meanwhile: an update reads and checks the copy.
-     *
-     * @return false if none was left
      */
-    boolean copyNext() {
+    void copyNext() {
         Optional<Bundle> next = framework.replaceable().stream().filter(bundle -> tried.add(bundle.getSymbolicName())).findFirst();
         next.filter(bundle -> !image.containsKey(bundle.getSymbolicName())).ifPresent(this::copyUnread);
-        return next.isPresent();
     }
 
     private void copyUnread(Bundle bundle) {
@@ -65,18 +69,17 @@ final class BundleContents {
         }
     }
 
-    private Optional<BundleContent> copyOfImage(Bundle bundle) {
-        Optional<BundleContent> copied = Optional.ofNullable(image.get(bundle.getSymbolicName()));
+    private Optional<BundleJar> copyOfImage(Bundle bundle) {
+        Optional<BundleJar> copied = Optional.ofNullable(image.get(bundle.getSymbolicName()));
         Optional<Path> jar = FrameworkBundles.imageJar(bundle);
         if (copied.isPresent() || jar.isEmpty()) {
             return copied;
         }
         try {
             Path copy = unread.getOrDefault(bundle.getSymbolicName(), jar.get());
-            BundleContent content = new BundleContent(jars.takeTrusted(copy), Origin.IMAGE, jar.get());
+            BundleJar content = jars.take(copy.toRealPath()).from(JarSource.INSTALLATION, jar.get());
             unread.remove(bundle.getSymbolicName());
             image.put(bundle.getSymbolicName(), content);
-            current.putIfAbsent(bundle.getSymbolicName(), content);
             return Optional.of(content);
         } catch (IOException | InvalidJarException unreadable) {
             warn(bundle, unreadable);
@@ -90,8 +93,8 @@ final class BundleContents {
     }
 
     /** The framework has this content now. */
-    void loaded(BundleContent content) {
-        current.put(content.jar().symbolicName(), content);
+    void loaded(BundleJar content) {
+        current.put(content.symbolicName(), content);
     }
 
     void removed(String symbolicName) {
@@ -99,11 +102,11 @@ final class BundleContents {
     }
 
     /** Deletes the copies that no rollback needs, except for these. */
-    void retainCopies(Set<BundleJar> candidates) throws IOException {
+    void retainCopies(List<BundleJar> candidates) throws IOException {
         Set<Path> needed = new HashSet<>(unread.values());
         candidates.forEach(jar -> needed.add(jar.copy()));
-        current.values().forEach(content -> needed.add(content.jar().copy()));
-        image.values().forEach(content -> needed.add(content.jar().copy()));
+        current.values().forEach(content -> needed.add(content.copy()));
+        image.values().forEach(content -> needed.add(content.copy()));
         jars.retain(needed);
     }
 }

@@ -9,7 +9,7 @@ import org.osgi.framework.BundleException;
 
 /**
  * Starts bundles with a time limit. The limit is for a start that hangs, not for a slow machine: time counts only a tenth while the starting thread is
- * runnable, or may wait for a thread that the busy machine delays. Starts are not persistent: the image decides what the next start of the node runs.
+ * runnable, or may wait for a thread that the busy machine delays. Starts are not persistent: the plan decides what the next start of the node runs.
  */
 final class BundleStarter {
     /** A version that ran before has no alternative but a restart, so waiting costs nothing. */

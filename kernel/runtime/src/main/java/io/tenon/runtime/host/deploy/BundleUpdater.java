@@ -1,10 +1,12 @@
 package io.tenon.runtime.host.deploy;
 
 import io.tenon.api.config.DeclaredFlags;
-import io.tenon.api.deploy.BundleName;
 import io.tenon.api.deploy.DeployOutcome;
 import io.tenon.api.deploy.ManifestClause;
+import io.tenon.api.deploy.PlannedBundle.JarSource;
 import io.tenon.runtime.host.deploy.BundleStarter.StuckException;
+import io.tenon.runtime.plan.BundleJar;
+import io.tenon.runtime.plan.BundleManifest;
 import io.tenon.spi.call.CallFilter;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -13,6 +15,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleException;
@@ -30,6 +33,9 @@ final class BundleUpdater {
     private static final int MOMENTS_TO_COLLECT = 10;
     private static final String INTERRUPTED = " was interrupted: the node stops";
     private static final String UNUSABLE_FLAGS = " cannot use its flags: ";
+    private static final String STUCK = "it cannot be stopped, so the node needs a restart";
+    private static final String RESTARTS = "; the node restarts";
+    static final String INSTALLED = " is installed";
     static final String STILL_LEADS = " has to wait: this member is the leader, and no other member took leadership over; nothing was changed";
 
     private final FrameworkBundles framework;
@@ -41,6 +47,7 @@ final class BundleUpdater {
     private final NodeFlags flags;
     /** Bundles that have passed as far as they can without the member. They stay on trial, also when a later version is rolled back. */
     private final Set<Bundle> provisional = new LinkedHashSet<>();
+    private final Set<String> stuck = new LinkedHashSet<>();
     private Optional<String> restartReason = Optional.empty();
 
     BundleUpdater(FrameworkBundles framework, BundleContents contents, SelfCheck check, TrialVersions trialVersions, BundleStarter starter, NodeHealth node,
@@ -59,13 +66,19 @@ final class BundleUpdater {
      *
      * @param previous restored if the new version fails; if there is none, the bundle is removed
      */
-    private record Update(Bundle bundle, BundleContent next, Optional<BundleContent> previous, SelfCheck.Before before, long begunNanos) {
+    private record Update(Bundle bundle, BundleJar next, Optional<BundleJar> previous, SelfCheck.Before before, long begunNanos) {
     }
 
-    /** Installs or replaces a bundle, starts it and checks it. */
-    DeployOutcome deploy(BundleContent next) {
-        BundleJar jar = next.jar();
-        Optional<Bundle> bundle = framework.find(jar.symbolicName());
+    /** Replaces an installed bundle. If it runs, the new version is started and checked. */
+    DeployOutcome replace(BundleJar next) {
+        Bundle bundle = framework.find(next.symbolicName()).orElseThrow();
+        return withFlags(next, jar -> replace(bundle, jar));
+    }
+
+    /** Makes a change if the jar fits, after declaring its flags. */
+    private DeployOutcome withFlags(BundleJar next, Function<BundleJar, DeployOutcome> change) {
+        Optional<Bundle> bundle = framework.find(next.symbolicName());
+        BundleJar jar = next.isShipped() ? contents.ofImage(next.symbolicName()).orElse(next) : next;
         Optional<String> refusal = refusal(bundle, next);
         if (refusal.isPresent()) {
             return new DeployOutcome.Refused(jar.text() + " " + refusal.get());
@@ -75,18 +88,18 @@ final class BundleUpdater {
             before = flags.declare(jar.flags());
         } catch (IllegalArgumentException refused) {
             // A start reads the flags of this jar too: a value that does not fit ends it, and the jar may get a flag that a running bundle has now.
-            String advice = next.origin() == BundleContent.Origin.FOLDER ? "; correct that or remove the jar before the next start" : "";
+            String advice = next.source() == JarSource.FOLDER ? "; correct that or remove the jar before the next start" : "";
             return new DeployOutcome.Refused(jar.text() + UNUSABLE_FLAGS + OneLine.of(refused.getMessage()) + advice);
         }
-        DeployOutcome outcome = bundle.isPresent() ? replace(bundle.get(), next) : install(next);
+        DeployOutcome outcome = change.apply(jar);
         if (!outcome.isDone()) {
             flags.restore(before);
         }
         return outcome;
     }
 
-    private Optional<String> refusal(Optional<Bundle> bundle, BundleContent next) {
-        return bundle.flatMap(FrameworkBundles::pin).or(() -> ImportCheck.complaint(next.jar(), framework.offered(bundle)))
+    private Optional<String> refusal(Optional<Bundle> bundle, BundleJar next) {
+        return bundle.flatMap(FrameworkBundles::pin).or(() -> ImportCheck.complaint(next, framework.offered(bundle)))
                 .or(() -> bundle.flatMap(replaced -> filterComplaint(next, replaced)));
     }
 
@@ -94,9 +107,9 @@ final class BundleUpdater {
      * Refuses a version of an edge that predates the filters of calls, while a flag asks for a filter such as the audit log (ADR 71). The manifests decide,
      * so this finds a mistake and no malicious jar. The installation's own version can always come back.
      */
-    private Optional<String> filterComplaint(BundleContent next, Bundle replaced) {
-        if (next.origin() == BundleContent.Origin.IMAGE || next.jar().describesCalls()
-                || !Boolean.parseBoolean(replaced.getHeaders("").get(BundleJar.DESCRIBES_CALLS))) {
+    private Optional<String> filterComplaint(BundleJar next, Bundle replaced) {
+        if (next.isShipped() || Boolean.parseBoolean(next.manifest().header(BundleManifest.DESCRIBES_CALLS))
+                || !Boolean.parseBoolean(replaced.getHeaders("").get(BundleManifest.DESCRIBES_CALLS))) {
             return Optional.empty();
         }
         return framework.replaceable().stream().filter(BundleUpdater::hasFilter).map(filter -> FrameworkBundles.name(filter).text())
@@ -110,26 +123,13 @@ final class BundleUpdater {
                 .anyMatch(clause -> clause.paths().contains(CallFilter.class.getPackageName()));
     }
 
-    private DeployOutcome install(BundleContent next) {
-        SelfCheck.Before before = check.before(Optional.empty());
-        long begun = System.nanoTime();
-        Bundle bundle;
-        try {
-            bundle = framework.install(next.jar());
-        } catch (BundleException failure) {
-            return new DeployOutcome.Refused(next.jar().text() + " cannot be installed: " + failure.getMessage());
-        }
-        contents.loaded(next);
-        return start(new Update(bundle, next, Optional.empty(), before, begun));
-    }
-
-    private DeployOutcome replace(Bundle bundle, BundleContent next) {
-        Optional<BundleContent> previous = contents.current(bundle.getSymbolicName());
+    private DeployOutcome replace(Bundle bundle, BundleJar next) {
+        Optional<BundleJar> previous = contents.current(bundle.getSymbolicName());
         if (previous.isEmpty()) {
-            return new DeployOutcome.Refused(next.jar().text() + " is not deployed: the running version could not be restored");
+            return new DeployOutcome.Refused(next.text() + " is not deployed: the running version could not be restored");
         }
         Update update = new Update(bundle, next, previous, check.before(Optional.of(bundle)), System.nanoTime());
-        return afterHandover(bundle, next.jar().text(), () -> trialVersions.whileReplacing(bundle.getBundleId(), () -> replace(update)));
+        return afterHandover(bundle, next.text(), () -> trialVersions.whileReplacing(bundle.getBundleId(), () -> replace(update)));
     }
 
     /** Makes a change that stops a bundle, unless a leader needs the bundle and this member cannot hand leadership over (ADR 46). */
@@ -151,56 +151,104 @@ final class BundleUpdater {
 
     private DeployOutcome replace(Update update) {
         Bundle bundle = update.bundle;
-        BundleContent next = update.next;
+        BundleJar next = update.next;
         boolean ran = bundle.getState() == Bundle.ACTIVE;
         try {
             stop(bundle);
-            FrameworkBundles.load(bundle, next.jar());
+            FrameworkBundles.load(bundle, next);
         } catch (BundleException failure) {
             return failed(update, failure);
         }
         contents.loaded(next);
         if (!ran) {
-            return new DeployOutcome.Done(next.jar().text() + " replaces " + update.previous.orElseThrow().jar().version() + " and is stopped, as that was",
+            return new DeployOutcome.Done(next.text() + " replaces " + update.previous.orElseThrow().version() + " and is stopped, as that was",
                     took(update));
         }
         return start(update);
     }
 
     /**
-     * Installs a bundle, or replaces the content of one that has not been started yet. {@link #startLoaded} starts and checks it.
+     * Installs a bundle, or replaces the content of one that does not run. {@link #startLoaded} starts and checks it.
      *
-     * @return the reason if that failed
+     * @param level for a bundle that is not installed yet
      */
-    Optional<String> load(BundleContent next) {
-        BundleJar jar = next.jar();
-        Optional<Bundle> bundle = framework.find(jar.symbolicName());
-        Optional<String> refusal = refusal(bundle, next);
-        if (refusal.isPresent()) {
-            return refusal;
-        }
-        try {
-            flags.declare(jar.flags());
-            if (bundle.isPresent()) {
-                contents.current(jar.symbolicName());
-                // The framework must not start it: a start that hangs would block all later ones.
-                bundle.get().stop();
-                FrameworkBundles.load(bundle.get(), jar);
-            } else {
-                framework.install(jar);
+    DeployOutcome load(BundleJar next, int level) {
+        Optional<Bundle> bundle = framework.find(next.symbolicName());
+        Function<BundleJar, DeployOutcome> change = jar -> {
+            try {
+                if (bundle.isPresent()) {
+                    contents.current(jar.symbolicName());
+                    // The framework must not start it: a start that hangs would block all later ones.
+                    bundle.get().stop();
+                    FrameworkBundles.load(bundle.get(), jar);
+                } else {
+                    framework.install(jar, level);
+                }
+            } catch (BundleException failure) {
+                return new DeployOutcome.Refused(jar.text() + " cannot be installed: " + failure.getMessage());
             }
-        } catch (BundleException failure) {
-            return Optional.of("cannot be installed: " + failure.getMessage());
-        } catch (IllegalArgumentException refused) {
-            return Optional.of(UNUSABLE_FLAGS.stripLeading() + OneLine.of(refused.getMessage()));
-        }
-        contents.loaded(next);
-        return Optional.empty();
+            contents.loaded(jar);
+            return new DeployOutcome.Done(jar.text() + INSTALLED, Duration.ZERO);
+        };
+        // The plan has the libraries of a bundle of the installation, and its flags are declared.
+        return bundle.isEmpty() && next.isShipped() ? change.apply(next) : withFlags(next, change);
     }
 
-    /** Starts a {@link #load loaded} bundle and checks it. If it fails, it is rolled back to the image's version, or removed. */
-    DeployOutcome startLoaded(String symbolicName) {
-        return start(fromImage(framework.find(symbolicName).orElseThrow()));
+    /** Starts a {@link #load loaded} bundle and checks it. If it fails, it is rolled back to the fallback, or removed. */
+    DeployOutcome startLoaded(String symbolicName, Optional<BundleJar> fallback) {
+        return start(new Update(framework.find(symbolicName).orElseThrow(), contents.current(symbolicName).orElseThrow(), fallback,
+                node.engines().isEmpty() ? SelfCheck.Before.STARTING : check.before(Optional.empty()), System.nanoTime()));
+    }
+
+    /** Starts a version that is known to work. Its components may wait for services of bundles that the operator has stopped. */
+    DeployOutcome startKnown(String symbolicName) {
+        Bundle bundle = framework.find(symbolicName).orElseThrow();
+        long begunNanos = System.nanoTime();
+        Optional<String> failure;
+        try {
+            starter.startKnown(bundle);
+            failure = check.failure(bundle);
+        } catch (BundleException failed) {
+            failure = Optional.of(reason(failed));
+            if (failed instanceof StuckException) {
+                stuck.add(symbolicName);
+            }
+        }
+        failure.filter(_ -> !stuck.contains(symbolicName)).ifPresent(_ -> stop(bundle));
+        Duration took = Duration.ofNanos(System.nanoTime() - begunNanos);
+        return failure.isEmpty() ? new DeployOutcome.Done(text(bundle) + " runs", took)
+                : new DeployOutcome.RolledBack(text(bundle) + " does not start: " + failure.get(), took);
+    }
+
+    DeployOutcome stop(String symbolicName) {
+        Bundle bundle = framework.find(symbolicName).orElseThrow();
+        stop(bundle);
+        return new DeployOutcome.Done(text(bundle) + " is stopped", Duration.ZERO);
+    }
+
+    private static String text(Bundle bundle) {
+        return FrameworkBundles.name(bundle).text() + " " + bundle.getVersion();
+    }
+
+    /** True if the bundle runs, and no self-check of it is open. */
+    boolean hasPassed(Bundle bundle) {
+        return bundle.getState() == Bundle.ACTIVE && !provisional.contains(bundle) && !stuck.contains(bundle.getSymbolicName());
+    }
+
+    /** The refusal of every change of a bundle whose start does not end. The framework would block that change. */
+    Optional<DeployOutcome> stuck(String symbolicName) {
+        stuck.removeIf(name -> framework.find(name).filter(bundle -> bundle.getState() == Bundle.STARTING).isEmpty());
+        return framework.find(symbolicName).filter(_ -> stuck.contains(symbolicName))
+                .map(bundle -> new DeployOutcome.Refused(text(bundle) + " " + FrameworkBundles.PINNED + "its start does not end"));
+    }
+
+    boolean needsRestart() {
+        return restartReason.isPresent() || !stuck.isEmpty();
+    }
+
+    /** True if a failed version has left the node in a state that only a restart repairs. */
+    static boolean needsRestart(DeployOutcome outcome) {
+        return outcome.text().endsWith(STUCK) || outcome.text().endsWith(RESTARTS);
     }
 
     private Update fromImage(Bundle bundle) {
@@ -209,9 +257,9 @@ final class BundleUpdater {
     }
 
     /** Checks the provisional versions again if the member exists by now. One that fails is rolled back as by {@link #startLoaded}. */
-    void checkProvisional(BiConsumer<BundleContent, DeployOutcome> onOutcome) {
+    void checkProvisional(BiConsumer<BundleJar, DeployOutcome> onOutcome) {
         for (Bundle bundle : List.copyOf(provisional)) {
-            if (bundle.getState() != Bundle.ACTIVE || fromImage(bundle).next.origin() == BundleContent.Origin.IMAGE) {
+            if (bundle.getState() != Bundle.ACTIVE || fromImage(bundle).next.isShipped()) {
                 endTrial(bundle);
             } else if (!check.awaitsMember(bundle)) {
                 provisional.remove(bundle);
@@ -227,12 +275,7 @@ final class BundleUpdater {
     }
 
     private DeployOutcome start(Update update) {
-        BundleJar jar = update.next.jar();
-        List<String> awaited = update.previous.isEmpty() && update.next.origin() == BundleContent.Origin.FOLDER
-                ? jar.flags().map(flags::awaitedBy).orElse(List.of()) : List.of();
-        if (!awaited.isEmpty()) {
-            return new DeployOutcome.Done(jar.text() + " is installed, and runs if --" + String.join(" or --", awaited) + " is set", took(update));
-        }
+        BundleJar jar = update.next;
         trialVersions.begin(update.bundle.getBundleId());
         try {
             starter.start(update.bundle, () -> jar.flags().ifPresent(declared -> declared.check(flags.config(), update.bundle::loadClass)));
@@ -254,29 +297,26 @@ final class BundleUpdater {
             // The bundle was stopped or removed meanwhile.
             return failed(update, new BundleException("it cannot be checked", gone));
         }
-        if (complaint.isEmpty() && awaitsMember && update.next.origin() != BundleContent.Origin.IMAGE) {
+        if (complaint.isEmpty() && awaitsMember && !update.next.isShipped()) {
             provisional.add(update.bundle);
-            return new DeployOutcome.Done(update.next.jar().text() + " runs, and is checked again when the member has its identity", took(update));
+            return new DeployOutcome.Done(update.next.text() + " runs, and is checked again when the member has its identity", took(update));
         }
         return complaint.isPresent() ? failed(update, new BundleException(complaint.get())) : passed(update);
     }
 
     private DeployOutcome passed(Update update) {
         endTrial(update.bundle);
-        BundleJar jar = update.next.jar();
+        BundleJar jar = update.next;
         Duration took = took(update);
         LOG.info("bundle deployed bundle={} name={} version={} before={} took-ms={}", jar.symbolicName(), jar.name().text(), jar.version(),
-                update.previous.map(previous -> previous.jar().version().toString()).orElse(""), took.toMillis());
-        contents.ofImage(jar.symbolicName()).map(image -> image.jar().version()).filter(shipped -> shipped.compareTo(jar.version()) > 0)
-                .ifPresent(shipped -> LOG.warn("a deployed bundle is older than that of the installation name={} version={} shipped={}", jar.name().text(),
-                        jar.version(), shipped));
+                update.previous.map(previous -> previous.version().toString()).orElse(""), took.toMillis());
         String beside = framework.namesake(jar.name())
                 .map(other -> "; it is " + jar.symbolicName() + ", beside " + other.symbolicName() + " of the same name").orElse("");
         return new DeployOutcome.Done(jar.text() + " runs" + beside, took);
     }
 
     private DeployOutcome failed(Update update, BundleException failure) {
-        BundleJar jar = update.next.jar();
+        BundleJar jar = update.next;
         if (Thread.currentThread().isInterrupted()) {
             return new DeployOutcome.Refused(jar.text() + INTERRUPTED);
         }
@@ -288,27 +328,28 @@ final class BundleUpdater {
         return new DeployOutcome.RolledBack(jar.text() + " failed: " + reason + "; " + result, took);
     }
 
-    /** @param stuck the framework refuses every change of the bundle */
-    private String rollBack(Update update, boolean stuck) {
+    /** @param isStuck the framework refuses every change of the bundle */
+    private String rollBack(Update update, boolean isStuck) {
         Bundle bundle = update.bundle;
-        if (!stuck) {
+        if (!isStuck) {
             stop(bundle);
         }
         trialVersions.end(bundle.getBundleId());
-        if (stuck) {
-            return "the node needs a restart";
+        if (isStuck) {
+            stuck.add(bundle.getSymbolicName());
+            return STUCK;
         }
         if (update.previous.isEmpty()) {
             return remove(bundle).map(failure -> "it cannot be removed: " + failure).orElse("it is removed again");
         }
-        BundleContent previous = update.previous.get();
+        BundleJar previous = update.previous.get();
         try {
-            FrameworkBundles.load(bundle, previous.jar());
+            FrameworkBundles.load(bundle, previous);
             contents.loaded(previous);
-            return previous.jar().version() + startPrevious(bundle, update.before);
+            return previous.version() + startPrevious(bundle, update.before);
         } catch (BundleException failure) {
             trialVersions.end(bundle.getBundleId());
-            return previous.jar().version() + " does not start again: " + reason(failure) + "; the node needs a restart";
+            return previous.version() + " does not start again: " + reason(failure) + "; the node needs a restart";
         }
     }
 
@@ -330,7 +371,7 @@ final class BundleUpdater {
             trialVersions.end(bundle.getBundleId());
             if (attempt == MOST_ATTEMPTS) {
                 restartReason = failure;
-                return " does not work again: " + failure.get() + "; the node restarts";
+                return " does not work again: " + failure.get() + RESTARTS;
             }
             collectGarbage();
         }
@@ -349,27 +390,13 @@ final class BundleUpdater {
         return restartReason;
     }
 
-    /** Removes a bundle that came from the folder; the image's version, if there is one, comes back. */
-    DeployOutcome withdraw(String symbolicName) {
+    /** Removes a bundle. One of the installation stays installed if it exports packages: a second installation would have other classes. */
+    DeployOutcome remove(String symbolicName) {
         Optional<Bundle> bundle = framework.find(symbolicName);
-        Optional<BundleName> name = bundle.map(FrameworkBundles::name);
-        DeployOutcome outcome = withdraw(symbolicName, bundle);
-        if (outcome.isDone()) {
-            name.ifPresent(gone -> flags.withdraw(gone.text()));
+        String name = FrameworkBundles.name(bundle.orElseThrow()).text();
+        if (contents.added(symbolicName).isEmpty() && bundle.get().getHeaders("").get(Constants.EXPORT_PACKAGE) != null) {
+            return framework.replaceable().contains(bundle.get()) ? stop(symbolicName) : new DeployOutcome.Done(name + " stays until a restart", Duration.ZERO);
         }
-        return outcome;
-    }
-
-    private DeployOutcome withdraw(String symbolicName, Optional<Bundle> bundle) {
-        if (bundle.isEmpty()) {
-            return new DeployOutcome.Done(symbolicName + " is gone", Duration.ZERO);
-        }
-        Optional<BundleContent> image = contents.ofImage(symbolicName);
-        if (image.isPresent()) {
-            return contents.current(symbolicName).equals(image)
-                    ? new DeployOutcome.Done(image.get().jar().text() + " runs as shipped", Duration.ZERO) : deploy(image.get());
-        }
-        String name = FrameworkBundles.name(bundle.get()).text();
         Optional<String> pin = FrameworkBundles.pin(bundle.get());
         if (pin.isPresent()) {
             return new DeployOutcome.Refused(name + " " + pin.get());
@@ -394,9 +421,9 @@ final class BundleUpdater {
 
     private static void stop(Bundle bundle) {
         try {
-            bundle.stop(Bundle.STOP_TRANSIENT);
+            bundle.stop();
         } catch (BundleException failure) {
-            // The bundle is stopped nevertheless, and is about to be replaced or removed.
+            // The bundle is stopped nevertheless.
             LOG.warn("a bundle reported an error when it was stopped bundle={} name={} reason=\"{}\"", bundle.getSymbolicName(), FrameworkBundles.name(bundle)
                     .text(),
                     reason(failure));

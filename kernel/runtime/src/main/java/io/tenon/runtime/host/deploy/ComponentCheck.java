@@ -1,5 +1,7 @@
 package io.tenon.runtime.host.deploy;
 
+import io.tenon.api.ClientAddresses;
+import io.tenon.api.cluster.NodeIdentity;
 import io.tenon.spi.transport.LocalMember;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -20,7 +22,8 @@ final class ComponentCheck {
     /** Ends the complaint about a service that cannot be created, which is no effect of a slow machine. */
     static final String UNAVAILABLE = " is not available";
     private static final String CAUSE = "Caused by: ";
-    private static final String MEMBER = LocalMember.class.getName();
+    /** These exist when the member has booted, is ready, and serves. The last two wait for the start of all added bundles. */
+    private static final List<String> OF_MEMBER = List.of(LocalMember.class.getName(), NodeIdentity.class.getName(), ClientAddresses.class.getName());
     private final BundleContext bundles;
 
     ComponentCheck(BundleContext bundles) {
@@ -82,13 +85,15 @@ final class ComponentCheck {
     }
 
     /**
-     * The services that a bundle cannot have yet: {@link LocalMember}, and those of its components that need it. Empty once the member exists. The lack of
+     * The services that a bundle cannot have yet: {@link #OF_MEMBER}, and those of its components that need one. Empty once the member serves. The lack of
      * any other service stays a complaint, because the member may be waiting for that very component.
      */
     List<String> comingWithMember(Bundle bundle) {
-        return bundles.getServiceReference(MEMBER) != null ? List.of() : components(bundle).stream()
-                .filter(component -> Stream.of(component.references).anyMatch(reference -> reference.interfaceName.equals(MEMBER)))
-                .flatMap(component -> Stream.concat(Stream.of(MEMBER), Stream.of(component.serviceInterfaces))).toList();
+        List<String> absent = OF_MEMBER.stream().filter(service -> bundles.getServiceReference(service) == null).toList();
+        return components(bundle).stream()
+                .filter(component -> Stream.of(component.references).anyMatch(reference -> absent.contains(reference.interfaceName)
+                        && (reference.interfaceName.equals(OF_MEMBER.getFirst()) || reference.cardinality.startsWith("1"))))
+                .flatMap(component -> Stream.concat(absent.stream(), Stream.of(component.serviceInterfaces))).toList();
     }
 
     private static String referenceOf(ComponentConfigurationDTO waiting, String name) {

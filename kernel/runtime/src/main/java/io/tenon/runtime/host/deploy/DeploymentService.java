@@ -1,299 +1,237 @@
 package io.tenon.runtime.host.deploy;
 
+import io.tenon.api.deploy.BundleChoices;
 import io.tenon.api.deploy.DeployOutcome;
-import io.tenon.api.deploy.DeploySettings;
 import io.tenon.api.deploy.DeployedFile;
 import io.tenon.api.deploy.Deployments;
-import io.tenon.api.deploy.FailedJarsFile;
-import io.tenon.runtime.host.deploy.BundleContent.Origin;
+import io.tenon.api.deploy.PlannedBundle;
+import io.tenon.api.deploy.PlannedBundle.Importance;
+import io.tenon.api.deploy.PlannedBundle.JarSource;
+import io.tenon.api.deploy.PlannedBundle.RunState;
+import io.tenon.runtime.plan.BundleJar;
+import io.tenon.runtime.plan.BundleManifest;
+import io.tenon.runtime.plan.Choices;
+import io.tenon.runtime.plan.Choices.Choice;
+import io.tenon.runtime.plan.Choices.Fact;
+import io.tenon.runtime.plan.Choices.Kind;
+import io.tenon.runtime.plan.Installation;
+import io.tenon.runtime.plan.InvalidJarException;
+import io.tenon.runtime.plan.Inventory;
+import io.tenon.runtime.plan.Plan;
+import io.tenon.runtime.plan.Profiles;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Collection;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import org.osgi.framework.BundleContext;
-import org.osgi.framework.BundleEvent;
-import org.osgi.framework.FrameworkEvent;
-import org.osgi.framework.FrameworkListener;
-import org.osgi.framework.SynchronousBundleListener;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Deploys bundles from the folder and at operators' requests, one after the other on one thread. Those of the folder are installed before the
- * node's bundles start; this thread starts and checks them after those of the image.
+ * The operator's commands. Each changes the choices, and has the {@link Supervisor} carry out the new plan. The choices are saved only if that succeeds, and
+ * are otherwise restored. Thread-safe.
  */
-public final class DeploymentService implements Deployments, AutoCloseable {
-    /** Framework properties: the folder and the file of settings; without the first there is no folder. */
-    static final String FOLDER_PROPERTY = "tenon.deploy.folder";
-    static final String SETTINGS_PROPERTY = "tenon.deploy.conf";
-    private static final Logger LOG = LoggerFactory.getLogger(DeploymentService.class);
-    private static final Duration END_MAX = Duration.ofSeconds(1);
+public final class DeploymentService implements Deployments, BundleChoices, AutoCloseable {
+    /** A property of the framework with the folder of the installation. Without it, the host of the framework chooses the bundles. */
+    public static final String HOME_PROPERTY = "tenon.installation";
 
-    private final BundleContext bundles;
-    private final ScheduledThreadPoolExecutor thread =
-            new ScheduledThreadPoolExecutor(1, Thread.ofPlatform().daemon().name("tenon-deploy").factory());
-    private final FrameworkListener frameworkListener = this::onFrameworkEvent;
-    private final SynchronousBundleListener bundleListener = this::onBundleEvent;
-    private final DeploySettings settings;
-    private final NodeHealth health;
-    private final TrialVersions trialVersions;
-    private final FrameworkBundles framework;
+    private final Supervisor supervisor;
+    private final PlanState state;
     private final JarStore jars;
-    private final BundleContents contents;
-    private final BundleUpdater updater;
-    private final Optional<FolderWatcher> folder;
-    private final FailedJars failedJars;
-    /** Reasons by digest, from before this start. */
-    private final Map<String, String> failedBefore;
-    /** Bundles of the folder that are installed and start with the node, in order. */
-    private final Set<String> loaded = new LinkedHashSet<>();
-    /** True if a bundle was installed, removed or changed since the last clean-up of copies. Written by any thread. */
-    private final AtomicBoolean bundlesChanged = new AtomicBoolean(true);
-    /** Until the image's bundles have started, bundles are only installed. */
-    private boolean starting = true;
 
+    /** Installs the added jars. Called by the thread that starts the kernel, before the bundles of the node start. */
     public DeploymentService(BundleContext bundles, NodeHealth health, TrialVersions trialVersions, NodeFlags flags) throws IOException {
-        this.bundles = bundles;
-        this.health = health;
-        this.trialVersions = trialVersions;
-        settings = settings(Optional.ofNullable(bundles.getProperty(SETTINGS_PROPERTY)).map(Path::of));
-        framework = new FrameworkBundles(bundles);
-        jars = new JarStore(bundles.getDataFile("deploy").toPath());
-        contents = new BundleContents(framework, jars);
-        SelfCheck check = new SelfCheck(new ComponentCheck(bundles), health, trialVersions, DeployClock.SYSTEM, settings.selfCheck());
-        updater = new BundleUpdater(framework, contents, check, trialVersions, new BundleStarter(settings.selfCheck(), DeployClock.SYSTEM), health, flags);
-        failedJars = new FailedJars(FailedJarsFile.in(flags.config().dataDirectory()));
-        failedBefore = failedJars.read();
-        String self = jars.self();
-        folder = Optional.ofNullable(bundles.getProperty(FOLDER_PROPERTY)).filter(_ -> settings.watches())
-                .map(path -> new FolderWatcher(Path.of(path), settings.policy(self), jars, new FolderDeployer()));
+        Function<String, Optional<Path>> paths = name -> Optional.ofNullable(bundles.getProperty(name)).map(Path::of);
+        jars = JarStore.of(bundles);
+        Optional<Path> home = paths.apply(HOME_PROPERTY);
+        state = new PlanState(new Inventory(paths, flags.config().dataDirectory(), jars.self(), jars::take),
+                home.isPresent() ? Installation.read(home.get()) : new Installation(List.of(), Map.of(), Profiles.OF_HOST), flags);
+        supervisor = new Supervisor(bundles, health, trialVersions, state);
+        supervisor.begin();
     }
 
-    private static DeploySettings settings(Optional<Path> file) {
-        if (file.isEmpty() || !Files.exists(file.get())) {
-            return DeploySettings.DEFAULT;
-        }
-        try {
-            return DeploySettings.read(file.get());
-        } catch (IOException bad) {
-            LOG.error("deploy folder is not used reason=\"{}\"", bad.getMessage());
-            return DeploySettings.DEFAULT.withoutFolder();
-        }
-    }
-
-    /** Installs the folder's bundles before those of the node start. Called by the thread that starts the kernel. */
-    public void begin() {
-        folder.ifPresent(FolderWatcher::firstStep);
-        failedJars.retain(candidates().stream().map(BundleJar::digest).toList());
-        if (!loaded.isEmpty()) {
-            // Additional bundles are rarely to blame, and the node may need them: an engine that MANIFEST names.
-            List<String> replacements = digests(loaded.stream().filter(name -> contents.ofImage(name).isPresent()).toList());
-            List<String> suspects = replacements.isEmpty() ? digests(loaded) : replacements;
-            trialVersions.onStartFailure(reason -> failedJars.endsNode(suspects, reason));
-        }
-        bundles.addFrameworkListener(frameworkListener);
-        bundles.addBundleListener(bundleListener);
-    }
-
-    private List<String> digests(Collection<String> names) {
-        return names.stream().map(name -> contents.current(name).orElseThrow().jar().digest()).toList();
-    }
-
-    /** Jars of the folder that may still be deployed. */
-    private Set<BundleJar> candidates() {
-        return folder.map(FolderWatcher::candidates).orElse(Set.of());
-    }
-
-    private void onFrameworkEvent(FrameworkEvent event) {
-        if (event.getType() == FrameworkEvent.STARTED) {
+    private DeployOutcome change(Object subject, Callable<DeployOutcome> command) {
+        return supervisor.run(() -> {
+            Choices stored = state.stored;
+            Choices temporary = state.temporary;
             try {
-                thread.execute(this::imageStarted);
-            } catch (RejectedExecutionException rejected) {
-                LOG.debug("the framework stops while it starts", rejected);
-            }
-        }
-    }
-
-    private void imageStarted() {
-        starting = false;
-        guarded(this::startLoaded);
-        thread.scheduleWithFixedDelay(() -> guarded(this::step), settings.poll().toMillis(), settings.poll().toMillis(), TimeUnit.MILLISECONDS);
-    }
-
-    /** A bug in here must not end the supervision. */
-    private static void guarded(Runnable work) {
-        try {
-            work.run();
-        } catch (RuntimeException | Error bug) {
-            LOG.error("a step of the deployment failed", bug);
-        }
-    }
-
-    private void step() {
-        startLoaded();
-        updater.checkProvisional(this::conclude);
-        boolean processed = folder.filter(FolderWatcher::step).isPresent();
-        if (bundlesChanged.getAndSet(false) || processed) {
-            if (contents.copyNext()) {
-                bundlesChanged.set(true);
-            }
-            try {
-                contents.retainCopies(candidates());
+                DeployOutcome outcome = command.call();
+                if (outcome.isDone()) {
+                    if (!state.stored.equals(stored)) {
+                        state.inventory.save(state.stored);
+                    }
+                    stored = state.stored;
+                    temporary = state.temporary;
+                }
+                return outcome;
             } catch (IOException failure) {
-                LOG.warn("old copies of jars cannot be removed reason=\"{}\"", failure.getMessage());
+                return new DeployOutcome.Refused(subject + (state.stored.equals(stored) ? " cannot be read: " : " cannot be kept: ") + failure.getMessage());
+            } catch (InvalidJarException invalid) {
+                return new DeployOutcome.Refused(subject + " " + invalid.getMessage());
+            } finally {
+                state.stored = stored;
+                state.temporary = temporary;
             }
-        }
-    }
-
-    /** Starts those of the {@link #loaded} bundles whose start level is reached. */
-    private void startLoaded() {
-        for (Optional<String> next = framework.nextToStart(loaded); next.isPresent() && !thread.isShutdown(); next = framework.nextToStart(loaded)) {
-            String name = next.get();
-            loaded.remove(name);
-            conclude(contents.current(name).orElseThrow(), updater.startLoaded(name));
-        }
-    }
-
-    /** Records the outcome of a check that ran later than the installation of its jar. */
-    private void conclude(BundleContent content, DeployOutcome outcome) {
-        if (thread.isShutdown()) {
-            return; // it was interrupted, which says nothing about the jar
-        }
-        if (outcome instanceof DeployOutcome.RolledBack back) {
-            // A jar that passes may still keep the node from starting; the thread that finds this records it.
-            failedJars.add(List.of(content.jar().digest()), back.text());
-        }
-        restartIfNeeded();
-        folder.filter(_ -> content.origin() == Origin.FOLDER).ifPresent(watcher -> watcher.started(content.jar().symbolicName(), outcome));
-    }
-
-    /** Deploys the jars of the folder. */
-    private final class FolderDeployer implements FolderWatcher.Deployer {
-
-        @Override
-        public DeployOutcome deploy(BundleJar jar, Path file) {
-            BundleContent content = new BundleContent(jar, Origin.FOLDER, file);
-            if (starting || framework.find(jar.symbolicName()).filter(bundle -> !framework.mayStart(bundle)).isPresent()) {
-                return load(content);
-            }
-            DeployOutcome outcome = updater.deploy(content);
-            switch (outcome) {
-                case DeployOutcome.Done _ -> failedJars.forget(jar.digest());
-                case DeployOutcome.RolledBack back -> failedJars.add(List.of(jar.digest()), back.text());
-                case DeployOutcome.Refused _ -> LOG.debug("deployment refused, nothing was started bundle={}", jar.text());
-            }
-            restartIfNeeded();
-            return outcome;
-        }
-
-        @Override
-        public DeployOutcome withdraw(String symbolicName) {
-            DeployOutcome outcome = updater.withdraw(symbolicName);
-            restartIfNeeded();
-            return outcome;
-        }
-    }
-
-    private DeployOutcome load(BundleContent content) {
-        String text = content.jar().text();
-        String reason = failedBefore.get(content.jar().digest());
-        if (reason != null) {
-            return new DeployOutcome.RolledBack(text + " is left out, because it failed before: " + reason + "; touch the file to try it again", Duration.ZERO);
-        }
-        Optional<String> refusal = updater.load(content);
-        if (refusal.isPresent()) {
-            return new DeployOutcome.Refused(text + " " + refusal.get());
-        }
-        loaded.add(content.jar().symbolicName());
-        return new DeployOutcome.Done(text + " is in place and starts with the node", Duration.ZERO);
-    }
-
-    /** Restarts the process if that is the only way to remove what a failed version left behind. */
-    private void restartIfNeeded() {
-        updater.restartReason().ifPresent(reason -> {
-            FailedJars.startAnew();
-            health.fail(reason);
         });
+    }
+
+    private void choose(Choice choice, Lifetime lifetime) {
+        state.temporary = lifetime == Lifetime.KEPT ? state.temporary.without(choice.kind(), choice.subject()) : state.temporary.with(choice);
+        state.stored = lifetime == Lifetime.KEPT ? state.stored.with(choice) : state.stored;
+    }
+
+    /** @param unchanged the answer if the bundle already is as the plan says */
+    private DeployOutcome carryOut(String bundle, String unchanged) {
+        Optional<DeployOutcome> outcome = supervisor.executor.carryOut(bundle);
+        return Thread.currentThread().isInterrupted() ? new DeployOutcome.Refused("the node stops")
+                : outcome.orElse(new DeployOutcome.Done(unchanged, Duration.ZERO));
+    }
+
+    @Override
+    public DeployOutcome start(String bundle, Lifetime lifetime) {
+        return change(bundle, () -> set(bundle, RunState.RUNNING, lifetime));
+    }
+
+    @Override
+    public DeployOutcome stop(String bundle, Lifetime lifetime) {
+        return change(bundle, () -> set(bundle, RunState.STOPPED, lifetime));
+    }
+
+    @Override
+    public DeployOutcome uninstall(String bundle) {
+        return change(bundle, () -> set(bundle, RunState.ABSENT, Lifetime.UNTIL_RESTART));
+    }
+
+    private DeployOutcome set(String bundle, RunState wanted, Lifetime lifetime) {
+        Optional<Plan.Entry> known = state.plan().find(bundle);
+        if (known.isEmpty()) {
+            return new DeployOutcome.Refused("there is no usable jar of " + bundle);
+        }
+        Plan.Entry entry = known.get();
+        String name = entry.jar().name().text();
+        Optional<String> pin = supervisor.framework.find(bundle).flatMap(FrameworkBundles::pin)
+                .filter(_ -> wanted == RunState.ABSENT || wanted == RunState.STOPPED && entry.level() == Installation.KERNEL_LEVEL);
+        if (pin.isPresent() || wanted == RunState.ABSENT && entry.importance() == Importance.ESSENTIAL) {
+            return new DeployOutcome.Refused(name + " " + pin.orElse("is not removed: the member cannot serve without it; update replaces it"));
+        }
+        choose(Choices.state(entry, wanted), lifetime);
+        Plan next = state.lastingPlan();
+        if (lifetime == Lifetime.KEPT && next.state(bundle) != wanted) {
+            return new DeployOutcome.Refused("that choice cannot be kept: " + next.find(bundle).map(then -> "the next start has to run " + name + " ("
+                    + then.reason() + ")").orElse("the jar of " + name + " is not kept; first run: update " + name + " --keep"));
+        }
+        if (wanted == RunState.ABSENT) {
+            state.temporary = state.temporary.without(Kind.UPDATE, bundle);
+        } else if (state.plan().state(bundle) != wanted) {
+            // A bundle that runs until the restart needs this one.
+            choose(Choices.state(entry, wanted), Lifetime.UNTIL_RESTART);
+        }
+        DeployOutcome outcome = carryOut(bundle, entry.jar().text() + (wanted == RunState.RUNNING ? " runs" : " is stopped"));
+        if (outcome instanceof DeployOutcome.RolledBack back && state.plan().state(bundle) == wanted
+                && !state.plan().digest(bundle).equals(entry.jar().digest())) {
+            // The jar was deployed while the bundle was stopped. The plan has another one.
+            return carryOut(bundle, back.text());
+        }
+        return outcome;
     }
 
     @Override
     public DeployOutcome update(String bundle) {
-        return onThread(() -> contents.current(bundle).map(now -> update(bundle, now.from(), now.origin()))
-                .orElseGet(() -> new DeployOutcome.Refused("no bundle " + bundle + " was installed from a file")));
+        return bundles().stream().filter(planned -> planned.name().symbolicName().equals(bundle)).map(planned -> planned.now().file()).findFirst()
+                .or(() -> supervisor.framework.find(bundle).flatMap(FrameworkBundles::imageJar)).map(file -> update(bundle, file))
+                .orElseGet(() -> new DeployOutcome.Refused("no bundle " + bundle + " was installed from a file"));
     }
 
     @Override
     public DeployOutcome update(String bundle, Path jar) {
-        return onThread(() -> update(bundle, jar, Origin.OPERATOR));
+        return update(bundle, jar, Lifetime.UNTIL_RESTART);
     }
 
-    private DeployOutcome update(String bundle, Path file, Origin origin) {
-        try {
-            BundleJar jar = jars.takeTrusted(file);
-            Optional<String> mismatch = framework.mismatch(bundle, jar);
+    @Override
+    public DeployOutcome update(String bundle, Path file, Lifetime lifetime) {
+        return change(file, () -> {
+            BundleJar jar = (lifetime == Lifetime.KEPT ? state.inventory.readToKeep(file.toRealPath()) : jars.take(file.toRealPath()))
+                    .from(JarSource.TEMPORARY, file);
+            Optional<String> mismatch = supervisor.framework.mismatch(bundle, jar);
             if (mismatch.isPresent()) {
                 return new DeployOutcome.Refused(file + " " + mismatch.get());
             }
-            DeployOutcome outcome = updater.deploy(new BundleContent(jar, origin, file));
-            restartIfNeeded();
-            return outcome;
-        } catch (IOException unreadable) {
-            return new DeployOutcome.Refused(file + " cannot be read: " + unreadable.getMessage());
-        } catch (InvalidJarException invalid) {
-            return new DeployOutcome.Refused(file + " " + invalid.getMessage());
-        }
+            Optional<BundleJar> same = supervisor.contents.current(jar.symbolicName()).filter(now -> now.copy().equals(jar.copy()));
+            if (same.isPresent() && lifetime == Lifetime.UNTIL_RESTART) {
+                return supervisor.updater.stuck(jar.symbolicName()).orElseGet(() -> supervisor.updater.replace(same.get()));
+            }
+            state.plan().find(jar.symbolicName()).filter(entry -> entry.state() == RunState.ABSENT).ifPresent(entry -> choose(Choices.state(entry,
+                    entry.jar().manifest().header(BundleManifest.STARTS_WITH).isEmpty() ? RunState.RUNNING : RunState.STOPPED), lifetime));
+            return useJar(jar, lifetime);
+        });
     }
 
-    private DeployOutcome onThread(Callable<DeployOutcome> work) {
-        try {
-            return thread.submit(work).get();
-        } catch (ExecutionException failure) {
-            throw new IllegalStateException("an update failed: " + failure.getCause(), failure.getCause());
-        } catch (RejectedExecutionException rejected) {
-            return new DeployOutcome.Refused("the node stops");
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            return new DeployOutcome.Refused("interrupted; the change goes on");
+    @Override
+    public DeployOutcome install(Path file) {
+        return change(file, () -> {
+            BundleJar jar = jars.take(file.toRealPath()).from(JarSource.TEMPORARY, file);
+            choose(new Choice(Kind.STATE, jar.symbolicName(), RunState.STOPPED.name(), Map.of()), Lifetime.UNTIL_RESTART);
+            return supervisor.framework.find(jar.symbolicName()).isEmpty() ? useJar(jar, Lifetime.UNTIL_RESTART)
+                    : new DeployOutcome.Refused(jar.name().text() + " is already installed; update replaces it");
+        });
+    }
+
+    private DeployOutcome useJar(BundleJar jar, Lifetime lifetime) {
+        String name = jar.symbolicName();
+        Optional<BundleJar> shipped = state.installation.find(name);
+        if (state.installation.isKernelOrLibrary(name)) {
+            return supervisor.framework.find(name).isEmpty() && shipped.orElseThrow().version().equals(jar.version()) ? carryOut(name, jar.text() + " runs")
+                    : new DeployOutcome.Refused(jar.text() + " " + FrameworkBundles.pinOfKernel(shipped.orElseThrow().file()));
         }
+        state.inventory.add(jar);
+        state.failed.forget(jar.digest()::equals);
+        choose(lifetime == Lifetime.KEPT ? Choices.keptUpdate(jar, shipped) : Choices.temporaryUpdate(jar, state.inputs()), lifetime);
+        return carryOut(name, jar.text() + " is in place");
+    }
+
+    @Override
+    public DeployOutcome keepSetting(String flag, String value) {
+        return change("--" + flag, () -> {
+            choose(new Choice(Kind.SETTING, flag, value, Map.of(Fact.NAME, flag, Fact.BASE, state.flags.configured(flag))), Lifetime.KEPT);
+            String note = state.flags.keep(state.stored).getOrDefault(flag, "--" + flag + " is kept");
+            return state.flags.isKept(flag) ? new DeployOutcome.Done(note, Duration.ZERO) : new DeployOutcome.Refused(note);
+        });
+    }
+
+    @Override
+    public DeployOutcome reset(String name) {
+        return change(name, () -> {
+            List<Choice> before = state.stored.all();
+            state.stored = state.stored.reset(name);
+            return before.stream().filter(choice -> !state.stored.all().contains(choice)).findFirst()
+                    .map(choice -> carryOut(choice.subject(), name + " is reset")).orElseGet(() -> new DeployOutcome.Refused("no choice is kept for " + name));
+        });
     }
 
     @Override
     public List<DeployedFile> files() {
-        return folder.map(FolderWatcher::files).orElse(List.of());
+        return supervisor.report().files();
     }
 
-    /** No deployments while all bundles stop. */
-    private void onBundleEvent(BundleEvent event) {
-        bundlesChanged.set(true);
-        if (event.getType() == BundleEvent.STOPPING && event.getBundle().getBundleId() == 0) {
-            thread.shutdownNow();
-        }
+    @Override
+    public List<PlannedBundle> bundles() {
+        return supervisor.report().bundles();
     }
 
-    /** Starts no more deployments and interrupts the running one, because the node or the kernel's bundle stops. */
+    @Override
+    public List<String> warnings() {
+        return supervisor.report().warnings();
+    }
+
+    @Override
+    public List<KeptChoice> kept() {
+        return supervisor.report().kept();
+    }
+
     @Override
     public void close() {
-        bundles.removeFrameworkListener(frameworkListener);
-        bundles.removeBundleListener(bundleListener);
-        thread.shutdownNow();
-        try {
-            if (!thread.awaitTermination(END_MAX.toMillis(), TimeUnit.MILLISECONDS)) {
-                LOG.warn("a deployment does not end");
-            }
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-        }
+        supervisor.close();
     }
 }

@@ -1,86 +1,85 @@
 package io.tenon.runtime.host.deploy;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.tenon.api.deploy.DeployOutcome;
 import io.tenon.api.deploy.FailedJarsFile;
+import io.tenon.api.disk.DurableFiles;
+import io.tenon.runtime.plan.BundleManifest;
+import io.tenon.runtime.plan.Choices;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Collection;
+import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The jars of the folder that were rolled back, or with which the node could not start, in a file of the data directory. The next start
- * leaves them out, so that a jar in the folder never keeps a node from starting. A jar that
- * changes, or is touched while the node runs, is tried again. Thread-safe.
+ * The jars that the plan leaves out, by digest. A jar that was rolled back is also left out by later starts, unless it has worked before: then the cause may
+ * lie elsewhere. A jar is tried again when it is touched, or when a bundle arrives that it may have lacked. Used by the deploy thread.
  */
 final class FailedJars {
     private static final Logger LOG = LoggerFactory.getLogger(FailedJars.class);
-    /** Read by the launcher, which then starts the framework once more. */
-    private static final String AGAIN_PROPERTY = "tenon.deploy.again";
 
     private final Path file;
+    private final Map<String, DeployOutcome> outcomes = new TreeMap<>();
+    /** The reasons for later starts, and what the file has of them. */
+    private final Map<String, String> banned = new TreeMap<>();
+    private Map<String, String> saved;
 
     FailedJars(Path file) {
         this.file = file;
-    }
-
-    /** Reason by digest. */
-    synchronized Map<String, String> read() {
         try {
-            return FailedJarsFile.read(file);
+            banned.putAll(FailedJarsFile.read(file));
         } catch (IOException unreadable) {
             LOG.warn("cannot read the list of failed jars, so they are tried again file=\"{}\" reason=\"{}\"", file, unreadable.getMessage());
-            return new TreeMap<>();
+        }
+        saved = Map.copyOf(banned);
+        banned.forEach((digest, reason) -> outcomes.put(digest,
+                new DeployOutcome.RolledBack("is left out, because it failed before: " + reason + "; touch the file to try it again", Duration.ZERO)));
+    }
+
+    /** @param stored has the jars that have worked */
+    void add(String digest, DeployOutcome outcome, Choices stored) {
+        outcomes.put(digest, outcome);
+        // Without the ban, the next start would end in the same way.
+        if (outcome instanceof DeployOutcome.RolledBack && (BundleUpdater.needsRestart(outcome) || !stored.hasJar(digest))) {
+            banned.put(digest, OneLine.of(outcome.text()));
         }
     }
 
-    synchronized void add(Collection<String> digests, String reason) {
-        Map<String, String> failed = read();
-        digests.forEach(digest -> failed.put(digest, OneLine.of(reason)));
-        write(failed);
+    Optional<DeployOutcome> outcome(String digest) {
+        return Optional.ofNullable(outcomes.get(digest));
     }
 
-    /** The node stops because of one of these; it is not known which. */
-    synchronized void endsNode(Collection<String> digests, String reason) {
-        add(digests, reason);
-        if (read().keySet().containsAll(digests)) {
-            LOG.warn("the node could not start with the jars of the deploy folder, and restarts without them reason=\"{}\"", OneLine.of(reason));
-            startAnew();
+    /** The reason for each jar whose outcome meets the condition, in a map that the caller may change. */
+    Map<String, String> reasons(Predicate<DeployOutcome> condition) {
+        Map<String, String> reasons = new TreeMap<>();
+        outcomes.entrySet().stream().filter(jar -> condition.test(jar.getValue())).forEach(jar -> reasons.put(jar.getKey(), jar.getValue().text()));
+        return reasons;
+    }
+
+    /** A bundle has come or gone. Trying a refused jar again disturbs nothing, but a rollback does, so that needs a reason. */
+    void retryAfter(BundleManifest changed) {
+        forget(reasons(outcome -> outcome instanceof DeployOutcome.Refused
+                || changed.offers().stream().anyMatch(offer -> outcome.text().contains(" lacks " + offer + " ")))::containsKey);
+    }
+
+    void forget(Predicate<String> digests) {
+        outcomes.keySet().removeIf(digests);
+        banned.keySet().removeIf(digests);
+    }
+
+    void save() throws IOException {
+        if (!banned.equals(saved) && banned.isEmpty()) {
+            Files.deleteIfExists(file);
+        } else if (!banned.equals(saved)) {
+            DurableFiles.replace(file, String.join("", banned.keySet().stream().map(jar -> jar + " " + banned.get(jar) + "\n").toList()).getBytes(UTF_8));
         }
-    }
-
-    /** Makes the launcher restart the node after its end. */
-    static void startAnew() {
-        System.setProperty(AGAIN_PROPERTY, "true");
-    }
-
-    /** This jar works after all. */
-    synchronized void forget(String digest) {
-        Map<String, String> failed = read();
-        if (failed.remove(digest) != null) {
-            write(failed);
-        }
-    }
-
-    /** Drops all jars that are no longer in the folder. */
-    synchronized void retain(Collection<String> digests) {
-        Map<String, String> failed = read();
-        if (failed.keySet().retainAll(digests)) {
-            write(failed);
-        }
-    }
-
-    private void write(Map<String, String> failed) {
-        try {
-            if (failed.isEmpty()) {
-                Files.deleteIfExists(file);
-            } else {
-                Files.write(file, failed.entrySet().stream().map(one -> one.getKey() + " " + one.getValue()).toList());
-            }
-        } catch (IOException unwritable) {
-            LOG.error("cannot write the list of failed jars file=\"{}\" reason=\"{}\"", file, unwritable.getMessage());
-        }
+        saved = Map.copyOf(banned);
     }
 }

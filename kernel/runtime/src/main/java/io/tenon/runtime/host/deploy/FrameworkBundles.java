@@ -1,13 +1,18 @@
 package io.tenon.runtime.host.deploy;
 
 import io.tenon.api.deploy.BundleName;
+import io.tenon.api.deploy.PlannedBundle.RunState;
+import io.tenon.runtime.plan.BundleJar;
+import io.tenon.runtime.plan.BundleManifest;
+import io.tenon.runtime.plan.Installation;
+import io.tenon.runtime.plan.Profiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +25,7 @@ import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
 import org.osgi.framework.Constants;
+import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.Version;
 import org.osgi.framework.namespace.PackageNamespace;
 import org.osgi.framework.startlevel.BundleStartLevel;
@@ -33,10 +39,8 @@ import org.osgi.framework.wiring.FrameworkWiring;
 
 /** The framework's bundles, for deployment. */
 final class FrameworkBundles {
-    /** Libraries and the kernel; they are never replaced in a running node. */
-    private static final int KERNEL_LEVEL = 2;
-    /** Additional bundles of the folder start with the edges. */
-    private static final int DEPLOYED_LEVEL = 4;
+    /** Begins the reason why a running node cannot make a change. */
+    static final String PINNED = "needs a restart: ";
     /** Location of bundles that the image does not have. */
     private static final String LOCATION_PREFIX = "tenon-deploy:";
     private static final String REFERENCE = "reference:";
@@ -49,7 +53,8 @@ final class FrameworkBundles {
     }
 
     Optional<Bundle> find(String symbolicName) {
-        return Stream.of(bundles.getBundles()).filter(bundle -> symbolicName.equals(bundle.getSymbolicName())).findFirst();
+        return Stream.of(bundles.getBundles())
+                .filter(bundle -> symbolicName.equals(bundle.getSymbolicName() == null ? name(bundle).symbolicName() : bundle.getSymbolicName())).findFirst();
     }
 
     static BundleName name(Bundle bundle) {
@@ -62,29 +67,36 @@ final class FrameworkBundles {
     }
 
     Collection<Bundle> replaceable() {
-        return Stream.of(bundles.getBundles()).filter(bundle -> level(bundle) > KERNEL_LEVEL).toList();
+        return Stream.of(bundles.getBundles()).filter(bundle -> level(bundle) > Installation.KERNEL_LEVEL).toList();
     }
 
     private static int level(Bundle bundle) {
         return bundle.getBundleId() == 0 ? 0 : bundle.adapt(BundleStartLevel.class).getStartLevel();
     }
 
-    /** The framework has reached the start level of this bundle. */
-    boolean mayStart(Bundle bundle) {
-        return level(bundle) <= bundles.getBundle(0).adapt(FrameworkStartLevel.class).getStartLevel();
+    /** The framework has started, and has reached this start level. */
+    boolean hasReached(int level) {
+        return bundles.getBundle(0).getState() == Bundle.ACTIVE && level <= bundles.getBundle(0).adapt(FrameworkStartLevel.class).getStartLevel();
     }
 
-    /**
-     * The first of these bundles that {@link #mayStart}. A bundle that lacks a service comes after the others: they may provide it, as the listener does
-     * for {@code api-grpc}, and its self-check would wait in vain.
-     */
-    Optional<String> nextToStart(Collection<String> symbolicNames) {
-        return symbolicNames.stream().flatMap(name -> find(name).stream()).filter(this::mayStart).min(Comparator.comparing(this::lacksService))
-                .map(Bundle::getSymbolicName);
+    /** A bundle that the framework starts at its level counts as running, and so does a fragment, which never starts. */
+    static RunState state(Bundle bundle) {
+        return bundle.getState() == Bundle.ACTIVE || bundle.adapt(BundleStartLevel.class).isPersistentlyStarted()
+                || bundle.getHeaders("").get(Constants.FRAGMENT_HOST) != null ? RunState.RUNNING : RunState.STOPPED;
+    }
+
+    /** Adds the bundles that the host of the framework has installed from files. The installation of a server does not change. */
+    Installation withBundlesOfHost(Installation known) {
+        Installation all = new Installation(new ArrayList<>(known.jars()), new HashMap<>(known.levels()), known.profiles());
+        for (Bundle bundle : known.profiles().equals(Profiles.OF_HOST) ? bundles.getBundles() : new Bundle[0]) {
+            imageJar(bundle).filter(_ -> all.levels().putIfAbsent(name(bundle).symbolicName(), level(bundle)) == null).ifPresent(
+                    file -> all.jars().add(BundleJar.shipped(BundleManifest.of(FrameworkUtil.asMap(bundle.getHeaders("")), file.toString()), file)));
+        }
+        return all;
     }
 
     /** For each reference of a component, bnd writes a requirement with the filter {@code (objectClass=TYPE)}. A bundle provides its own types itself. */
-    private boolean lacksService(Bundle bundle) {
+    boolean lacksService(Bundle bundle) {
         return Stream.ofNullable(bundle.adapt(BundleRevision.class)).flatMap(revision -> revision.getDeclaredRequirements("osgi.service").stream())
                 .map(BundleRequirement::getDirectives).filter(need -> !Constants.RESOLUTION_OPTIONAL.equals(need.get(Constants.RESOLUTION_DIRECTIVE)))
                 .flatMap(need -> SERVICE_TYPE.matcher(need.getOrDefault(Constants.FILTER_DIRECTIVE, "")).results()).map(match -> match.group(1))
@@ -119,11 +131,14 @@ final class FrameworkBundles {
     /** Why a bundle cannot be replaced or removed while the node runs. */
     static Optional<String> pin(Bundle bundle) {
         Optional<String> user = user(bundle);
-        if (isOfImage(bundle) && (level(bundle) <= KERNEL_LEVEL || user.isPresent())) {
-            return Optional.of("needs a restart: a running node keeps its kernel and libraries; replace "
-                    + imageJar(bundle).map(Path::toString).orElse("it in bundles/") + " and start the node again");
+        if (isOfImage(bundle) && (level(bundle) <= Installation.KERNEL_LEVEL || user.isPresent())) {
+            return Optional.of(pinOfKernel(imageJar(bundle).orElse(Path.of("its jar"))));
         }
-        return user.map(name -> "needs a restart: " + name + " uses packages of the version that runs");
+        return user.map(name -> PINNED + name + " uses packages of the version that runs");
+    }
+
+    static String pinOfKernel(Path shipped) {
+        return PINNED + "a running node keeps its kernel and libraries; replace " + shipped + " and start the node again";
     }
 
     /** Another bundle that is wired to this one's packages. */
@@ -151,12 +166,16 @@ final class FrameworkBundles {
         return offered;
     }
 
-    /** Installs a bundle that the image does not have; it is not started. */
-    Bundle install(BundleJar jar) throws BundleException {
-        try (InputStream bytes = Files.newInputStream(jar.copy())) {
-            Bundle bundle = bundles.installBundle(LOCATION_PREFIX + jar.symbolicName(), bytes);
-            bundle.adapt(BundleStartLevel.class).setStartLevel(DEPLOYED_LEVEL);
-            return bundle;
+    /** Installs a bundle without starting it. One of the installation gets its classes from the class path, as it does at a start. */
+    void install(BundleJar jar, int level) throws BundleException {
+        // A later change of the bundle's own level would be asynchronous.
+        bundles.getBundle(0).adapt(FrameworkStartLevel.class).setInitialBundleStartLevel(level);
+        try (InputStream bytes = jar.isShipped() ? null : Files.newInputStream(jar.copy())) {
+            Bundle bundle = bundles.installBundle(jar.isShipped() ? jar.file().toUri().toString() : LOCATION_PREFIX + jar.symbolicName(), bytes);
+            if (find(jar.symbolicName()).isEmpty()) {
+                bundle.uninstall();
+                throw new BundleException("the framework reads another name in its manifest");
+            }
         } catch (IOException unreadable) {
             throw new BundleException("its copy cannot be read", unreadable);
         }

@@ -1,6 +1,7 @@
 package io.tenon.runtime.host.deploy;
 
 import io.tenon.api.deploy.ManifestClause;
+import io.tenon.runtime.plan.BundleJar;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,7 +15,6 @@ import org.osgi.framework.VersionRange;
  * that fails the old version comes back too, but after an interruption.
  */
 final class ImportCheck {
-    private static final String OPTIONAL = "optional";
     private static final List<String> CONTRACTS = List.of("io.tenon.api", "io.tenon.spi", "io.tenon.wire");
 
     private ImportCheck() {
@@ -34,10 +34,7 @@ final class ImportCheck {
     }
 
     private static Optional<String> firstUnsatisfied(BundleJar jar, Map<String, SortedSet<Version>> offered) {
-        for (ManifestClause need : jar.needs()) {
-            if (OPTIONAL.equals(need.directives().get(Constants.RESOLUTION_DIRECTIVE))) {
-                continue;
-            }
+        for (ManifestClause need : jar.manifest().mandatory(Constants.IMPORT_PACKAGE)) {
             VersionRange range = new VersionRange(need.attributes().getOrDefault(Constants.VERSION_ATTRIBUTE, "0"));
             for (String name : need.paths()) {
                 SortedSet<Version> there = offered.getOrDefault(name, java.util.Collections.emptySortedSet());
@@ -50,7 +47,7 @@ final class ImportCheck {
     }
 
     private static boolean offersItself(BundleJar jar, String name, VersionRange range) {
-        return jar.offers().stream().filter(offer -> offer.paths().contains(name))
+        return jar.manifest().mandatory(Constants.EXPORT_PACKAGE).stream().filter(offer -> offer.paths().contains(name))
                 .anyMatch(offer -> range.includes(Version.parseVersion(offer.attributes().get(Constants.VERSION_ATTRIBUTE))));
     }
 

@@ -1,21 +1,17 @@
 package io.tenon.runtime.host.deploy;
 
-import io.tenon.api.deploy.FileMetadata;
 import io.tenon.api.disk.DurableFiles;
+import io.tenon.runtime.plan.BundleJar;
+import io.tenon.runtime.plan.InvalidJarException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.security.DigestOutputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.osgi.framework.BundleContext;
 
 /**
  * Copies of jars in a private folder of the server, named after their content. A jar is checked and installed from its copy, so it cannot
@@ -35,28 +31,12 @@ final class JarStore {
         return Files.getOwner(folder).getName();
     }
 
-    /**
-     * Copies a trusted file.
-     *
-     * @param seen the metadata that was checked; the copy is valid only if it has not changed since
-     * @throws InvalidJarException it changed meanwhile, or is not a bundle
-     */
-    BundleJar take(Path file, FileMetadata seen) throws IOException, InvalidJarException {
-        BundleJar copy = copy(file);
-        FileMetadata now = FileMetadata.of(file);
-        if (!now.equals(seen) || Files.size(copy.copy()) != seen.sizeBytes()) {
-            throw InvalidJarException.yet("waits: it changes while it is read");
-        }
-        return copy;
-    }
-
-    /** Copies a file that needs no check: part of the image, or named by an operator. Links are followed. */
-    BundleJar takeTrusted(Path file) throws IOException, InvalidJarException {
-        return copy(file.toRealPath());
+    static JarStore of(BundleContext bundles) throws IOException {
+        return new JarStore(bundles.getDataFile("deploy").toPath());
     }
 
     /**
-     * Copies a file of the image and leaves reading it, which takes far longer, to {@link #takeTrusted}.
+     * Copies a file of the image and leaves reading it, which takes far longer, to {@link #take}.
      *
      * @param number the same for the same bundle
      */
@@ -64,15 +44,16 @@ final class JarStore {
         return Files.copy(file.toRealPath(), folder.resolve("image-" + number + SUFFIX), StandardCopyOption.REPLACE_EXISTING);
     }
 
-    private BundleJar copy(Path file) throws IOException, InvalidJarException {
-        MessageDigest digest = sha256();
+    /** Copies a file, which must not be a link, and reads the copy. */
+    BundleJar take(Path file) throws IOException, InvalidJarException {
         Path arriving = folder.resolve("arriving");
-        try (InputStream in = Files.newInputStream(file, LinkOption.NOFOLLOW_LINKS);
-             OutputStream out = new DigestOutputStream(Files.newOutputStream(arriving, StandardOpenOption.CREATE, StandardOpenOption.WRITE,
-                     StandardOpenOption.TRUNCATE_EXISTING), digest)) {
-            in.transferTo(out);
+        if (!Files.isRegularFile(file)) {
+            throw InvalidJarException.of("is not a file");
         }
-        String name = HexFormat.of().formatHex(digest.digest());
+        try (InputStream in = Files.newInputStream(file, LinkOption.NOFOLLOW_LINKS)) {
+            Files.copy(in, arriving, StandardCopyOption.REPLACE_EXISTING);
+        }
+        String name = BundleJar.digestOf(arriving);
         Path copy = folder.resolve(name + SUFFIX);
         DurableFiles.renameUnsynced(arriving, copy);
         return BundleJar.read(copy, name);
@@ -84,14 +65,6 @@ final class JarStore {
             for (Path copy : all.filter(copy -> !needed.contains(copy)).toList()) {
                 Files.delete(copy);
             }
-        }
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException("every Java has SHA-256", impossible);
         }
     }
 }

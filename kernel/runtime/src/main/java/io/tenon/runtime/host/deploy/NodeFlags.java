@@ -1,9 +1,16 @@
 package io.tenon.runtime.host.deploy;
 
+import io.tenon.api.config.BadFlagException;
 import io.tenon.api.config.BundleFlags;
 import io.tenon.api.config.DeclaredFlags;
+import io.tenon.api.config.Flag;
+import io.tenon.api.config.FlagTable;
 import io.tenon.api.config.Flags;
 import io.tenon.api.config.NodeConfig;
+import io.tenon.api.config.Secrets;
+import io.tenon.runtime.plan.ChoiceStore;
+import io.tenon.runtime.plan.Choices;
+import java.io.IOException;
 import java.util.AbstractMap;
 import java.util.Collections;
 import java.util.HashMap;
@@ -28,6 +35,8 @@ public final class NodeFlags {
     private final Function<String, Map<String, String>> lateValues;
     private final List<BundleFlags> shipped;
     private final NodeConfig config;
+    /** The configured values of the flags that have a kept value. */
+    private final Map<String, String> overridden = new HashMap<>();
     private volatile State state;
 
     /**
@@ -42,7 +51,7 @@ public final class NodeFlags {
      * @param properties of the framework, in which the launcher hands over the flags and their declarations
      * @param lateValues the launcher's function that finds values for new declarations
      */
-    public NodeFlags(Function<String, Optional<String>> properties, Function<String, Map<String, String>> lateValues) {
+    public NodeFlags(Function<String, Optional<String>> properties, Function<String, Map<String, String>> lateValues) throws IOException {
         this.properties = properties;
         this.lateValues = lateValues;
         // The host of an embedded server has declared them already.
@@ -53,6 +62,8 @@ public final class NodeFlags {
         Flags.names().forEach(name -> atStart(name).ifPresent(value -> given.put(name, value)));
         NodeConfig start = Flags.parse(given);
         state = new State(deployed, start.flags());
+        keep(ChoiceStore.in(start.dataDirectory()).read());
+        start = overridden.isEmpty() ? start : Flags.parse(state.values);
         config = new NodeConfig(start.name(), start.dataDirectory(), start.walDirectory(), start.urls(), start.bootstrap(), start.timing(), start.limits(),
                 start.storage(), start.compaction(), start.leases(), start.watches(), start.compat(), new CurrentValues());
     }
@@ -126,11 +137,45 @@ public final class NodeFlags {
         return shipped.stream().flatMap(version -> version.flags().stream()).anyMatch(declared -> declared.flag().name().equals(flag));
     }
 
-    /** The flags for which a deployed bundle waits; empty if it runs. Copying a jar of the installation to the folder starts it without its flag. */
-    List<String> awaitedBy(BundleFlags version) {
-        boolean runs = !version.isOnDemand() || DeclaredFlags.neededBundles(config).contains(version.bundle())
-                || shipped.stream().anyMatch(other -> other.bundle().equals(version.bundle()));
-        return runs ? List.of() : version.startingFlags();
+    /**
+     * Replaces the configured values with the kept ones, except where the flag was changed after the choice.
+     *
+     * @return the conflicts, by flag
+     */
+    Map<String, String> keep(Choices choices) {
+        Map<String, String> values = new LinkedHashMap<>(state.values);
+        overridden.forEach(values::replace);
+        overridden.clear();
+        Map<String, String> conflicts = new HashMap<>();
+        for (Choices.Choice choice : choices.of(Choices.Kind.SETTING)) {
+            String flag = choice.subject();
+            try {
+                String given = Optional.ofNullable(values.get(flag)).orElseThrow(() -> BadFlagException.refused("no bundle declares this flag"));
+                Map<String, String> next = new LinkedHashMap<>(values);
+                next.put(flag, choice.value());
+                String kept = Flags.parse(next).flags().get(flag);
+                if (!given.equals(kept) && !given.equals(choice.fact(Choices.Fact.BASE))) {
+                    throw BadFlagException.refused("the flag was changed later, to '" + Secrets.shown(flag, given) + "'");
+                } else if (!given.equals(kept) && !given.equals(FlagTable.find(flag).map(Flag::defaultValue).orElse(""))) {
+                    conflicts.put(flag, "a kept value overrides --" + flag + "=" + Secrets.shown(flag, given));
+                }
+                overridden.put(flag, values.put(flag, kept));
+            } catch (BadFlagException refused) {
+                conflicts.put(flag, "the kept value of --" + flag + " has no effect: " + refused.getMessage());
+            }
+        }
+        state = new State(state.deployed, Collections.unmodifiableMap(values));
+        return conflicts;
+    }
+
+    /** True if the flag has a kept value. */
+    public boolean isKept(String flag) {
+        return overridden.containsKey(flag);
+    }
+
+    /** The value of a flag without the kept choices. */
+    String configured(String flag) {
+        return overridden.getOrDefault(flag, state.values.getOrDefault(flag, ""));
     }
 
     /** The values of the current state. */

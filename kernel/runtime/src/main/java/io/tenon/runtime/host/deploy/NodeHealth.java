@@ -1,6 +1,8 @@
 package io.tenon.runtime.host.deploy;
 
+import io.tenon.api.status.Lack;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import org.osgi.framework.Bundle;
 
@@ -24,6 +26,25 @@ public interface NodeHealth {
 
     /** The member may lead again, once all earlier changes of bundles are processed. Returns at once. Idempotent. */
     void stayAfterUpdate();
+
+    /** The supervisor's part in the start of the member. Called on any thread; no method blocks. */
+    interface StartListener {
+        /** No client is served before this is empty. */
+        List<Lack> lacks();
+
+        void onBoot();
+
+        void onBootFailure(Throwable failure);
+    }
+
+    /** Called once, before the member starts. */
+    void supervise(StartListener listener);
+
+    /** The ids of the engine that has the data and of both engines of a running swap. Empty unless the member has booted. Returns at once. */
+    Set<String> engines();
+
+    /** The ids of the engines that a bundle offers now. */
+    List<String> enginesOf(Bundle bundle);
 
     /** Stops the node after a fatal error. Returns at once. */
     void fail(String reason);

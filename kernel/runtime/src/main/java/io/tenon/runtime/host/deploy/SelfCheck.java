@@ -115,7 +115,8 @@ final class SelfCheck {
         return Math.min(System.nanoTime() - begunNanos, MAX_ROUND_NANOS);
     }
 
-    private Optional<String> failure(Bundle bundle) {
+    /** A failure that waiting does not fix. */
+    Optional<String> failure(Bundle bundle) {
         if (bundle.getState() != Bundle.ACTIVE && bundle.getState() != Bundle.STARTING) {
             return Optional.of("it does not stay started");
         }

@@ -5,7 +5,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -15,7 +14,6 @@ import java.util.function.Supplier;
 public final class TrialVersions {
     /** By the id of the bundle. Several are on trial while versions wait for the member. */
     private final Map<Long, List<String>> failures = new HashMap<>();
-    private volatile Consumer<String> onStartFailure = reason -> { };
     private volatile OptionalLong replaced = OptionalLong.empty();
 
     /** Runs the update of a bundle, which includes a rollback. Called by the deploy thread. */
@@ -56,16 +54,6 @@ public final class TrialVersions {
         String reason = OneLine.of(failure.getMessage() == null ? failure.toString() : failure.getMessage());
         (failures.containsKey(bundle) ? List.of(failures.get(bundle)) : failures.values()).forEach(reasons -> reasons.add(reason));
         return !failures.isEmpty();
-    }
-
-    /** The node starts with bundles from the folder; {@code action} gets the reason if it cannot. */
-    void onStartFailure(Consumer<String> action) {
-        onStartFailure = action;
-    }
-
-    /** The node cannot start. */
-    public void startFailed(Throwable failure) {
-        onStartFailure.accept(String.valueOf(failure.getMessage()));
     }
 
     synchronized List<String> failures(long bundle) {

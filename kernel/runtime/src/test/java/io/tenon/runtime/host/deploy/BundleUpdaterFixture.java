@@ -8,7 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.tenon.api.config.BundleFlags;
 import io.tenon.api.config.DeclaredFlags;
 import io.tenon.api.deploy.DeployOutcome;
-import io.tenon.runtime.host.deploy.BundleContent.Origin;
+import io.tenon.runtime.plan.BundleJar;
+import io.tenon.runtime.plan.Installation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.felix.framework.FrameworkFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -55,10 +57,28 @@ abstract class BundleUpdaterFixture {
         private boolean asked;
         boolean handsOver = true;
         boolean leaving;
+        int handovers;
+        Set<String> engines = Set.of("mvstore");
+
+        @Override
+        public void supervise(StartListener listener) {
+            listener.onBoot();
+        }
+
+        @Override
+        public Set<String> engines() {
+            return engines;
+        }
+
+        @Override
+        public List<String> enginesOf(Bundle bundle) {
+            return Stream.ofNullable(bundle.getHeaders().get("Engine")).toList();
+        }
 
         @Override
         public boolean leaveForUpdate(Bundle bundle) {
             leaving = true;
+            handovers++;
             return handsOver;
         }
 
@@ -122,8 +142,17 @@ abstract class BundleUpdaterFixture {
         return TestJars.write(temp.resolve(NAME + "-" + version + ".jar"), TestJars.bytes(TestJars.headers(NAME, version, activator), activator));
     }
 
-    static BundleContent content(Path file) {
-        return new BundleContent(TestJars.read(file), Origin.FOLDER, file);
+    static BundleJar content(Path file) {
+        return TestJars.read(file);
+    }
+
+    /** Replaces the bundle, or installs and starts it. */
+    DeployOutcome deploy(BundleJar jar) {
+        if (find(jar.symbolicName()).isPresent()) {
+            return bundleUpdater.replace(jar);
+        }
+        assertTrue(bundleUpdater.load(jar, Installation.NODE_LEVEL).isDone());
+        return bundleUpdater.startLoaded(jar.symbolicName(), Optional.empty());
     }
 
     Bundle ofImage(Path jar, int level) throws BundleException {
@@ -140,7 +169,7 @@ abstract class BundleUpdaterFixture {
     }
 
     Bundle deployGood(String version) {
-        assertTrue(bundleUpdater.deploy(content(jar(version, TestActivators.Good.class))).isDone());
+        assertTrue(deploy(content(jar(version, TestActivators.Good.class))).isDone());
         return find(NAME).orElseThrow();
     }
 

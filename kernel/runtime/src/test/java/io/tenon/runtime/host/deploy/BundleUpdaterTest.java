@@ -10,7 +10,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.tenon.api.config.BundleFlags;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.deploy.DeployOutcome;
-import io.tenon.runtime.host.deploy.BundleContent.Origin;
+import io.tenon.api.deploy.PlannedBundle.JarSource;
+import io.tenon.runtime.plan.BundleJar;
+import io.tenon.runtime.plan.BundleManifest;
 import io.tenon.spi.node.FlagCheck;
 import io.tenon.spi.transport.LocalMember;
 import java.io.IOException;
@@ -44,7 +46,7 @@ class BundleUpdaterTest extends BundleUpdaterFixture {
     @Test
     void newVersionReplacesOldOne() throws BundleException {
         Bundle bundle = imageOne();
-        DeployOutcome outcome = bundleUpdater.deploy(content(jar("2.0.0", TestActivators.Good.class)));
+        DeployOutcome outcome = deploy(content(jar("2.0.0", TestActivators.Good.class)));
         assertEquals("org.a 2.0.0 runs", assertInstanceOf(DeployOutcome.Done.class, outcome).text());
         assertRuns("2.0.0", bundle);
     }
@@ -54,7 +56,7 @@ class BundleUpdaterTest extends BundleUpdaterFixture {
         Bundle bundle = imageOne();
         ClassLoader before = bundle.adapt(BundleWiring.class).getClassLoader();
         node.handsOver = false;
-        DeployOutcome outcome = bundleUpdater.deploy(content(jar("2.0.0", TestActivators.Good.class)));
+        DeployOutcome outcome = deploy(content(jar("2.0.0", TestActivators.Good.class)));
         assertEquals(new DeployOutcome.Refused("org.a 2.0.0 has to wait: this member is the leader, and no other member took leadership over; "
                 + "nothing was changed"), outcome);
         assertTrue(BundleUpdater.isPostponed(outcome));
@@ -67,7 +69,7 @@ class BundleUpdaterTest extends BundleUpdaterFixture {
     void removalIsRefusedIfLeadershipStays() {
         Bundle bundle = deployGood("1.0.0");
         node.handsOver = false;
-        assertTrue(BundleUpdater.isPostponed(bundleUpdater.withdraw(NAME)));
+        assertTrue(BundleUpdater.isPostponed(bundleUpdater.remove(NAME)));
         assertFalse(node.leaving);
         assertRuns("1.0.0", bundle);
     }
@@ -76,7 +78,7 @@ class BundleUpdaterTest extends BundleUpdaterFixture {
     void failedStartIsRolledBack() throws BundleException {
         Bundle bundle = imageOne();
         assertEquals("org.a 2.0.0 failed: java.lang.IllegalStateException: broken on purpose; 1.0.0 runs again",
-                rolledBack(bundleUpdater.deploy(content(jar("2.0.0", TestActivators.Broken.class)))));
+                rolledBack(deploy(content(jar("2.0.0", TestActivators.Broken.class)))));
         assertRuns("1.0.0", bundle);
         assertRuns("3.0.0", deployGood("3.0.0"));
     }
@@ -86,7 +88,7 @@ class BundleUpdaterTest extends BundleUpdaterFixture {
         bundleUpdater = updater(Duration.ofSeconds(2));
         Bundle bundle = imageOne();
         assertEquals("org.a 2.0.0 failed: its start takes longer than 2000 ms; 1.0.0 runs again",
-                rolledBack(bundleUpdater.deploy(content(jar("2.0.0", TestActivators.Hanging.class)))));
+                rolledBack(deploy(content(jar("2.0.0", TestActivators.Hanging.class)))));
         assertRuns("1.0.0", bundle);
     }
 
@@ -135,8 +137,8 @@ class BundleUpdaterTest extends BundleUpdaterFixture {
         Path broken = jar("1.0.0", TestActivators.Broken.class);
         bundles.getBundle(0).adapt(FrameworkStartLevel.class).setInitialBundleStartLevel(3);
         bundles.installBundle("reference:" + broken.toUri());
-        assertEquals(Optional.empty(), bundleUpdater.load(content(jar("2.0.0", TestActivators.Broken.class))));
-        assertTrue(rolledBack(bundleUpdater.startLoaded(NAME)).contains("1.0.0 does not start again"));
+        assertTrue(bundleUpdater.load(content(jar("2.0.0", TestActivators.Broken.class)), 4).isDone());
+        assertTrue(rolledBack(bundleUpdater.startLoaded(NAME, contents.ofImage(NAME))).contains("1.0.0 does not start again"));
         assertTrue(trialVersions.isEmpty(), "the start of the node waits as long as a version is on trial");
     }
 
@@ -151,7 +153,7 @@ class BundleUpdaterTest extends BundleUpdaterFixture {
             Files.createDirectories(resource.getParent());
             Files.writeString(resource, "check = " + check.getName() + "\n[mail-server]\nhelp = x");
         }
-        assertEquals("org.a 2.0.0 failed: the check of its flags takes longer than 2000 ms; 1.0.0 runs again", rolledBack(bundleUpdater.deploy(content(jar))));
+        assertEquals("org.a 2.0.0 failed: the check of its flags takes longer than 2000 ms; 1.0.0 runs again", rolledBack(deploy(content(jar))));
         assertRuns("1.0.0", bundle);
     }
 
@@ -163,25 +165,25 @@ class BundleUpdaterTest extends BundleUpdaterFixture {
 
     @Test
     void edgeWithoutFiltersIsRefusedOnlyWhileFlagAsksForOne() throws BundleException, IOException {
-        Path current = jarWithHeader(NAME, BundleJar.DESCRIBES_CALLS, "true");
+        Path current = jarWithHeader(NAME, BundleManifest.DESCRIBES_CALLS, "true");
         Bundle edge = ofImage(current, 4);
         Path filter = jarWithHeader("org.filter", Constants.IMPORT_PACKAGE, "io.tenon.spi.call;resolution:=optional");
         ofImage(Files.copy(filter, temp.resolve("without-flags.jar")), 4);
-        BundleContent old = content(jar("1.0.0", TestActivators.Good.class));
-        assertTrue(bundleUpdater.deploy(old).isDone());
-        assertTrue(bundleUpdater.deploy(content(current)).isDone());
+        BundleJar old = content(jar("1.0.0", TestActivators.Good.class));
+        assertTrue(deploy(old).isDone());
+        assertTrue(deploy(content(current)).isDone());
         try (FileSystem entries = FileSystems.newFileSystem(filter)) {
             Files.createDirectories(entries.getPath(BundleFlags.RESOURCE).getParent());
             Files.writeString(entries.getPath(BundleFlags.RESOURCE), "[mail-server]\nhelp = x\nstarts = true");
         }
-        assertTrue(bundleUpdater.deploy(content(filter)).isDone());
+        assertTrue(deploy(content(filter)).isDone());
         String reason = "does not fit: it does not describe its calls to filters, and the flags ask for that of org.filter; "
                 + "remove the jar, or use a newer version";
-        assertEquals(new DeployOutcome.Refused("org.a 1.0.0 " + reason), bundleUpdater.deploy(old));
-        assertEquals(Optional.of(reason), bundleUpdater.load(old));
+        assertEquals(new DeployOutcome.Refused("org.a 1.0.0 " + reason), deploy(old));
+        assertEquals(new DeployOutcome.Refused("org.a 1.0.0 " + reason), bundleUpdater.load(old, 4));
         assertRuns("2.0.0", edge);
-        assertTrue(bundleUpdater.deploy(content(current)).isDone());
-        assertTrue(bundleUpdater.deploy(new BundleContent(old.jar(), Origin.IMAGE, current)).isDone());
+        assertTrue(deploy(content(current)).isDone());
+        assertTrue(deploy(old.from(JarSource.INSTALLATION, current)).isDone());
     }
 
     @Test
@@ -189,7 +191,7 @@ class BundleUpdaterTest extends BundleUpdaterFixture {
         Bundle bundle = imageOne();
         node.unusable = "2.0.0";
         assertEquals("org.a 2.0.0 failed: the keyspace is not available after 300 ms; 1.0.0 runs again",
-                rolledBack(bundleUpdater.deploy(content(jar("2.0.0", TestActivators.Good.class)))));
+                rolledBack(deploy(content(jar("2.0.0", TestActivators.Good.class)))));
         assertRuns("1.0.0", bundle);
     }
 
@@ -202,7 +204,7 @@ class BundleUpdaterTest extends BundleUpdaterFixture {
             }
         });
         assertEquals("org.a 2.0.0 failed: no such format; 1.0.0 runs again",
-                rolledBack(bundleUpdater.deploy(content(jar("2.0.0", TestActivators.Good.class)))));
+                rolledBack(deploy(content(jar("2.0.0", TestActivators.Good.class)))));
         assertFalse(trialVersions.recordFailure(bundle.getBundleId(), new IllegalStateException("later")), "what fails afterwards is the node's failure");
     }
 
@@ -236,7 +238,7 @@ class BundleUpdaterTest extends BundleUpdaterFixture {
         Bundle bundle = imageOne();
         describeComponentThatNeedsMember();
         deployGood("2.0.0");
-        assertTrue(rolledBack(bundleUpdater.deploy(content(jar("3.0.0", TestActivators.Broken.class)))).endsWith("2.0.0 runs again"));
+        assertTrue(rolledBack(deploy(content(jar("3.0.0", TestActivators.Broken.class)))).endsWith("2.0.0 runs again"));
 
         bundles.registerService(LocalMember.class, new LocalMember(1, 1), null);
         assertTrue(trialVersions.recordFailure(bundle.getBundleId(), new IllegalStateException("no such format")), "the failure would end the node");
@@ -257,7 +259,7 @@ class BundleUpdaterTest extends BundleUpdaterFixture {
         });
         node.unusableUntil = () -> starts[0] < 3;
         assertEquals("org.a 2.0.0 failed: the store is in use; 1.0.0 runs again",
-                rolledBack(bundleUpdater.deploy(content(jar("2.0.0", TestActivators.Good.class)))));
+                rolledBack(deploy(content(jar("2.0.0", TestActivators.Good.class)))));
         assertRuns("1.0.0", bundle);
         assertEquals(Optional.empty(), bundleUpdater.restartReason());
     }
@@ -272,7 +274,7 @@ class BundleUpdaterTest extends BundleUpdaterFixture {
         });
         node.unusableUntil = () -> true;
         assertEquals("org.a 2.0.0 failed: the store is in use; 1.0.0 does not work again: the store is in use; the node restarts",
-                rolledBack(bundleUpdater.deploy(content(jar("2.0.0", TestActivators.Good.class)))));
+                rolledBack(deploy(content(jar("2.0.0", TestActivators.Good.class)))));
         assertEquals(Optional.of("the store is in use"), bundleUpdater.restartReason());
     }
 
@@ -283,7 +285,7 @@ class BundleUpdaterTest extends BundleUpdaterFixture {
         Map<String, String> headers = TestJars.headers(NAME, "2.0.0", TestActivators.Good.class);
         headers.put("Import-Package", "org.osgi.framework;version=\"[99,100)\"");
         Path jar = TestJars.write(temp.resolve("unfit.jar"), TestJars.bytes(headers, TestActivators.Good.class));
-        DeployOutcome outcome = bundleUpdater.deploy(content(jar));
+        DeployOutcome outcome = deploy(content(jar));
         assertTrue(assertInstanceOf(DeployOutcome.Refused.class, outcome).text()
                 .startsWith("org.a 2.0.0 does not fit: it needs the package org.osgi.framework in version [99.0.0,100.0.0), and this node has 1."),
                 outcome.text());
@@ -296,13 +298,13 @@ class BundleUpdaterTest extends BundleUpdaterFixture {
         Map<String, String> headers = TestJars.headers(NAME, "2.0.0", TestActivators.Good.class);
         headers.put("Require-Capability", "org.nothing");
         Path jar = TestJars.write(temp.resolve("unresolvable.jar"), TestJars.bytes(headers, TestActivators.Good.class));
-        assertTrue(rolledBack(bundleUpdater.deploy(content(jar))).contains("org.nothing"));
+        assertTrue(rolledBack(deploy(content(jar))).contains("org.nothing"));
         assertRuns("1.0.0", bundle);
     }
 
     @Test
     void newBundleThatFailsIsRemovedAgain() {
-        assertTrue(rolledBack(bundleUpdater.deploy(content(jar("1.0.0", TestActivators.Broken.class)))).endsWith("broken on purpose; it is removed again"));
+        assertTrue(rolledBack(deploy(content(jar("1.0.0", TestActivators.Broken.class)))).endsWith("broken on purpose; it is removed again"));
         assertEquals(Optional.empty(), find(NAME));
     }
 
@@ -312,7 +314,7 @@ class BundleUpdaterTest extends BundleUpdaterFixture {
         assertRuns("2.0.0", deployGood("2.0.0"));
         long id = find(NAME).orElseThrow().getBundleId();
         assertTrue(Files.exists(temp.resolve("cache/bundle" + id)));
-        assertEquals("org.a is removed", bundleUpdater.withdraw(NAME).text());
+        assertEquals("org.a is removed", bundleUpdater.remove(NAME).text());
         assertEquals(Optional.empty(), find(NAME));
         assertFalse(Files.exists(temp.resolve("cache/bundle" + id)), "the framework keeps the jar");
     }
@@ -322,7 +324,7 @@ class BundleUpdaterTest extends BundleUpdaterFixture {
         Bundle bundle = imageOne();
         deployGood("2.0.0");
         TestJars.write(temp.resolve(NAME + "-1.0.0.jar"), new byte[] {1});
-        assertEquals("org.a 1.0.0 runs", bundleUpdater.withdraw(NAME).text());
+        assertEquals("org.a 1.0.0 runs", deploy(contents.ofImage(NAME).orElseThrow()).text());
         assertRuns("1.0.0", bundle);
     }
 
@@ -330,7 +332,7 @@ class BundleUpdaterTest extends BundleUpdaterFixture {
     void rollbackRestoresPreviousVersion() throws BundleException {
         Bundle bundle = imageOne();
         deployGood("2.0.0");
-        assertTrue(rolledBack(bundleUpdater.deploy(content(jar("3.0.0", TestActivators.Broken.class)))).endsWith("2.0.0 runs again"));
+        assertTrue(rolledBack(deploy(content(jar("3.0.0", TestActivators.Broken.class)))).endsWith("2.0.0 runs again"));
         assertRuns("2.0.0", bundle);
     }
 
@@ -338,7 +340,7 @@ class BundleUpdaterTest extends BundleUpdaterFixture {
     void stoppedBundleStaysStopped() throws BundleException {
         Bundle bundle = imageOne();
         bundle.stop();
-        assertEquals("org.a 2.0.0 replaces 1.0.0 and is stopped, as that was", bundleUpdater.deploy(content(jar("2.0.0", TestActivators.Good.class))).text());
+        assertEquals("org.a 2.0.0 replaces 1.0.0 and is stopped, as that was", deploy(content(jar("2.0.0", TestActivators.Good.class))).text());
         assertEquals(Bundle.ACTIVE, startedByHand(bundle).getState());
     }
 
@@ -353,7 +355,7 @@ class BundleUpdaterTest extends BundleUpdaterFixture {
         Path image = jar("1.0.0", TestActivators.Good.class);
         Bundle bundle = ofImage(image, 1);
         assertEquals("org.a 2.0.0 needs a restart: a running node keeps its kernel and libraries; replace " + image + " and start the node again",
-                assertInstanceOf(DeployOutcome.Refused.class, bundleUpdater.deploy(content(jar("2.0.0", TestActivators.Good.class)))).text());
+                assertInstanceOf(DeployOutcome.Refused.class, deploy(content(jar("2.0.0", TestActivators.Good.class)))).text());
         assertRuns("1.0.0", bundle);
     }
 
@@ -361,16 +363,16 @@ class BundleUpdaterTest extends BundleUpdaterFixture {
     void bundleWithUsedPackagesIsNotRemoved() throws BundleException {
         Map<String, String> library = TestJars.headers("org.lib", "1.0.0");
         library.put("Export-Package", "org.lib");
-        assertTrue(bundleUpdater.deploy(content(TestJars.write(temp.resolve("lib.jar"), TestJars.bytes(library)))).isDone());
+        assertTrue(deploy(content(TestJars.write(temp.resolve("lib.jar"), TestJars.bytes(library)))).isDone());
         Map<String, String> user = TestJars.headers("org.user", "1.0.0");
         user.put("Import-Package", "org.lib");
-        assertTrue(bundleUpdater.deploy(content(TestJars.write(temp.resolve("user.jar"), TestJars.bytes(user)))).isDone());
-        assertEquals("org.lib needs a restart: org.user uses packages of the version that runs", bundleUpdater.withdraw("org.lib").text());
-        assertTrue(bundleUpdater.withdraw("org.user").isDone());
-        assertTrue(bundleUpdater.withdraw("org.lib").isDone());
+        assertTrue(deploy(content(TestJars.write(temp.resolve("user.jar"), TestJars.bytes(user)))).isDone());
+        assertEquals("org.lib needs a restart: org.user uses packages of the version that runs", bundleUpdater.remove("org.lib").text());
+        assertTrue(bundleUpdater.remove("org.user").isDone());
+        assertTrue(bundleUpdater.remove("org.lib").isDone());
     }
 
-    private BundleContent named(String name, String symbolicName) {
+    private BundleJar named(String name, String symbolicName) {
         Map<String, String> headers = TestJars.headers(symbolicName, "1.0.0");
         headers.put("Bundle-Name", name);
         return content(TestJars.write(temp.resolve(symbolicName + ".jar"), TestJars.bytes(headers)));
@@ -378,21 +380,21 @@ class BundleUpdaterTest extends BundleUpdaterFixture {
 
     @Test
     void bundlesOfSameNameAreDistinguished() {
-        assertEquals("raft 1.0.0 runs", bundleUpdater.deploy(named("raft", "io.tenon.raft")).text());
-        BundleContent other = named("raft", "org.raft");
-        assertEquals(Optional.of("has another raft: org.raft, not io.tenon.raft"), framework.mismatch("io.tenon.raft", other.jar()));
-        assertEquals("raft 1.0.0 runs; it is org.raft, beside io.tenon.raft of the same name", bundleUpdater.deploy(other).text());
-        assertEquals("raft is removed", bundleUpdater.withdraw("org.raft").text());
+        assertEquals("raft 1.0.0 runs", deploy(named("raft", "io.tenon.raft")).text());
+        BundleJar other = named("raft", "org.raft");
+        assertEquals(Optional.of("has another raft: org.raft, not io.tenon.raft"), framework.mismatch("io.tenon.raft", other));
+        assertEquals("raft 1.0.0 runs; it is org.raft, beside io.tenon.raft of the same name", deploy(other).text());
+        assertEquals("raft is removed", bundleUpdater.remove("org.raft").text());
     }
 
     @Test
     void bundleIsInstalledByAnyOfItsNames() {
-        BundleJar jar = named("api-own", "io.tenon.edge.own").jar();
+        BundleJar jar = named("api-own", "io.tenon.edge.own");
         for (String name : List.of("api-own", "edge.own", "io.tenon.edge.own", "tenon-api-own-1.0.0.jar")) {
             assertEquals(Optional.empty(), framework.mismatch(name, jar), name);
         }
         assertEquals(Optional.of("is not own but api-own 1.0.0"), framework.mismatch("own", jar));
-        bundleUpdater.deploy(named("wal", "io.tenon.wal"));
+        deploy(named("wal", "io.tenon.wal"));
         assertEquals(Optional.of("is not wal but api-own 1.0.0"), framework.mismatch("io.tenon.wal", jar));
     }
 
@@ -400,8 +402,8 @@ class BundleUpdaterTest extends BundleUpdaterFixture {
     void preloadedBundleIsStartedAndChecked() throws BundleException {
         Bundle bundle = imageOne();
         bundle.stop();
-        assertEquals(Optional.empty(), bundleUpdater.load(content(jar("2.0.0", TestActivators.Good.class))));
-        assertTrue(bundleUpdater.startLoaded(NAME).isDone());
+        assertTrue(bundleUpdater.load(content(jar("2.0.0", TestActivators.Good.class)), 4).isDone());
+        assertTrue(bundleUpdater.startLoaded(NAME, contents.ofImage(NAME)).isDone());
         assertRuns("2.0.0", bundle);
     }
 
@@ -409,8 +411,8 @@ class BundleUpdaterTest extends BundleUpdaterFixture {
     void failedPreloadedBundleIsReplacedByImageVersion() throws BundleException {
         Bundle bundle = imageOne();
         bundle.stop();
-        assertEquals(Optional.empty(), bundleUpdater.load(content(jar("2.0.0", TestActivators.Broken.class))));
-        assertTrue(rolledBack(bundleUpdater.startLoaded(NAME)).endsWith("1.0.0 runs again"));
+        assertTrue(bundleUpdater.load(content(jar("2.0.0", TestActivators.Broken.class)), 4).isDone());
+        assertTrue(rolledBack(bundleUpdater.startLoaded(NAME, contents.ofImage(NAME))).endsWith("1.0.0 runs again"));
         assertRuns("1.0.0", bundle);
     }
 
@@ -420,7 +422,7 @@ class BundleUpdaterTest extends BundleUpdaterFixture {
         List<WeakReference<ClassLoader>> loaders = new ArrayList<>();
         for (int round = 2; round < 12; round++) {
             loaders.add(new WeakReference<>(bundle.adapt(BundleWiring.class).getClassLoader()));
-            bundleUpdater.deploy(content(jar(round + ".0.0", round % 2 == 0 ? TestActivators.Good.class : TestActivators.Broken.class)));
+            deploy(content(jar(round + ".0.0", round % 2 == 0 ? TestActivators.Good.class : TestActivators.Broken.class)));
         }
         long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
         while (left(loaders) > 1 && System.nanoTime() - until < 0) {

@@ -2,8 +2,8 @@ package io.tenon.runtime.host.deploy;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.tenon.api.deploy.BundleName;
-import io.tenon.api.deploy.ManifestClause;
+import io.tenon.runtime.plan.BundleJar;
+import io.tenon.runtime.plan.BundleManifest;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -21,10 +21,8 @@ class ImportCheckTest {
     }
 
     private static Optional<String> complaint(String imports, String exports) {
-        BundleName name = new BundleName("org.x", "org.x", "");
-        return ImportCheck.complaint(new BundleJar(Path.of("x"), "", name, Version.emptyVersion, ManifestClause.parse(imports), ManifestClause.parse(exports),
-                Optional.empty(), false),
-                OFFERED);
+        BundleManifest manifest = BundleManifest.of(Map.of("Import-Package", imports, "Export-Package", exports), "x.jar");
+        return ImportCheck.complaint(BundleJar.shipped(manifest, Path.of("x")), OFFERED);
     }
 
     @Test

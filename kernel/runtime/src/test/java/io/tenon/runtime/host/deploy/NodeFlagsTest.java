@@ -3,11 +3,14 @@ package io.tenon.runtime.host.deploy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.api.config.BundleFlags;
 import io.tenon.api.config.DeclaredFlags;
 import io.tenon.api.config.Flags;
 import io.tenon.api.config.NodeConfig;
+import io.tenon.runtime.plan.Choices;
+import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +26,9 @@ class NodeFlagsTest {
     private final NodeFlags flags = new NodeFlags(name -> Optional.ofNullable(Map.of("tenon.flags.shipped", "", "tenon.flag.mail-server", "a",
             "tenon.flags.deployed", DeclaredFlags.format(List.of(BundleFlags.parse("mail", FIRST)))).get(name)), _ -> late);
     private final NodeConfig config = flags.config();
+
+    NodeFlagsTest() throws IOException {
+    }
 
     @AfterEach
     void forget() {
@@ -69,20 +75,28 @@ class NodeFlagsTest {
         assertEquals("a", config.text("mail-server"));
     }
 
-    @Test
-    void bundleWaitsUntilAStartingFlagIsSet() {
-        BundleFlags other = BundleFlags.parse("post", "[post-office]\nhelp = x\nstarts = true");
-        flags.declare(Optional.of(other));
-        assertEquals(List.of("post-office"), flags.awaitedBy(other));
-        assertEquals(List.of(), flags.awaitedBy(BundleFlags.parse("mail", FIRST)));
+    private String keep(String flag, String value, String base) {
+        return flags.keep(Choices.NONE.with(new Choices.Choice(Choices.Kind.SETTING, flag, value, Map.of(Choices.Fact.BASE, base)))).getOrDefault(flag, "");
     }
 
     @Test
-    void bundleThatTenonBundlesNamesDoesNotWait() {
-        NodeFlags named = new NodeFlags(name -> Optional.ofNullable(Map.of("tenon.flags.shipped", "", "tenon.flag.tenon-bundles", "mail").get(name)),
-                _ -> late);
-        BundleFlags mail = BundleFlags.parse("mail", FIRST);
-        named.declare(Optional.of(mail));
-        assertEquals(List.of(), named.awaitedBy(mail));
+    void keptValueOverridesAnUnchangedFlagUntilItsReset() {
+        assertEquals("a kept value overrides --mail-server=a", keep("mail-server", "b", "a"));
+        assertEquals("b", config.text("mail-server"));
+        flags.keep(Choices.NONE);
+        assertEquals("a", config.text("mail-server"));
+    }
+
+    @Test
+    void changedFlagOverridesAKeptValue() {
+        assertEquals("the kept value of --mail-server has no effect: the flag was changed later, to 'a'", keep("mail-server", "b", ""));
+        assertEquals("a", config.text("mail-server"));
+    }
+
+    @Test
+    void invalidKeptValueIsReportedAndNotUsed() {
+        declare(SECOND);
+        assertTrue(keep("mail-port", "many", "25").contains("has no effect"));
+        assertEquals(25, config.number("mail-port"));
     }
 }

@@ -17,7 +17,7 @@ class SlowUpdateIT extends BundleUpdaterFixture {
     void startThatComputesMayExceedLimit() throws BundleException, IOException {
         bundleUpdater = updater(Duration.ofMillis(TestActivators.SLOW_MILLIS / 2));
         Bundle bundle = imageOne();
-        assertEquals("org.a 2.0.0 runs", bundleUpdater.deploy(content(jar("2.0.0", TestActivators.Computing.class))).text());
+        assertEquals("org.a 2.0.0 runs", deploy(content(jar("2.0.0", TestActivators.Computing.class))).text());
         assertRuns("2.0.0", bundle);
     }
 
@@ -26,7 +26,7 @@ class SlowUpdateIT extends BundleUpdaterFixture {
         bundleUpdater = updater(Duration.ofMillis(TestActivators.SLOW_MILLIS / 2));
         Bundle bundle = ofImage(jar("1.0.0", TestActivators.Waiting.class), 3);
         assertEquals("org.a 2.0.0 failed: java.lang.IllegalStateException: broken on purpose; 1.0.0 runs again",
-                rolledBack(bundleUpdater.deploy(content(jar("2.0.0", TestActivators.Broken.class)))));
+                rolledBack(deploy(content(jar("2.0.0", TestActivators.Broken.class)))));
         assertRuns("1.0.0", bundle);
     }
 
@@ -35,7 +35,7 @@ class SlowUpdateIT extends BundleUpdaterFixture {
         bundleUpdater = updater(Duration.ofMillis(TestActivators.SLOW_MILLIS / 2));
         machineIsBusy = true;
         Bundle bundle = imageOne();
-        assertTrue(bundleUpdater.deploy(content(jar("2.0.0", TestActivators.Waiting.class))).isDone());
+        assertTrue(deploy(content(jar("2.0.0", TestActivators.Waiting.class))).isDone());
         assertRuns("2.0.0", bundle);
     }
 
@@ -46,7 +46,7 @@ class SlowUpdateIT extends BundleUpdaterFixture {
         // Each check is followed by a pause of 20 ms, so these take twice the limit.
         int[] checks = {0};
         node.unusableUntil = () -> checks[0]++ < 30;
-        assertTrue(bundleUpdater.deploy(content(jar("2.0.0", TestActivators.Good.class))).isDone());
+        assertTrue(deploy(content(jar("2.0.0", TestActivators.Good.class))).isDone());
         assertRuns("2.0.0", bundle);
     }
 
@@ -57,7 +57,7 @@ class SlowUpdateIT extends BundleUpdaterFixture {
         int[] checks = {0};
         node.unusableUntil = () -> checks[0]++ < 0;
         assertEquals("org.a 2.0.0 failed: its service java.lang.Runnable is not available after 300 ms; 1.0.0 runs again",
-                rolledBack(bundleUpdater.deploy(content(jar("2.0.0", TestActivators.WithoutService.class)))));
+                rolledBack(deploy(content(jar("2.0.0", TestActivators.WithoutService.class)))));
         assertTrue(checks[0] < 20, checks[0] + " checks, each with a pause of 20 ms");
         assertRuns("1.0.0", bundle);
     }
@@ -68,7 +68,7 @@ class SlowUpdateIT extends BundleUpdaterFixture {
         machineIsBusy = true;
         Bundle bundle = imageOne();
         assertEquals("org.a 2.0.0 failed: its start takes longer than 100 ms; 1.0.0 runs again",
-                rolledBack(bundleUpdater.deploy(content(jar("2.0.0", TestActivators.Hanging.class)))));
+                rolledBack(deploy(content(jar("2.0.0", TestActivators.Hanging.class)))));
         assertRuns("1.0.0", bundle);
     }
 

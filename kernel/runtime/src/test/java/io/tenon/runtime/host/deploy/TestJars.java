@@ -1,5 +1,7 @@
 package io.tenon.runtime.host.deploy;
 
+import io.tenon.runtime.plan.BundleJar;
+import io.tenon.runtime.plan.InvalidJarException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,7 +1,7 @@
-package io.tenon.runtime.host.deploy;
+package io.tenon.runtime.plan;
 
 /** A jar is refused. The message follows the file's name: "is not a bundle". */
-final class InvalidJarException extends Exception {
+public final class InvalidJarException extends Exception {
     private static final long serialVersionUID = 1L;
     private final boolean mayChange;
 
@@ -10,12 +10,12 @@ final class InvalidJarException extends Exception {
         this.mayChange = mayChange;
     }
 
-    static InvalidJarException of(String message) {
+    public static InvalidJarException of(String message) {
         return new InvalidJarException(message, false);
     }
 
     /** The file may still be written to, so it is checked again. */
-    static InvalidJarException yet(String message) {
+    public static InvalidJarException yet(String message) {
         return new InvalidJarException(message, true);
     }
 

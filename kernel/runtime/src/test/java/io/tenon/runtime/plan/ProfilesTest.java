@@ -1,18 +1,18 @@
-package io.tenon.cli.profile;
+package io.tenon.runtime.plan;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.tenon.api.deploy.BundleName;
-import io.tenon.cli.ShippedFlags;
-import io.tenon.cli.profile.BundleSelection.ProfileException;
+import io.tenon.api.config.BundleFlags;
+import io.tenon.api.deploy.PlannedBundle.RunState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.jar.Attributes;
 import java.util.jar.JarOutputStream;
@@ -20,11 +20,9 @@ import java.util.jar.Manifest;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-@ExtendWith(ShippedFlags.class)
-class BundleSelectionTest {
+class ProfilesTest {
     @TempDir
     Path temp;
     private final List<Path> jars = new ArrayList<>();
@@ -48,19 +46,29 @@ class BundleSelectionTest {
         Manifest manifest = new Manifest();
         manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
         headers.forEach((name, value) -> manifest.getMainAttributes().putValue(name, value));
-        Path jar = temp.resolve(file);
+        Path jar = Files.createDirectories(temp.resolve("bundles/3-state")).resolve(file);
         new JarOutputStream(Files.newOutputStream(jar), manifest).close();
         jars.add(jar);
     }
 
-    private Set<String> chosen(String text, String profile) throws IOException, ProfileException {
-        Path conf = Files.writeString(temp.resolve("profiles.conf"), text);
-        return new java.util.TreeSet<>(BundleSelection.of(conf, profile, Set.of(), jars).stream()
-                .map(jar -> BundleName.ofFile(jar.getFileName().toString())).toList());
+    private Set<String> chosen(String text, String profile, String... words) throws IOException {
+        Files.writeString(Files.createDirectories(temp.resolve("conf")).resolve("profiles.conf"), text);
+        return running(profile, words);
+    }
+
+    /** @throws IOException with the errors of the plan */
+    private Set<String> running(String profile, String... words) throws IOException {
+        Plan plan = Plan.of(new Plan.Inputs(Installation.read(temp), Optional.empty(), Choices.NONE, Choices.NONE, Map.of(), Map.of(), Set.of("memory")),
+                new Plan.Request(profile, List.of(words), Map.of(),
+                        Map.of("delete-limit", BundleFlags.parse("delete-limit", "[delete-limit]\nhelp = x\nstarts = true")), Map.of()));
+        if (!plan.errors().isEmpty()) {
+            throw new IOException(String.join("; ", plan.errors()));
+        }
+        return Set.copyOf(plan.bundles().values().stream().filter(entry -> entry.state() == RunState.RUNNING).map(entry -> entry.jar().name().jar()).toList());
     }
 
     private String refusal(String text, String profile) {
-        return assertThrows(ProfileException.class, () -> chosen(text, profile)).getMessage();
+        return assertThrows(IOException.class, () -> chosen(text, profile)).getMessage();
     }
 
     private static final String NODE = """
@@ -76,7 +84,7 @@ class BundleSelectionTest {
     }
 
     @Test
-    void sectionsIncludeOthersAndNamesMayHaveWildcards() throws IOException, ProfileException {
+    void sectionsIncludeOthersAndNamesMayHaveWildcards() throws IOException {
         assertEquals(Set.of("runtime", "raft", "wal", "cluster", "v2store", "lease", "auth", "mvcc", "storage-memory"), chosen(NODE, "node"));
         assertEquals(14, chosen(NODE + "[full]\n*\n", "full").size());
         assertEquals(13, chosen(NODE + "[mine]\n@node\nedge lib\n@rest\n[rest]\n@mine\norg.apache.*\ndoor", "mine").size());
@@ -85,14 +93,14 @@ class BundleSelectionTest {
     @Test
     void missingBundleIsNamedWithItsDependent() {
         String text = refusal(NODE + "[mine]\n@node\nedge", "mine");
-        assertEquals("profile mine is incomplete (" + temp.resolve("profiles.conf") + "): lib is missing: edge needs the package org.lib from it; "
+        assertEquals("profile mine is incomplete (" + temp.resolve("conf/profiles.conf") + "): lib is missing: edge needs the package org.lib from it; "
                 + "org.apache.felix.scr is missing: edge needs the extender osgi.component from it; "
                 + "door is missing: edge needs the service org.Door from it", text);
     }
 
     /** The shell of later images also has commands for parts that older profiles do not name. */
     @Test
-    void profilesOfOlderImagesNeedNoNewTools() throws IOException, ProfileException {
+    void profilesOfOlderImagesNeedNoNewTools() throws IOException {
         part("tenon-history-0.1.0.jar", Map.of("Provide-Capability", "osgi.service;objectClass:List<String>=\"io.tenon.api.history.KeyRecovery\""));
         part("tenon-shell-0.1.0.jar", Map.of("Require-Capability",
                 "osgi.service;filter:=\"(objectClass=io.tenon.api.history.KeyRecovery)\";effective:=active"));
@@ -101,7 +109,7 @@ class BundleSelectionTest {
     }
 
     @Test
-    void consoleNeedsNoShellInItsProfile() throws IOException, ProfileException {
+    void consoleNeedsNoShellInItsProfile() throws IOException {
         part("tenon-shell-0.1.0.jar", Map.of("Provide-Capability", "osgi.service;objectClass:List<String>=\"io.tenon.api.command.OperatorCommands\""));
         part("tenon-console-0.1.0.jar", Map.of("Require-Capability",
                 "osgi.service;filter:=\"(objectClass=io.tenon.api.command.OperatorCommands)\";effective:=active"));
@@ -110,7 +118,7 @@ class BundleSelectionTest {
     }
 
     @Test
-    void requiredLibrariesAreAdded() throws IOException, ProfileException {
+    void requiredLibrariesAreAdded() throws IOException {
         part("tenon-lib-one-0.1.0.jar", Map.of("Export-Package", "org.one", "Import-Package", "org.two"));
         part("tenon-lib-two-0.1.0.jar", Map.of("Export-Package", "org.two"));
         part("tenon-lib-three-0.1.0.jar", Map.of("Export-Package", "org.three"));
@@ -121,30 +129,29 @@ class BundleSelectionTest {
     }
 
     @Test
-    void bundleRequiredByAFlagIsAddedToAnyProfile() throws IOException, ProfileException {
-        Path conf = Files.writeString(temp.resolve("profiles.conf"), NODE);
-        assertEquals(10, BundleSelection.of(conf, "node", Set.of("door"), jars).size());
+    void bundleRequiredByAFlagIsAddedToAnyProfile() throws IOException {
+        assertEquals(10, chosen(NODE, "node", "door").size());
     }
 
     @Test
-    void limitOnDeletesRunsOnlyIfItIsNamed() throws IOException, ProfileException {
+    void limitOnDeletesRunsOnlyIfItIsNamed() throws IOException {
         part("tenon-delete-limit-0.1.0.jar", Map.of("Bundle-SymbolicName", "io.tenon.delete.limit"));
         assertEquals(14, chosen(NODE + "[full]\n*\n", "full").size());
         assertTrue(chosen(NODE + "[mine]\n@node\ndelete-limit", "mine").contains("delete-limit"));
-        Path none = temp.resolve("none");
-        assertEquals(14, BundleSelection.of(none, "full", Set.of(), jars).size());
-        assertEquals(15, BundleSelection.of(none, "full", Set.of("delete-limit"), jars).size());
+        Files.delete(temp.resolve("conf/profiles.conf"));
+        assertEquals(14, running("full").size());
+        assertEquals(15, running("full", "delete-limit").size());
     }
 
     @Test
     void runtimeBundlesCannotBeLeftOut() {
-        assertEquals("profile mine is incomplete (" + temp.resolve("profiles.conf") + "): wal is missing: every node needs it; "
-                + "mvcc is missing: every node needs it; storage-* is missing: runtime needs at least one storage engine",
+        assertEquals("profile mine is incomplete (" + temp.resolve("conf/profiles.conf") + "): wal is missing: every node needs it; "
+                + "mvcc is missing: every node needs it",
                 refusal("[mine]\nruntime raft cluster v2store lease auth", "mine"));
     }
 
     @Test
-    void everySpellingOfANameIsAccepted() throws IOException, ProfileException {
+    void everySpellingOfANameIsAccepted() throws IOException {
         part("tenon-api-own-0.1.0.jar", Map.of("Bundle-Name", "api-own", "Bundle-SymbolicName", "io.tenon.edge.own;singleton:=true"));
         part("guide-3.1-jre.jar", Map.of("Bundle-Name", "A Guide", "Bundle-SymbolicName", "org.guide"));
         for (String word : List.of("api-own", "edge.own", "io.tenon.edge.own", "tenon-api-own", "tenon-api-own-0.1.0.jar", "edge.*", "tenon-api-own.jar")) {
@@ -155,11 +162,12 @@ class BundleSelectionTest {
     }
 
     @Test
-    void ambiguousNameIsRefusedWithBothBundles() throws IOException, ProfileException {
+    void ambiguousNameIsRefusedWithBothBundles() throws IOException {
         part("tenon-door-0.2.0.jar", Map.of("Bundle-SymbolicName", "io.tenon.door"));
         part("door-1.0.jar", Map.of("Bundle-SymbolicName", "org.door"));
-        jars.removeIf(jar -> jar.endsWith("tenon-door-0.1.0.jar"));
-        assertEquals(temp.resolve("profiles.conf") + ", line 2: profile mine names door, and several parts are called so; name one of io.tenon.door, org.door",
+        Files.delete(temp.resolve("bundles/3-state/tenon-door-0.1.0.jar"));
+        assertEquals(temp.resolve("conf/profiles.conf") + ", line 2: profile mine names door, and several parts are called so; "
+                + "name one of org.door, io.tenon.door",
                 refusal("[mine]\ndoor", "mine"));
         assertTrue(chosen(NODE + "[mine]\n@node\nio.tenon.door", "mine").contains("door"));
     }
@@ -167,36 +175,34 @@ class BundleSelectionTest {
     @Test
     void unknownNameSuggestsTheNearest() throws IOException {
         part("tenon-api-own-0.1.0.jar", Map.of("Bundle-Name", "api-own", "Bundle-SymbolicName", "io.tenon.edge.own"));
-        assertEquals(temp.resolve("profiles.conf") + ", line 2: profile mine names api-onw, and there is no such part in bundles/; the nearest: api-own",
+        assertEquals(temp.resolve("conf/profiles.conf") + ", line 2: profile mine names api-onw, and there is no such part in bundles/; the nearest: api-own",
                 refusal("[mine]\napi-onw", "mine"));
     }
 
     @Test
     void missingBundleRequiredByAFlagIsRefused() throws IOException {
-        Path conf = Files.writeString(temp.resolve("profiles.conf"), NODE);
-        var refused = assertThrows(ProfileException.class, () -> BundleSelection.of(conf, "node", Set.of("api-v2"), jars));
-        assertTrue(refused.getMessage().endsWith(": api-v2 is missing: a flag needs it"), refused.getMessage());
+        var refused = assertThrows(IOException.class, () -> chosen(NODE, "node", "api-v2"));
+        assertTrue(refused.getMessage().startsWith("--tenon-bundles names api-v2, and there is no such part"), refused.getMessage());
     }
 
     @Test
     void syntaxErrorsNameTheirLine() {
-        Path conf = temp.resolve("profiles.conf");
+        Path conf = temp.resolve("conf/profiles.conf");
         assertEquals(conf + ", line 2: profile mine names nothing-*, and there is no such part in bundles/", refusal("[mine]\nnothing-*", "mine"));
-        assertEquals(conf + ", line 2: there is no section [other]", refusal("[mine]\n@other", "mine"));
+        assertEquals(conf + ", line 2: profile mine: there is no profile other; " + conf + " has mine", refusal("[mine]\n@other", "mine"));
         assertEquals(conf + ", line 1: \"raft\" comes before the first [section]", refusal("raft", "mine"));
         assertEquals(conf + ", line 3: section [mine] is already defined above", refusal("[mine]\n*\n[mine]", "mine"));
-        assertEquals("there is no profile none; " + conf + " has node, mine", refusal(NODE + "[mine]", "none"));
+        assertEquals("--profile: there is no profile none; " + conf + " has node, mine", refusal(NODE + "[mine]", "none"));
     }
 
     @Test
-    void withoutProfilesAllBundlesRun() throws IOException, ProfileException {
-        Path none = temp.resolve("none.conf");
-        assertEquals(Set.copyOf(jars), BundleSelection.of(none, "full", Set.of(), jars));
-        assertThrows(ProfileException.class, () -> BundleSelection.of(none, "minimal", Set.of(), jars));
+    void withoutProfilesAllBundlesRun() throws IOException {
+        assertEquals(jars.size(), running("full").size());
+        assertThrows(IOException.class, () -> running("minimal"));
     }
 
     @Test
-    void namesOfFormerBundlesAreAccepted() throws IOException, ProfileException {
+    void namesOfFormerBundlesAreAccepted() throws IOException {
         assertEquals(chosen(NODE, "node"), chosen(NODE + "[old]\n@node\ncom.h2database.mvstore h2-mvstore-2.4.240.jar\n", "old"));
     }
 }

@@ -1,0 +1,70 @@
+package io.tenon.api.deploy;
+
+import java.nio.file.Path;
+import java.util.List;
+import org.osgi.annotation.versioning.ProviderType;
+
+/**
+ * The plan of a node's bundles, and the operator's choices in it (ADR 87). Provided by the kernel as a slot. Thread-safe.
+ *
+ * <p>Queries return at once. Changes run one at a time, together with those of {@link Deployments}, and block until they are over: never call them from a
+ * loop. A change that is not done leaves the choices as they were. A bundle is named by its symbolic name.
+ */
+@ProviderType
+public interface BundleChoices {
+    /**
+     * A file, relative to the data directory, with the symbolic name of a stopped bundle. The node deletes the file and starts that bundle until its next
+     * start. This works without any bundle that takes commands. Create the file by a rename.
+     */
+    String START_REQUEST = "member/tenon/start-bundle";
+
+    /** How long a choice lasts. */
+    enum Lifetime {
+        UNTIL_RESTART,
+        /** The choice is durable in the data directory when the change returns as done. */
+        KEPT
+    }
+
+    /**
+     * A kept choice.
+     *
+     * @param name   of the bundle, as operators read it, or of the flag
+     * @param choice {@code start}, {@code stop}, {@code update VERSION} or {@code set VALUE}; a secret value is hidden
+     * @param note   its conflict with the flags or the installation; empty if there is none
+     */
+    record KeptChoice(String name, String choice, String note) {
+    }
+
+    /** Every bundle that has a usable jar, also those of the installation that are not installed in the framework. */
+    List<PlannedBundle> bundles();
+
+    /** One line for each conflict, outdated jar or change that waits. The log has each of them as a warning. */
+    List<String> warnings();
+
+    /** Starts a bundle and those that it needs. A bundle of the installation is installed first, if necessary. */
+    DeployOutcome start(String bundle, Lifetime lifetime);
+
+    /** Stops a bundle. To keep the stop is refused if the next start would have to run the bundle. A stop until the restart is made whatever it ends. */
+    DeployOutcome stop(String bundle, Lifetime lifetime);
+
+    /** As {@link Deployments#update(String, Path)}. A jar that is to be kept has to meet the rules of {@code conf/deploy.conf}. */
+    DeployOutcome update(String bundle, Path jar, Lifetime lifetime);
+
+    /** Installs a bundle until the restart, without starting it. Refused if a bundle of its name is installed. */
+    DeployOutcome install(Path jar);
+
+    /** Removes a bundle until the restart. Refused for the engine that has the data, and for a bundle whose packages are in use. */
+    DeployOutcome uninstall(String bundle);
+
+    /** Keeps the value that the caller has just given to a live flag. Later starts use it, as long as the flag itself is not changed. */
+    DeployOutcome keepSetting(String flag, String value);
+
+    /** The kept choices, by name. */
+    List<KeptChoice> kept();
+
+    /**
+     * Removes the kept choices with this {@linkplain KeptChoice#name name}, and carries out the resulting plan. For a flag, {@code NodeConfig.flags()} then
+     * has the configured value again, and the caller gives that value to the live flag.
+     */
+    DeployOutcome reset(String name);
+}

@@ -1,0 +1,93 @@
+package io.tenon.runtime.host.deploy;
+
+import io.tenon.api.deploy.BundleChoices;
+import io.tenon.api.deploy.DeployOutcome;
+import io.tenon.api.deploy.DeployedFile;
+import io.tenon.api.deploy.DeployedFile.State;
+import io.tenon.api.deploy.PlannedBundle;
+import io.tenon.api.deploy.PlannedBundle.Decision;
+import io.tenon.api.deploy.PlannedBundle.JarSource;
+import io.tenon.api.deploy.PlannedBundle.RunState;
+import io.tenon.runtime.plan.BundleJar;
+import io.tenon.runtime.plan.Plan;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The plan and its results as operators read them. Immutable: the deploy thread makes one after each change, and any thread reads it. */
+record PlanReport(List<PlannedBundle> bundles, List<DeployedFile> files, List<String> warnings, List<BundleChoices.KeptChoice> kept) {
+    static final PlanReport EMPTY = new PlanReport(List.of(), List.of(), List.of(), List.of());
+    private static final Logger LOG = LoggerFactory.getLogger(PlanReport.class);
+
+    /** @param unsaved why the next start cannot know the present state */
+    static PlanReport of(PlanState state, PlanExecutor executor, Optional<String> unsaved) {
+        Plan now = state.plan();
+        Plan next = state.nextPlan();
+        Map<String, String> notes = new TreeMap<>(now.warnings());
+        notes.putAll(next.warnings());
+        notes.putAll(state.flags.keep(state.stored));
+        List<String> warnings = Stream.of(notes.values().stream(), executor.blocked().values().stream(), unsaved.stream(),
+                state.inventory.problem().stream().map(problem -> "deploy folder is not used, running bundles stay: " + problem),
+                next.errors().stream().map(error -> "the next start will fail: " + error)).flatMap(lines -> lines).toList();
+        return new PlanReport(now.bundles().values().stream().map(entry -> planned(entry, next)).toList(),
+                state.inventory.files().values().stream().map(file -> file.refusal().orElseGet(() -> fate(file.jar().orElseThrow(), next, state, executor)))
+                .toList(),
+                warnings, state.stored.all().stream().flatMap(choice -> choice.shown(notes.getOrDefault(choice.subject(), "")).stream()).toList());
+    }
+
+    private static PlannedBundle planned(Plan.Entry entry, Plan next) {
+        return new PlannedBundle(entry.jar().name(), entry.jar().manifest().headers(), entry.importance(), decision(entry.jar(), entry.state(), entry.reason()),
+                next.find(entry.jar().symbolicName()).map(then -> decision(then.jar(), then.state(), then.reason()))
+                        .orElseGet(() -> decision(entry.jar(), RunState.ABSENT, "its jar is not kept")));
+    }
+
+    private static Decision decision(BundleJar jar, RunState state, String reason) {
+        return new Decision(jar.version().toString(), jar.source(), jar.file(), state, reason);
+    }
+
+    private static DeployedFile fate(BundleJar jar, Plan next, PlanState state, PlanExecutor executor) {
+        String file = jar.file().getFileName().toString();
+        String name = jar.symbolicName();
+        Optional<DeployOutcome> failure = state.failed.outcome(jar.digest());
+        if (failure.isPresent()) {
+            return new DeployedFile(file, failure.get() instanceof DeployOutcome.Refused ? State.REFUSED : State.FAILED, failure.get().text());
+        }
+        Plan.Entry used = next.bundles().get(name);
+        if (used.jar().isShipped()) {
+            return used.jar().manifest().headers().equals(jar.manifest().headers())
+                    ? new DeployedFile(file, State.DEPLOYED, jar.text() + " is part of the installation, whose jar is used")
+                    : new DeployedFile(file, State.REFUSED, jar.text() + " " + FrameworkBundles.pinOfKernel(used.jar().file()));
+        } else if (!used.jar().equals(jar)) {
+            return new DeployedFile(file, State.REFUSED,
+                    "is not deployed: " + (used.jar().source() == JarSource.KEPT ? "a kept update" : used.jar().file().getFileName()) + " has "
+                    + used.jar().text());
+        } else if (!executor.isLoaded(name, next)) {
+            Optional<String> waits = Optional.ofNullable(executor.blocked().getOrDefault(name, state.deferred.get(jar.digest())));
+            return new DeployedFile(file, waits.isPresent() ? State.WAITING : State.DEPLOYED, waits.orElse(jar.text() + " is used again after a restart"));
+        }
+        String text = executor.lastOutcome(name).orElse(jar.text() + (used.state() == RunState.RUNNING ? " runs" : BundleUpdater.INSTALLED));
+        return new DeployedFile(file, State.DEPLOYED, !text.endsWith(BundleUpdater.INSTALLED) ? text : used.state() == RunState.RUNNING
+                ? jar.text() + " is in place and starts with the node"
+                : text + (used.reason().startsWith("runs") ? ", and " : ", and stopped: ") + used.reason());
+    }
+
+    /** Logs what is new, once. */
+    void logChangesSince(PlanReport before) {
+        for (DeployedFile file : files.stream().filter(each -> !before.files.contains(each)).toList()) {
+            if (file.state() == State.DEPLOYED) {
+                LOG.info("deploy file={} state=deployed text=\"{}\"", file.name(), OneLine.of(file.text()));
+            } else {
+                LOG.warn("deploy file={} state={} reason=\"{}\"", file.name(), file.state().name().toLowerCase(Locale.ROOT), OneLine.of(file.text()));
+            }
+        }
+        warnings.stream().filter(text -> !before.warnings.contains(text))
+                .forEach(text -> LOG.warn("the choice of bundles and settings needs attention reason=\"{}\"", OneLine.of(text)));
+        kept.stream().filter(choice -> !before.kept.contains(choice))
+                .forEach(choice -> LOG.info("kept choice name={} choice=\"{}\"", choice.name(), OneLine.of(choice.choice())));
+    }
+}

@@ -1,0 +1,114 @@
+package io.tenon.runtime.plan;
+
+import io.tenon.api.config.BadFlagException;
+import io.tenon.api.config.BundleFlags;
+import io.tenon.api.deploy.BundleName;
+import io.tenon.api.deploy.PlannedBundle.JarSource;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.DigestInputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.jar.JarEntry;
+import java.util.jar.JarFile;
+import java.util.zip.CRC32;
+import java.util.zip.CheckedInputStream;
+import org.osgi.framework.Version;
+
+/**
+ * One version of a bundle on disk.
+ *
+ * @param file    the place that the operator knows
+ * @param copy    the bytes that were checked, which the framework gets
+ * @param digest  SHA-256 of the bytes, in hexadecimal; empty for a jar of the installation, of which only the manifest is read
+ * @param guards  whether a class has a mandatory filter or a check of deletes
+ */
+public record BundleJar(BundleManifest manifest, JarSource source, Path file, Path copy, String digest, Optional<BundleFlags> flags, boolean guards) {
+    static final String CALL_FILTERS = BundleManifest.PACKAGE + "io.tenon.spi.call";
+    /** The constants of a class are at its beginning. */
+    private static final int MAX_SEARCHED_BYTES = 1 << 20;
+
+    /** A jar of the installation. */
+    public static BundleJar shipped(BundleManifest manifest, Path file) {
+        return new BundleJar(manifest, JarSource.INSTALLATION, file, file, "", Optional.empty(),
+                manifest.offers().contains(BundleManifest.SERVICE + "io.tenon.spi.kv.DeleteCheck"));
+    }
+
+    /** Reads the manifest, and every entry once with its checksum, so that damage is found here and not when a class is needed. */
+    public static BundleJar read(Path copy, String digest) throws InvalidJarException {
+        try (JarFile jar = new JarFile(copy.toFile())) {
+            BundleManifest manifest = BundleManifest.of(jar, "");
+            boolean guards = false;
+            for (JarEntry entry : jar.stream().toList()) {
+                // The names in the classes decide, because the answer is needed most for a bundle that does not start.
+                String start = readThrough(jar, entry);
+                guards |= entry.getName().endsWith(".class") && (start.contains("isMandatory") && start.contains("io/tenon/spi/call/")
+                        || start.contains("io/tenon/spi/kv/DeleteCheck"));
+            }
+            if (!manifest.header("Fragment-Host").isEmpty()) {
+                throw InvalidJarException.of("is a fragment, which a running node cannot use");
+            } else if (manifest.header("Bundle-SymbolicName").isEmpty()) {
+                throw InvalidJarException.of("is not a bundle: its manifest has no Bundle-SymbolicName");
+            }
+            return new BundleJar(manifest, JarSource.FOLDER, copy, copy, digest, BundleFlags.read(manifest.name().text(), jar), guards);
+        } catch (BadFlagException invalid) {
+            throw InvalidJarException.of("has invalid flags: " + invalid.getMessage());
+        } catch (IllegalArgumentException malformed) {
+            throw InvalidJarException.of("is no bundle: " + malformed.getMessage());
+        } catch (IOException | SecurityException damaged) {
+            throw InvalidJarException.yet("waits: the jar is incomplete (" + damaged.getMessage() + ")");
+        }
+    }
+
+    /** Returns the beginning of the entry, with one character for each byte. */
+    private static String readThrough(JarFile jar, JarEntry entry) throws IOException {
+        try (var content = new CheckedInputStream(jar.getInputStream(entry), new CRC32())) {
+            String start = new String(content.readNBytes(MAX_SEARCHED_BYTES), StandardCharsets.ISO_8859_1);
+            content.transferTo(OutputStream.nullOutputStream());
+            if (entry.getCrc() != content.getChecksum().getValue()) {
+                throw new IOException(entry.getName() + " is damaged");
+            }
+            return start;
+        }
+    }
+
+    public static String digestOf(Path jar) throws IOException {
+        try (var content = new DigestInputStream(Files.newInputStream(jar), MessageDigest.getInstance("SHA-256"))) {
+            content.transferTo(OutputStream.nullOutputStream());
+            return HexFormat.of().formatHex(content.getMessageDigest().digest());
+        } catch (NoSuchAlgorithmException impossible) {
+            throw new IllegalStateException("every Java has SHA-256", impossible);
+        }
+    }
+
+    /** The same bytes from another place. */
+    public BundleJar from(JarSource other, Path place) {
+        return new BundleJar(manifest, other, place, copy, other == JarSource.INSTALLATION ? "" : digest, flags, guards);
+    }
+
+    public boolean isShipped() {
+        return source == JarSource.INSTALLATION;
+    }
+
+    public BundleName name() {
+        return manifest.name();
+    }
+
+    public Version version() {
+        return manifest.version();
+    }
+
+    public String symbolicName() {
+        return name().symbolicName();
+    }
+
+    /** For operators: name and version. */
+    public String text() {
+        return name().text() + " " + version();
+    }
+}

@@ -1,0 +1,131 @@
+package io.tenon.runtime.plan;
+
+import io.tenon.api.deploy.PlannedBundle.JarSource;
+import io.tenon.runtime.plan.Choices.Choice;
+import io.tenon.runtime.plan.Choices.Fact;
+import io.tenon.runtime.plan.Choices.Kind;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.osgi.framework.Version;
+
+/**
+ * The first half of the {@link Plan}: it selects the jar of each bundle. Each source replaces the one before it: the installation, the folder, a kept update,
+ * a temporary update. A bundle that has no jar after that keeps its last one as long as the data or another bundle need it.
+ */
+final class JarSelection {
+    /** The results, by symbolic name. */
+    final Map<String, BundleJar> jars = new LinkedHashMap<>();
+    final Map<String, String> warnings = new TreeMap<>();
+    final Map<String, String> lastingDigests = new TreeMap<>();
+    /** The bundles that the folder adds to the profile. */
+    final Set<String> deployed = new TreeSet<>();
+    /** The bundles that have run as protections, and that the operator has not removed. */
+    final Map<String, Choice> protections = new TreeMap<>();
+    private final Plan.Inputs in;
+
+    JarSelection(Plan.Inputs inputs) {
+        in = inputs;
+        in.installation().jars().forEach(jar -> jars.putIfAbsent(jar.symbolicName(), jar));
+        selectFromFolder();
+        in.stored().of(Kind.UPDATE).forEach(this::selectKept);
+        // A temporary update ends when the operator deploys or removes a lasting jar.
+        jars.forEach((name, jar) -> lastingDigests.put(name, jar.digest()));
+        in.temporary().of(Kind.UPDATE).stream().filter(update -> update.fact(Fact.BASE).equals(lastingDigests.getOrDefault(update.subject(), "")))
+                .forEach(update -> copy(update, JarSource.TEMPORARY).ifPresent(this::select));
+        for (int before = -1; before < jars.size();) {
+            before = jars.size();
+            in.stored().of(Kind.PROVIDER).stream().filter(provider -> !jars.containsKey(provider.subject())).forEach(this::selectIfNeeded);
+        }
+        jars.values().stream().filter(jar -> !jar.isShipped()).forEach(jar -> in.installation().find(jar.symbolicName())
+                .filter(shipped -> shipped.version().compareTo(jar.version()) > 0).ifPresent(shipped -> warn(jar.symbolicName(),
+                        jar.text() + " from " + jar.file() + " is older than the installation's " + shipped.version() + ", and replaces it")));
+    }
+
+    private void selectFromFolder() {
+        List<BundleJar> usable = new ArrayList<>(in.folderJars().stream().filter(in::isUsable).toList());
+        for (Choice last : in.stored().of(Kind.DEPLOYED).stream().filter(this::hasUnusableSuccessor).toList()) {
+            copy(last, JarSource.COPY).ifPresent(usable::add);
+            noteProtection(last);
+        }
+        usable.sort(Comparator.comparing(BundleJar::version).reversed().thenComparing(jar -> jar.file().getFileName()));
+        usable.stream().filter(jar -> deployed.add(jar.symbolicName())).forEach(this::select);
+    }
+
+    /** True if the operator has tried to replace a jar, and so has not meant to remove its bundle. */
+    private boolean hasUnusableSuccessor(Choice last) {
+        List<BundleJar> versions = in.folderJars().stream().filter(jar -> jar.symbolicName().equals(last.subject())).toList();
+        return hasUnusableFile(last, in) || !versions.isEmpty() && versions.stream().noneMatch(in::isUsable);
+    }
+
+    static boolean hasUnusableFile(Choice last, Plan.Inputs in) {
+        String file = Path.of(last.fact(Fact.FILE)).getFileName().toString();
+        return in.folder().map(files -> files.containsKey(file) && files.get(file).filter(in::isUsable).isEmpty()).orElse(true);
+    }
+
+    private void selectKept(Choice update) {
+        String unused = "the kept update to " + update.fact(Fact.NAME) + " " + update.fact(Fact.VERSION) + " is not used: ";
+        Optional<Version> shipped = in.installation().find(update.subject()).map(BundleJar::version);
+        if (shipped.filter(now -> !now.toString().equals(update.fact(Fact.BASE)) && now.compareTo(new Version(update.fact(Fact.VERSION))) >= 0).isPresent()) {
+            warn(update.subject(), unused + "the installation has " + shipped.get() + " now");
+        } else {
+            copy(update, JarSource.KEPT).ifPresentOrElse(this::select, () -> warn(update.subject(), unused + failure(update)));
+        }
+        if (shipped.isEmpty()) {
+            noteProtection(update);
+        } else if (jars.get(update.subject()).source() == JarSource.KEPT && in.stored().find(Kind.DEPLOYED, update.subject()).isEmpty()) {
+            // A jar of the folder that is not used, and never was, turns nothing on.
+            deployed.remove(update.subject());
+        }
+    }
+
+    private void noteProtection(Choice choice) {
+        if (Boolean.parseBoolean(choice.fact(Fact.PROTECTS))) {
+            protections.put(choice.subject(), choice);
+        }
+    }
+
+    private void selectIfNeeded(Choice provider) {
+        copy(provider, JarSource.COPY).ifPresent(jar -> {
+            Set<String> unique = new TreeSet<>(jar.manifest().offers());
+            jars.values().forEach(other -> unique.removeAll(other.manifest().offers()));
+            Optional<String> reason = hasData(provider) ? Optional.of("a swap has moved the data to another engine") : jars.values().stream()
+                    .filter(user -> user.manifest().needs().stream().anyMatch(unique::contains)).findFirst().map(user -> user.name().text() + " is removed");
+            reason.ifPresent(until -> {
+                select(jar);
+                warn(jar.symbolicName(), jar.text() + " has no lasting jar, and runs from a copy until " + until);
+            });
+        });
+    }
+
+    boolean hasData(Choice provider) {
+        return Stream.of(provider.fact(Fact.ENGINES).split(",")).anyMatch(in.engines()::contains);
+    }
+
+    String failure(Choice choice) {
+        return in.failed().getOrDefault(choice.value(), "its jar is missing");
+    }
+
+    private Optional<BundleJar> copy(Choice choice, JarSource source) {
+        return Optional.ofNullable(in.copies().get(choice.value())).filter(in::isUsable)
+                .map(jar -> jar.from(source, choice.fact(Fact.FILE).isEmpty() ? jar.file() : Path.of(choice.fact(Fact.FILE))));
+    }
+
+    private void select(BundleJar jar) {
+        if (!in.installation().isKernelOrLibrary(jar.symbolicName())) {
+            jars.put(jar.symbolicName(), jar);
+        }
+    }
+
+    void warn(String symbolicName, String text) {
+        warnings.merge(symbolicName, text, (first, second) -> first + "; " + second);
+    }
+}

@@ -1,0 +1,125 @@
+package io.tenon.runtime.plan;
+
+import static io.tenon.api.deploy.BundleChoices.Lifetime.KEPT;
+import static io.tenon.api.deploy.BundleChoices.Lifetime.UNTIL_RESTART;
+import static io.tenon.api.deploy.PlannedBundle.RunState.ABSENT;
+import static io.tenon.api.deploy.PlannedBundle.RunState.RUNNING;
+import static io.tenon.api.deploy.PlannedBundle.RunState.STOPPED;
+import static io.tenon.runtime.plan.PlannedNode.jar;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.tenon.api.deploy.PlannedBundle.RunState;
+import io.tenon.api.status.Lack;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** The rules of precedence, one example each. */
+class PlanTest {
+    private final PlannedNode node = new PlannedNode();
+
+    private void keep(String name, RunState state) {
+        node.choose(Choices.state(node.plan().bundles().get(name), state), KEPT);
+    }
+
+    private void assertPlanned(String name, RunState state, String warning) {
+        Plan plan = node.settle();
+        assertEquals(state, plan.state(name));
+        assertEquals(warning, plan.warnings().getOrDefault(name, ""));
+    }
+
+    @Test
+    void fixOfAStoppedBundleDoesNotStartIt() {
+        node.write("fix.jar", jar("good", "api-v2", 4));
+        node.update(jar("good", "limit", 4), KEPT);
+        assertPlanned("api-v2", STOPPED, "");
+        assertPlanned("limit", STOPPED, "");
+    }
+
+    @Test
+    void keptChoiceOverridesAnEarlierFlag() {
+        node.started.put("api-v2", "enable-v2");
+        keep("api-v2", STOPPED);
+        assertPlanned("api-v2", STOPPED, "the kept stop of api-v2 overrides --enable-v2");
+    }
+
+    @Test
+    void laterFlagOverridesAKeptChoice() {
+        keep("api-v2", RUNNING);
+        node.words = List.of("-api-v2");
+        assertPlanned("api-v2", STOPPED, "the kept start of api-v2 has no effect: --tenon-bundles=-api-v2 was set later");
+    }
+
+    @Test
+    void protectionOfAFlagCannotBeTurnedOff() {
+        node.started.put("limit", "protect");
+        keep("limit", STOPPED);
+        assertPlanned("limit", RUNNING, "the kept stop of limit has no effect: --protect asks for this protection");
+        node.words = List.of("-limit");
+        assertEquals(List.of("--tenon-bundles=-limit leaves out a bundle that --protect needs"), node.plan().errors());
+    }
+
+    @Test
+    void groupBringsItsNeedsAndOpensNoApi() {
+        node.profile = "minimal";
+        node.words = List.of("@tools", "-option");
+        assertEquals("needed by tool", node.plan().bundles().get("gogo").reason());
+        assertPlanned("api-v2", ABSENT, "");
+        assertPlanned("option", STOPPED, "");
+    }
+
+    @Test
+    void engineOfTheDataCannotBeLeftOut() {
+        node.words = List.of("-storage-*");
+        assertPlanned("storage-mvstore", RUNNING, "storage-mvstore cannot be left out (--tenon-bundles=-storage-*): it is the engine of the data");
+    }
+
+    @Test
+    void temporaryEngineStaysUntilASwap() {
+        node.update(jar("good", "engine", 1), UNTIL_RESTART);
+        node.settle();
+        node.engine = "own";
+        node.kill();
+        assertPlanned("engine", RUNNING, "engine 1.0.0 has no lasting jar, and runs from a copy until a swap has moved the data to another engine");
+        node.engine = "mvstore";
+        assertPlanned("engine", ABSENT, "");
+        assertEquals(Choices.NONE, node.stored);
+    }
+
+    @Test
+    void upgradeEndsAKeptUpdate() {
+        node.update(jar("good", "lease", 4), KEPT);
+        node.release = "4";
+        assertPlanned("lease", RUNNING, "the kept update to lease 4.0.0 is not used: the installation has 4.0.0 now");
+        assertEquals("", node.plan().digest("lease"));
+    }
+
+    @Test
+    void protectionThatFailsAtAStartHoldsTheMember() {
+        node.write("filter.jar", jar("broken", "filter", 1));
+        assertEquals(List.of(new Lack("the protection filter", "clients", "it is broken; replace or remove filter.jar")), node.settle().obstacles());
+        node.folder.clear();
+        assertEquals(List.of(), node.settle().obstacles());
+    }
+
+    @Test
+    void brokenFixOfAProtectionFallsBackToTheInstallation() {
+        node.write("limit.jar", jar("good", "limit", 4));
+        node.settle();
+        node.kill();
+        node.failed.put("good limit 4", "it does not fit");
+        assertPlanned("limit", RUNNING, "");
+        assertPlanned("limit", RUNNING, "");
+    }
+
+    @Test
+    void additionalBundleWaitsUntilAFlagAsksForIt() {
+        node.write("mail.jar", jar("good", "mail", 1));
+        assertEquals("runs if --mail-server is set", node.plan().bundles().get("mail").reason());
+        assertPlanned("mail", STOPPED, "");
+        node.words = List.of("mail");
+        assertPlanned("mail", RUNNING, "");
+        node.words = List.of();
+        node.started.put("mail", "mail-server");
+        assertPlanned("mail", RUNNING, "");
+    }
+}
