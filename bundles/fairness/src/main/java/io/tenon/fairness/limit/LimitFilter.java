@@ -15,7 +15,8 @@ import io.tenon.api.watch.Watches;
 import io.tenon.spi.call.CallFilter;
 import io.tenon.spi.call.CallPermit;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -29,7 +30,9 @@ public final class LimitFilter implements CallFilter, ClientLimits, MetricSource
     private final RateLimiter rates = new RateLimiter(thread, this::mode, Runtime.getRuntime().maxMemory());
     private final QuotaGuard quotas;
     private final List<LiveFlag> flags;
-    private final CompletableFuture<Void> firstLimit = new CompletableFuture<>();
+    /** The names of the flags that have a limit now. */
+    private final Set<String> limiting = ConcurrentHashMap.newKeySet();
+    private volatile Runnable onChange = () -> { };
     private volatile Mode mode = Mode.ENFORCE;
 
     @Activate
@@ -37,26 +40,34 @@ public final class LimitFilter implements CallFilter, ClientLimits, MetricSource
                        @Reference(target = Slot.TARGET) Watches watches) {
         quotas = new QuotaGuard(new UsageCounter.Store(keys, watches), thread, this::mode);
         flags = List.of(new LimitFlag(LimitFlags.MODE, value -> mode = LimitFlags.mode(value)),
-                new LimitFlag(LimitFlags.RATES, value -> configure(rates::configure, LimitFlags.rates(value))),
-                new LimitFlag(LimitFlags.QUOTAS, value -> configure(quotas::configure, LimitFlags.quotas(value))));
+                new LimitFlag(LimitFlags.RATES, value -> configure(LimitFlags.RATES, rates::configure, LimitFlags.rates(value))),
+                new LimitFlag(LimitFlags.QUOTAS, value -> configure(LimitFlags.QUOTAS, quotas::configure, LimitFlags.quotas(value))));
         for (LiveFlag flag : flags) {
             flag.set(live.changed(flag.name()).orElseGet(() -> config.text(flag.name())));
         }
     }
 
-    private void configure(Consumer<List<Limit>> target, List<Limit> limits) {
+    private void configure(String flag, Consumer<List<Limit>> target, List<Limit> limits) {
         target.accept(limits);
-        if (!limits.isEmpty()) {
-            firstLimit.complete(null);
+        if (limits.isEmpty()) {
+            limiting.remove(flag);
+        } else {
+            limiting.add(flag);
         }
+        onChange.run();
     }
 
-    /** Runs the action once: now if a limit has been set, otherwise on the thread that sets the first one. */
-    void whenLimited(Runnable action) {
-        var _ = firstLimit.thenRun(action);
+    boolean hasLimits() {
+        return !limiting.isEmpty();
     }
 
-    /** The kernel lets the calls go on that still wait here. */
+    /** Runs the action now, and after each change of the limits on the thread that makes it. */
+    void followLimits(Runnable action) {
+        onChange = action;
+        action.run();
+    }
+
+    /** The kernel passes the calls that still wait here to the next version, or lets them go on if this is no update. */
     @Deactivate
     public void stop() throws InterruptedException {
         quotas.configure(List.of());
@@ -75,6 +86,11 @@ public final class LimitFilter implements CallFilter, ClientLimits, MetricSource
     @Override
     public Stage stage() {
         return Stage.LIMIT;
+    }
+
+    @Override
+    public boolean isMandatory() {
+        return true;
     }
 
     @Override

@@ -62,6 +62,7 @@ final class UsageCounter {
     }
 
     void start() {
+        ledger.expectRevision(Long.MAX_VALUE);
         timer.schedule(Duration.ZERO, this::count);
         timer.schedule(Duration.ZERO, this::readClusterRevision);
     }

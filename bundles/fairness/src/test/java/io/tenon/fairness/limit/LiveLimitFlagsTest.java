@@ -76,4 +76,13 @@ class LiveLimitFlagsTest {
         set(LimitFlags.RATES, "a=1/s");
         assertEquals(0, filters());
     }
+
+    @Test
+    void filterIsUnregisteredWithTheLastLimit() {
+        start(Map.of(LimitFlags.RATES, "a=1/s", LimitFlags.QUOTAS, "a/=1keys"));
+        set(LimitFlags.RATES, "");
+        assertEquals(1, filters());
+        set(LimitFlags.QUOTAS, "");
+        assertEquals(0, filters());
+    }
 }

@@ -89,9 +89,9 @@ class QuotaGuardTest {
         store.unapplied.add("a/2");
         store.lacksQuorum = true;
         limit("a/=2keys");
+        RecordedReply<CallPermit> early = put("a/3", 0);
         store.lacksQuorum = false;
         timer.pass(Duration.ofSeconds(1));
-        RecordedReply<CallPermit> early = put("a/3", 0);
         catchUp();
         assertExceeds("a/", early);
     }

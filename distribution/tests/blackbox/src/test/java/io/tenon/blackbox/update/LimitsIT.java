@@ -45,7 +45,7 @@ class LimitsIT {
             set(server, "tenon-limits-mode", "enforce");
             set(server, "tenon-quotas", "/b/=0keys");
             client.putOk("/a/even-more", EtcdClient.bytes(""));
-            updateReleasesDelayedCallsAndKeepsTheLimits(image, server, client);
+            updateKeepsDelayedCallsAndTheLimits(image, server, client);
             configSetNamesTheBundleThatDoesNotRun(server);
         }
     }
@@ -76,17 +76,18 @@ class LimitsIT {
         client.putOk("/a/last", EtcdClient.bytes(""));
     }
 
-    private static void updateReleasesDelayedCallsAndKeepsTheLimits(ImageCopy image, TenonServer server, EtcdClient client) throws Exception {
+    private static void updateKeepsDelayedCallsAndTheLimits(ImageCopy image, TenonServer server, EtcdClient client) throws Exception {
         set(server, "tenon-rate-limits", "*=1/s");
         List<RawCalls.Pending> puts = beginPuts(client, "/c/", 100);
         Await.value("delayed calls", () -> first(server, "rates"), rate -> rate.get("waiting").getAsLong() > 0);
         image.deploy("fairness.jar", ImageCopy.version(ImageCopy.jar("fairness"), "0.1.1"));
         server.awaitPrinted("\"file\":\"fairness.jar\",\"state\":\"deployed\"");
+        assertEquals(1, first(server, "rates").get("callsPerSecond").getAsLong());
+        assertTrue(first(server, "rates").get("waiting").getAsLong() > 0);
+        set(server, "tenon-rate-limits", "");
         for (RawCalls.Pending put : puts) {
             assertEquals(Status.Code.OK, put.end().getCode());
         }
-        assertEquals(1, first(server, "rates").get("callsPerSecond").getAsLong());
-        set(server, "tenon-rate-limits", "");
         assertExceeds(client, "/b/1");
     }
 
