@@ -42,10 +42,10 @@ import io.tenon.wire.etcdserverpb.TxnResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * etcd's KV service: checks requests, proposes writes, and answers reads from the published view. {@link Mvcc} extends it by the state machine: both
@@ -54,18 +54,17 @@ import java.util.stream.Stream;
 abstract class KeyValueService implements KeyValues {
     /** Reads of at most this many keys run on the caller's thread. */
     private static final int SHORT_KEYS = 16;
-    /** Ends a proposal whose call continues at the next version of this bundle. No client gets it. */
+    /** Ends a proposal whose call begins again, at the next version of this bundle or of a check of deletes. No client gets it. */
     private static final Refusal HANDED_OVER = Refusal.of(StatusCode.UNAVAILABLE, "etcdserver: the keyspace was handed over");
     final Reads reads;
     final MvccCounts counts;
+    final DeleteChecks deleteChecks = new DeleteChecks();
     final CompactionHashes hashes = new CompactionHashes(List.of());
     private final Proposals proposals;
     private final KeyValues successor;
     private final LongRead.Tools longReads;
     private final Compat compat;
     private final RequestChecks checks;
-    /** Of other bundles; mostly there are none. Replaced as a whole. */
-    private volatile List<DeleteCheck> deleteChecks = List.of();
 
     /** @param successor the slot of this service, which answers after the keyspace was handed over */
     KeyValueService(Proposals proposals, KeyValues successor, LongRead.Tools longReads, NodeConfig config) {
@@ -199,9 +198,9 @@ abstract class KeyValueService implements KeyValues {
 
     @Override
     public void deleteRange(DeleteRangeRequest request, CallContext context, Reply<DeleteRangeResponse> reply) {
-        if (!isRefused(() -> checks.check(request), reply) && mayDelete(request, context, reply::refuse)) {
-            propose(context.entry().setDeleteRange(request).build(), deletePrecondition(request, context), reply,
-                    () -> successor.deleteRange(request, context, reply));
+        Runnable elsewhere = () -> successor.deleteRange(request, context, reply);
+        if (!isRefused(() -> checks.check(request), reply) && mayDelete(request, context, reply::refuse, () -> awaitChecks(context, reply, elsewhere))) {
+            propose(context.entry().setDeleteRange(request).build(), deletePrecondition(request, context), reply, elsewhere);
         }
     }
 
@@ -224,25 +223,31 @@ abstract class KeyValueService implements KeyValues {
 
     /** Keys may have been added since the first attempt. */
     private Precondition deletePrecondition(MessageLite request, CallContext context) {
-        return deleteChecks.isEmpty() ? Precondition.NONE : (holds, refuse) -> {
-            if (mayDelete(request, context, refuse)) {
+        return deleteChecks.all().filter(List::isEmpty).isPresent() ? Precondition.NONE : (holds, refuse) -> {
+            if (mayDelete(request, context, refuse, () -> refuse.accept(HANDED_OVER))) {
                 holds.run();
             }
         };
     }
 
-    /** Adds a check of later requests. Thread-safe. */
-    final synchronized void addDeleteCheck(DeleteCheck check) {
-        deleteChecks = Stream.concat(deleteChecks.stream(), Stream.of(check)).toList();
+    private void awaitChecks(CallContext context, Reply<?> reply, Runnable retry) {
+        deleteChecks.await(reply, () -> {
+            try {
+                context.home().execute(retry);
+            } catch (RejectedExecutionException connectionCloses) {
+                reply.refuse(Refusals.SERVER_STOPPED);
+            }
+        });
     }
 
-    final synchronized void removeDeleteCheck(DeleteCheck check) {
-        deleteChecks = deleteChecks.stream().filter(other -> other != check).toList();
-    }
-
-    /** If this is false, the check that refuses answers. */
-    private boolean mayDelete(MessageLite request, CallContext context, Consumer<Refusal> refuse) {
-        List<DeleteCheck> now = deleteChecks;
+    /** If this is false, the check that refuses answers, or {@code onUpdate} has run because this bundle or that of a check is being updated. */
+    private boolean mayDelete(MessageLite request, CallContext context, Consumer<Refusal> refuse, Runnable onUpdate) {
+        Optional<List<DeleteCheck>> all = deleteChecks.all();
+        if (all.isEmpty()) {
+            onUpdate.run();
+            return false;
+        }
+        List<DeleteCheck> now = all.get();
         if (now.isEmpty()) {
             return true;
         }
@@ -261,7 +266,7 @@ abstract class KeyValueService implements KeyValues {
                     new Reads.Request<>(view -> readTxn(request, view), new DeferredReply<>(reply), elsewhere));
             return;
         }
-        if (!mayDelete(request, context, reply::refuse)) {
+        if (!mayDelete(request, context, reply::refuse, () -> awaitChecks(context, reply, elsewhere))) {
             return;
         }
         InternalRaftRequest entry = context.entry().setTxn(request).build();

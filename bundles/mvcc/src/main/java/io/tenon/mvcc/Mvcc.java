@@ -5,7 +5,9 @@ import io.tenon.api.NodeControl;
 import io.tenon.api.Reply;
 import io.tenon.api.Slot;
 import io.tenon.api.answer.AnswerMemory;
+import io.tenon.api.config.LiveFlags;
 import io.tenon.api.config.NodeConfig;
+import io.tenon.api.deploy.Replacements;
 import io.tenon.api.kv.KeyValues;
 import io.tenon.api.loop.ExpiryClock;
 import io.tenon.api.loop.WorkerPool;
@@ -44,6 +46,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.ServiceReference;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -58,6 +62,7 @@ import org.osgi.service.component.annotations.ReferencePolicy;
 public final class Mvcc extends KeyValueService implements StateMachine, Expiring, KeyspacePort, MetricSource {
     private final WorkerPool workers;
     private final NodeConfig config;
+    private final Replacements replacements;
     private final AutoCompaction autoCompaction;
     private final HistoryKeepers historyKeepers;
     /** Replaced and changed by the apply loop alone; other threads read its revision. */
@@ -69,9 +74,9 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
 
     private enum Phase { NEW, ACTIVE, HANDED_OVER }
 
-    /** With the real clock. */
+    /** Outside of a framework, with the real clock. */
     public Mvcc(Proposals proposals, WorkerPool workers, AnswerMemory memory, KeyValues successor, NodeControl node, NodeConfig config) {
-        this(proposals, workers, memory, successor, node, config, Optional.empty());
+        this(proposals, workers, memory, successor, node, config, Optional.empty(), Optional.empty(), _ -> false);
     }
 
     /**
@@ -81,22 +86,42 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
     @Activate
     public Mvcc(@Reference(target = Slot.TARGET) Proposals proposals, @Reference(target = Slot.TARGET) WorkerPool workers,
                 @Reference(target = Slot.TARGET) AnswerMemory memory, @Reference(target = Slot.TARGET) KeyValues successor,
-                @Reference(target = Slot.TARGET) NodeControl node, @Reference NodeConfig config, @Reference Optional<ExpiryClock> clock) {
+                @Reference(target = Slot.TARGET) NodeControl node, @Reference NodeConfig config, @Reference Optional<ExpiryClock> clock,
+                @Reference(target = Slot.TARGET) Optional<LiveFlags> live, @Reference(target = Slot.TARGET) Replacements replacements) {
         super(proposals, successor, new LongRead.Tools(new Reads(workers, node::fail), memory), config);
         this.workers = workers;
         this.config = config;
+        this.replacements = replacements;
         historyKeepers = new HistoryKeepers(config.dataDirectory().resolve(HistoryKeeper.FOLDER), proposals);
-        autoCompaction = new AutoCompaction(config.compaction(), proposals, clock.orElse(ExpiryClock.REAL));
+        NodeConfig.Compaction retention = live.flatMap(flags -> flags.changed(RetentionFlag.NAME)).map(value -> RetentionFlag.parse(config, value))
+                .orElse(config.compaction());
+        autoCompaction = new AutoCompaction(retention, proposals, clock.orElse(ExpiryClock.REAL));
         compaction = newCompaction();
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
-    void bindDeleteCheck(DeleteCheck check) {
-        addDeleteCheck(check);
+    void bindDeleteCheck(DeleteCheck check, ServiceReference<DeleteCheck> service) {
+        deleteChecks.add(check, new CheckProvider(service.getBundle(), replacements));
     }
 
-    void unbindDeleteCheck(DeleteCheck check) {
-        removeDeleteCheck(check);
+    void unbindDeleteCheck(DeleteCheck check, ServiceReference<DeleteCheck> service) {
+        // The stop of this bundle unbinds all checks, while a last call may still be on its way to them.
+        if (!reads.retired()) {
+            deleteChecks.remove(check, new CheckProvider(service.getBundle(), replacements));
+        }
+    }
+
+    /** @param bundle null if the service is already unregistered */
+    private record CheckProvider(Bundle bundle, Replacements replacements) implements DeleteChecks.Provider {
+        @Override
+        public boolean isBeingReplaced() {
+            return bundle != null && replacements.isBeingReplaced(bundle.getBundleId());
+        }
+
+        @Override
+        public boolean isStopped() {
+            return bundle.getState() != Bundle.ACTIVE && bundle.getState() != Bundle.UNINSTALLED;
+        }
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
@@ -228,11 +253,13 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
         MvccView view = keyspace.freeze(rows);
         compaction.published(view);
         reads.publish(view);
+        deleteChecks.onViewPublished();
     }
 
     @Override
     public void tick(ApplyContext context, long nowNanos) {
         reads.retryParked();
+        deleteChecks.tick(nowNanos);
         compaction.published(reads.newest());
         historyKeepers.tick(nowNanos, keyspace.revision(), () -> isLearner(context));
         compaction.tick(context, nowNanos);
@@ -272,6 +299,7 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
         }
         phase = Phase.HANDED_OVER;
         reads.retire();
+        deleteChecks.refuseWaiting();
         return Optional.of(MvccHandover.of(keyspace, hashes, compaction).handover(id()));
     }
 
@@ -330,6 +358,7 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
 
     @Override
     public void report(MetricSink sink) {
+        sink.gauge("tenon_delete_check_waiting", "Requests that wait for the update of a bundle that checks deletes.", deleteChecks.waitingCount());
         counts.report(sink, reads.newest());
     }
 

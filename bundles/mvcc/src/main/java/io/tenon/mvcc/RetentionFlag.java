@@ -4,6 +4,7 @@ import io.tenon.api.Slot;
 import io.tenon.api.config.BadFlagException;
 import io.tenon.api.config.Flags;
 import io.tenon.api.config.LiveFlag;
+import io.tenon.api.config.LiveFlags;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.proposal.Proposals;
 import java.util.HashMap;
@@ -15,7 +16,7 @@ import org.osgi.service.component.annotations.Reference;
 /** {@code --auto-compaction-retention} may change while the node runs; the mode that gives it its unit stays. */
 @Component(service = LiveFlag.class, immediate = true)
 public final class RetentionFlag implements LiveFlag {
-    private static final String NAME = "auto-compaction-retention";
+    static final String NAME = "auto-compaction-retention";
 
     private final Mvcc mvcc;
     private final Proposals proposals;
@@ -23,11 +24,19 @@ public final class RetentionFlag implements LiveFlag {
     private volatile String value;
 
     @Activate
-    public RetentionFlag(@Reference Mvcc mvcc, @Reference(target = Slot.TARGET) Proposals proposals, @Reference NodeConfig config) {
+    public RetentionFlag(@Reference Mvcc mvcc, @Reference(target = Slot.TARGET) Proposals proposals, @Reference NodeConfig config,
+                         @Reference(target = Slot.TARGET) LiveFlags live) {
         this.mvcc = mvcc;
         this.proposals = proposals;
         this.config = config;
-        value = config.flags().getOrDefault(NAME, "0");
+        value = live.changed(NAME).orElse(config.flags().getOrDefault(NAME, "0"));
+    }
+
+    /** The node's settings of compaction with another retention. */
+    static NodeConfig.Compaction parse(NodeConfig config, String retention) {
+        Map<String, String> flags = new HashMap<>(config.flags());
+        flags.put(NAME, retention);
+        return Flags.parse(flags).compaction();
     }
 
     @Override
@@ -42,9 +51,7 @@ public final class RetentionFlag implements LiveFlag {
 
     @Override
     public void set(String next) {
-        Map<String, String> flags = new HashMap<>(config.flags());
-        flags.put(NAME, next);
-        NodeConfig.Compaction compaction = Flags.parse(flags).compaction();
+        NodeConfig.Compaction compaction = parse(config, next);
         if (!proposals.onApplyLoop(() -> mvcc.compactBy(compaction))) {
             throw BadFlagException.refused("the apply queue is full; try again");
         }

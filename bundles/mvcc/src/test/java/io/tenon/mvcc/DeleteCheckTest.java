@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.google.protobuf.ByteString;
 import io.tenon.api.Refusal;
 import io.tenon.api.Refusals;
+import io.tenon.spi.call.FilterChain;
 import io.tenon.spi.kv.DeleteCheck;
 import io.tenon.testkit.state.RecordedReply;
 import io.tenon.wire.etcdserverpb.CompactionRequest;
@@ -16,6 +17,7 @@ import io.tenon.wire.etcdserverpb.RequestOp;
 import io.tenon.wire.etcdserverpb.TxnRequest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -32,13 +34,30 @@ class DeleteCheckTest {
         return false;
     };
 
+    private final FakeProvider bundle = new FakeProvider();
+
+    private static final class FakeProvider implements DeleteChecks.Provider {
+        boolean replaced;
+        boolean stopped;
+
+        @Override
+        public boolean isBeingReplaced() {
+            return replaced;
+        }
+
+        @Override
+        public boolean isStopped() {
+            return stopped;
+        }
+    }
+
     @BeforeEach
     void fill() {
         for (String key : List.of("a", "b", "c", "d")) {
             node.put(key, "1");
         }
         node.delete("b");
-        node.mvcc.bindDeleteCheck(check);
+        node.mvcc.deleteChecks.add(check, bundle);
     }
 
     private long keys() {
@@ -63,20 +82,20 @@ class DeleteCheckTest {
 
     @Test
     void checkEndsWithItsBundle() {
-        node.mvcc.unbindDeleteCheck(check);
+        node.mvcc.deleteChecks.remove(check, bundle);
         assertEquals(3, node.delete(ALL).answer().getDeleted());
     }
 
     @Test
     void lostDeletesAreCheckedAgainstTheNewKeys() {
-        node.mvcc.unbindDeleteCheck(check);
-        node.mvcc.bindDeleteCheck((_, keys, _, refuse) -> {
+        node.mvcc.deleteChecks.remove(check, bundle);
+        node.mvcc.deleteChecks.add((_, keys, _, refuse) -> {
             boolean few = keys.count(ALL.getKey(), ALL.getRangeEnd()) <= 3;
             if (!few) {
                 refuse.accept(REFUSAL);
             }
             return few;
-        });
+        }, bundle);
         List<RecordedReply<?>> replies = new ArrayList<>();
         Runnable retry = node.proposals.lose(() -> {
             replies.add(node.delete(ALL));
@@ -90,12 +109,12 @@ class DeleteCheckTest {
 
     @Test
     void lostDeleteContinuesAtTheNextVersion() {
-        node.mvcc.unbindDeleteCheck(check);
-        node.mvcc.bindDeleteCheck((_, _, _, _) -> true);
+        node.mvcc.deleteChecks.remove(check, bundle);
+        node.mvcc.deleteChecks.add((_, _, _, _) -> true, bundle);
         RecordedReply<DeleteRangeResponse> reply = new RecordedReply<>();
         Runnable retry = node.proposals.lose(() -> node.mvcc.deleteRange(ALL, MvccNode.CALLER, reply));
         MvccNode next = node.restarted();
-        next.mvcc.bindDeleteCheck(check);
+        next.mvcc.deleteChecks.add(check, bundle);
         node.successor.set(next.mvcc);
         node.mvcc.handOver();
         retry.run();
@@ -104,7 +123,7 @@ class DeleteCheckTest {
 
     @Test
     void lostTransactionChecksItsRevisionsAgain() {
-        node.mvcc.unbindDeleteCheck(check);
+        node.mvcc.deleteChecks.remove(check, bundle);
         TxnRequest readsThePast = TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestDeleteRange(ALL))
                 .addSuccess(RequestOp.newBuilder().setRequestRange(RangeRequest.newBuilder().setKey(ALL.getKey()).setRevision(2))).build();
         List<RecordedReply<?>> replies = new ArrayList<>();
@@ -115,5 +134,75 @@ class DeleteCheckTest {
         node.workers.runAll();
         assertEquals(Refusals.COMPACTED, replies.getFirst().refusal());
         assertEquals(proposed, node.proposals.proposed().size());
+    }
+
+    private void beginUpdate(DeleteCheck old) {
+        node.successor.set(node.mvcc);
+        bundle.replaced = true;
+        node.mvcc.deleteChecks.remove(old, bundle);
+    }
+
+    @Test
+    void requestsDuringAnUpdateGetTheNextCheck() {
+        beginUpdate(check);
+        List<RecordedReply<?>> replies = List.of(node.delete(ALL),
+                node.txn(TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestDeleteRange(ALL)).build()));
+        node.state.tick(MvccNode.TICK_NANOS);
+        node.mvcc.deleteChecks.add((_, _, _, _) -> true, new FakeProvider());
+        node.mvcc.deleteChecks.add(check, bundle);
+        assertEquals(List.of(REFUSAL, REFUSAL), replies.stream().map(RecordedReply::refusal).toList());
+    }
+
+    @Test
+    void updateToAVersionWithoutACheckEndsTheWait() {
+        beginUpdate(check);
+        RecordedReply<DeleteRangeResponse> reply = node.delete(ALL);
+        bundle.replaced = false;
+        node.state.tick(MvccNode.TICK_NANOS);
+        assertEquals(3, reply.answer().getDeleted());
+    }
+
+    @Test
+    void deleteIsRefusedIfNoVersionComesBack() {
+        beginUpdate(check);
+        RecordedReply<DeleteRangeResponse> reply = node.delete(ALL);
+        bundle.replaced = false;
+        bundle.stopped = true;
+        node.state.tick(MvccNode.TICK_NANOS);
+        node.state.tick(FilterChain.SUCCESSOR_TIMEOUT.toNanos());
+        assertEquals(DeleteChecks.ABSENT, reply.refusal());
+    }
+
+    @Test
+    void waitingRequestsAreLimited() {
+        beginUpdate(check);
+        for (int i = 0; i < DeleteChecks.MAX_WAITING_REQUESTS; i++) {
+            node.delete(ALL);
+        }
+        assertEquals(Refusals.TOO_MANY_REQUESTS, node.delete(ALL).refusal());
+    }
+
+    @Test
+    void lostDeleteWaitsForTheUpdateOfItsCheck() {
+        DeleteCheck lenient = (_, _, _, _) -> true;
+        node.mvcc.deleteChecks.remove(check, bundle);
+        node.mvcc.deleteChecks.add(lenient, bundle);
+        RecordedReply<DeleteRangeResponse> reply = new RecordedReply<>();
+        Runnable retry = node.proposals.lose(() -> node.mvcc.deleteRange(ALL, MvccNode.CALLER, reply));
+        beginUpdate(lenient);
+        retry.run();
+        node.mvcc.deleteChecks.add(check, bundle);
+        assertEquals(REFUSAL, reply.refusal());
+    }
+
+    @Test
+    void deleteBeforeTheFirstViewWaitsForTheKeys() {
+        MvccNode next = new MvccNode(node.state.saved(), Map.of());
+        next.successor.set(next.mvcc);
+        next.mvcc.deleteChecks.add(check, bundle);
+        RecordedReply<DeleteRangeResponse> reply = next.delete(ALL);
+        next.state.restore();
+        assertEquals(REFUSAL, reply.refusal());
+        assertEquals(List.of(1L, 0L), counts);
     }
 }
