@@ -31,7 +31,8 @@ profile: full
 # The engine of new volumes: mvstore, rocksdb, bolt or memory. Existing volumes keep theirs.
 storageEngine: mvstore
 extraBundles:
-  # Bundles of the image that the profile lacks, such as shell or storage-rocksdb.
+  # Changes the profile: name adds a bundle of the image, @group adds a group of profiles.conf, and -name leaves a bundle out.
+  # YAML needs quotes around @, as in [storage-rocksdb, "@shell", -raft-checkquorum].
   names: []
   # A volume with jars of your own, which each pod deploys at its start, such as {configMap: {name: my-bundles}}.
   volume: {}

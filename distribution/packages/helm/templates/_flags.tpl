@@ -21,7 +21,7 @@
 - --listen-metrics-urls=http://0.0.0.0:2381
 - --tenon-compat={{ .Values.etcdVersion }}
 - --profile={{ .Values.profile }}
-- --tenon-bundles={{ $bundles | uniq | join "," }}
+- {{ printf "--tenon-bundles=%s" ($bundles | uniq | join ",") | quote }}
 - --tenon-storage-engine={{ .Values.storageEngine }}
 - {{ printf "--auto-compaction-retention=%v" .Values.autoCompactionRetention | quote }}
 {{- if not .Values.foundCluster }}

@@ -5,6 +5,11 @@
 {{- if and .Values.console.enabled (not (and .Values.auth.enabled .Values.tls.client.enabled)) -}}
 {{- fail "console.enabled needs auth.enabled and tls.client.enabled" -}}
 {{- end -}}
+{{- range list "api-json" "metrics" (printf "storage-%s" .Values.storageEngine) -}}
+{{- if has (printf "-%s" .) $.Values.extraBundles.names -}}
+{{- fail (printf "extraBundles.names cannot leave out %s: the chart needs the bundles for probes, metrics and storageEngine" .) -}}
+{{- end -}}
+{{- end -}}
 {{- $ownAuthority := or .Values.tls.client.existingSecret .Values.tls.certManager.issuerRef -}}
 {{- if and .Values.tls.client.requireCertificates (not (and .Values.tls.client.enabled $ownAuthority)) -}}
 {{- fail "tls.client.requireCertificates needs tls.client.enabled, and an authority that can sign for your clients: tls.client.existingSecret or tls.certManager.issuerRef" -}}

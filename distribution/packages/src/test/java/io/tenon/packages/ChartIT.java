@@ -48,6 +48,12 @@ class ChartIT {
     }
 
     @Test
+    void extraBundlesTakeGroupsAndExclusions() {
+        Manifests chart = Manifests.render(List.of("extraBundles.names={-raft-checkquorum,@shell,top}"));
+        assertTrue(chart.arguments().contains("--tenon-bundles=api-json,metrics,-raft-checkquorum,@shell,top,storage-mvstore"), chart.arguments()::toString);
+    }
+
+    @Test
     void scalingLeavesThePodsAsTheyAre() {
         assertEquals(Manifests.render(List.of()).pod(), Manifests.render(List.of("replicaCount=5", "members=4")).pod());
     }
@@ -185,6 +191,9 @@ class ChartIT {
             console.enabled=true,auth.enabled=false | needs auth.enabled
             tls.client.requireCertificates=true    | an authority that can sign for your clients
             restore.from=saved.db                  | a path in restore.volume
+            extraBundles.names={-api-json}         | cannot leave out api-json
+            extraBundles.names={-storage-mvstore}  | cannot leave out storage-mvstore
+            extraBundles.names={@}                 | /extraBundles/names
             backup.url=backups                     | /backup/url
             """)
     void unusableValuesAreRefused(String values, String reason) {
