@@ -10,6 +10,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -65,6 +67,19 @@ record ImageCopy(Path home) {
                 Path floor = Files.createDirectories(bundles.resolve(jar.getParent().getFileName()));
                 Files.createSymbolicLink(floor.resolve(jar.getFileName()), jar);
             }
+        }
+    }
+
+    /** Replaces a bundle of the installation, as an upgrade does; the image under test keeps its own. */
+    void upgrade(String name, byte[] jar) throws IOException {
+        Path bundles = home.resolve("bundles");
+        if (Files.isSymbolicLink(bundles)) {
+            leaveOut();
+        }
+        try (Stream<Path> files = Files.walk(bundles)) {
+            Path link = files.filter(file -> isOf(file, name)).findFirst().orElseThrow();
+            Files.delete(link);
+            Files.write(link, jar);
         }
     }
 
@@ -133,8 +148,19 @@ record ImageCopy(Path home) {
         return broken;
     }
 
+    /** Returns a jar that also has the classes of another one. */
+    static byte[] withClassesOf(byte[] jar, byte[] other) {
+        Map<String, byte[]> classes = new TreeMap<>();
+        changed(other, (name, content) -> name.endsWith(".class") ? classes.computeIfAbsent(name, _ -> content) : content);
+        return changed(jar, (_, content) -> content, classes);
+    }
+
     /** @param change of the content of an entry with its name; without content the entry is left out */
     private static byte[] changed(byte[] jar, BiFunction<String, byte[], byte[]> change) {
+        return changed(jar, change, Map.of());
+    }
+
+    private static byte[] changed(byte[] jar, BiFunction<String, byte[], byte[]> change, Map<String, byte[]> added) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try {
             Path file = Files.write(Files.createTempFile("tenon", ".jar"), jar);
@@ -149,6 +175,12 @@ record ImageCopy(Path home) {
                         to.putNextEntry(copy);
                         to.write(content);
                     }
+                }
+                for (Map.Entry<String, byte[]> addition : added.entrySet()) {
+                    ZipEntry entry = new ZipEntry(addition.getKey());
+                    entry.setTime(0);
+                    to.putNextEntry(entry);
+                    to.write(addition.getValue());
                 }
             } finally {
                 Files.delete(file);

@@ -1,0 +1,193 @@
+package io.tenon.blackbox.update;
+
+import static io.tenon.blackbox.update.OperatedBundle.DELETE_LIMIT;
+import static io.tenon.blackbox.update.OperatedBundle.EXAMPLE;
+import static io.tenon.blackbox.update.OperatedBundle.LEASE;
+import static io.tenon.blackbox.update.OperatedBundle.MVSTORE;
+import static io.tenon.blackbox.update.OperatedBundle.RULES;
+import static io.tenon.blackbox.update.OperatedBundle.V2;
+import static io.tenon.blackbox.update.OperatedBundle.WAL;
+import static org.junit.jupiter.api.Assertions.assertAll;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.tenon.blackbox.update.OperatorJars.JarVariant;
+import io.tenon.blackbox.update.OperatorJars.Quality;
+import io.tenon.blackbox.update.OperatorStep.FailedStart;
+import io.tenon.harness.ServerKind;
+import io.tenon.servers.Await;
+import io.tenon.servers.ServerProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.jar.JarFile;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.osgi.framework.Version;
+
+/** Fixed cases of which bundles a member runs after a restart. {@link GeneratedOperatorIT} composes random ones. */
+class LastingBundlesIT {
+    private static final Version FIX = new Version(99, 0, 0);
+    private static final String FIX_RUNS = OperatedMember.ACTIVE + FIX;
+    private static final String WAITS = "the start waits";
+
+    private static OperatorJars jars;
+
+    private OperatedMember member;
+
+    @BeforeAll
+    static void build(@TempDir Path projects) throws IOException {
+        jars = new OperatorJars(projects);
+    }
+
+    @BeforeEach
+    void install(@TempDir Path folder) throws IOException {
+        member = new OperatedMember(folder, jars);
+    }
+
+    @AfterEach
+    void stop() {
+        member.close();
+    }
+
+    private void deploy(OperatedBundle bundle, Quality quality) {
+        member.deploy(bundle.shortName + ".jar", jars.bytes(new JarVariant(bundle, FIX, quality)));
+    }
+
+    private void start(String... flags) {
+        member.start(List.of(flags), Set.of());
+        member.assertKeepsData();
+    }
+
+    private void restart(String... flags) {
+        member.process().stop();
+        start(flags);
+    }
+
+    private String state(OperatedBundle bundle) {
+        return member.bundles().getOrDefault(bundle.symbolicName, "absent");
+    }
+
+    @Test
+    void fixesAllowNoForbiddenWriteAtTheNextStart() {
+        start(GuardedWrite.PROTECT_FLAG);
+        member.putProtectedKeys();
+        deploy(V2, Quality.GOOD);
+        deploy(DELETE_LIMIT, Quality.SLOW);
+        deploy(RULES, Quality.SLOW);
+        member.awaitFolder();
+        member.process().stop();
+        member.start(List.of(GuardedWrite.PROTECT_FLAG), EnumSet.allOf(GuardedWrite.class));
+        assertEquals(List.of("Stopped " + FIX, FIX_RUNS, FIX_RUNS), List.of(state(V2), state(DELETE_LIMIT), state(RULES)));
+    }
+
+    @Test
+    void startWithWrongWalDirBansNoJar() {
+        deploy(RULES, Quality.GOOD);
+        deploy(WAL, Quality.GOOD);
+        start();
+        member.process().stop();
+        member.failStart(List.of(), FailedStart.START_WITH_WRONG_WAL_DIR);
+        member.start(List.of(), Set.of(GuardedWrite.FILTERED_PUT));
+        assertEquals(List.of(FIX_RUNS, FIX_RUNS), List.of(state(RULES), state(WAL)));
+    }
+
+    @Test
+    void engineOutlastsItsJarUntilASwap() throws IOException {
+        deploy(EXAMPLE, Quality.GOOD);
+        start();
+        member.swap(EXAMPLE);
+        Files.delete(member.image().deployed(EXAMPLE.shortName + ".jar"));
+        member.awaitFolder();
+        member.assertKeepsData();
+        restart();
+        assertEquals("example", member.engine());
+        member.swap(MVSTORE);
+        Await.value("the removal of the engine", () -> state(EXAMPLE), "absent"::equals);
+        member.assertKeepsData();
+    }
+
+    @Test
+    void engineWithTheDataRunsThoughFlagsNameAnother() {
+        start("--profile=kubernetes", "--tenon-bundles=storage-rocksdb", "--tenon-storage-engine=rocksdb");
+        restart("--profile=kubernetes", "--tenon-bundles=storage-mvstore", "--tenon-storage-engine=mvstore");
+        assertEquals("rocksdb", member.engine());
+    }
+
+    @Test
+    void brokenProtectionHoldsTheMemberUntilReplaced() throws IOException {
+        // The node learns that a filter is mandatory when that filter first runs.
+        deploy(RULES, Quality.GOOD);
+        start();
+        ServerProcess process = member.process();
+        process.stop();
+        Path cause = Files.createFile(member.image().conf("invalid-rules"));
+        member.forbidding(Set.of(GuardedWrite.FILTERED_PUT), () -> {
+            process.launch();
+            Await.value("a repeated warning", process::log, log -> log.lines()
+                    .filter(line -> line.contains("\"warn\"") && line.contains(WAITS) && line.contains(RULES.shortName)).count() >= 2);
+            member.awaitShell();
+            String diag = member.ok("diag");
+            assertTrue(diag.contains(RULES.shortName), diag);
+            assertFalse(process.log().contains("ready to serve client requests"), process::log);
+            assertTrue(cause.toFile().delete());
+            deploy(RULES, Quality.SLOW);
+            process.awaitReady();
+            member.assertKeepsData();
+        });
+        assertEquals(FIX_RUNS, state(RULES));
+    }
+
+    @Test
+    void brokenWalAtAStartDoesNotBanAGoodLease() {
+        // This version starts, and fails when the member opens its log.
+        member.deploy("wal.jar", ImageCopy.without(jars.bytes(new JarVariant(WAL, FIX, Quality.GOOD)), "wal/WalSession.class"));
+        deploy(LEASE, Quality.GOOD);
+        start();
+        List<String> expected = List.of(member.bundles().get("io.tenon.runtime"), FIX_RUNS);
+        assertEquals(expected, List.of(state(WAL), state(LEASE)));
+        restart();
+        assertEquals(expected, List.of(state(WAL), state(LEASE)));
+    }
+
+    @Test
+    void commandLineTakesTheFlagOfAKeptJar() throws IOException {
+        start();
+        Path jar = member.offer(new JarVariant(EXAMPLE, FIX, Quality.GOOD));
+        member.ok("update " + EXAMPLE.shortName + " " + jar + " --keep");
+        Files.delete(jar);
+        restart("--example-label=attic");
+        String answer = member.ok("example:engine");
+        assertTrue(answer.contains("attic"), answer);
+    }
+
+    @Test
+    void minimalProfileWithShellStartsEveryShippedBundle() throws IOException {
+        member.start(List.of("--profile=minimal", "--tenon-bundles=shell"), Set.of());
+        Map<String, String> symbolicNames = new LinkedHashMap<>();
+        try (Stream<Path> files = Files.walk(ServerKind.image().resolve("bundles"))) {
+            // The libraries come last, so that each bundle has to bring its own.
+            for (Path file : files.filter(path -> path.toString().endsWith(".jar")).sorted(Comparator.reverseOrder()).toList()) {
+                try (JarFile jar = new JarFile(file.toFile())) {
+                    String name = jar.getManifest().getMainAttributes().getValue("Bundle-SymbolicName").replaceFirst(";.*", "");
+                    symbolicNames.put(name.startsWith("io.tenon.") ? file.getFileName().toString().replaceAll("^tenon-|-\\d.*", "") : name, name);
+                }
+            }
+        }
+        assertAll(symbolicNames.keySet().stream().map(name -> () -> member.ok("start " + name)));
+        Map<String, String> bundles = member.bundles();
+        assertEquals(List.of(), symbolicNames.values().stream().filter(name -> !bundles.getOrDefault(name, "").startsWith(OperatedMember.ACTIVE)).toList());
+        member.assertKeepsData();
+    }
+}
