@@ -25,9 +25,11 @@ public final class BundlePackages {
         }
     }
 
-    static boolean importsAny(Bundle bundle, Set<String> names) {
+    /** @param ifMandatory further names, for which an optional or dynamic import does not count */
+    static boolean importsAny(Bundle bundle, Set<String> names, Set<String> ifMandatory) {
         for (BundleRequirement need : bundle.adapt(BundleRevision.class).getDeclaredRequirements(PACKAGE)) {
-            if (names.contains(nameOf(need))) {
+            String resolution = need.getDirectives().getOrDefault(Constants.RESOLUTION_DIRECTIVE, Constants.RESOLUTION_MANDATORY);
+            if (names.contains(nameOf(need)) || (resolution.equals(Constants.RESOLUTION_MANDATORY) && ifMandatory.contains(nameOf(need)))) {
                 return true;
             }
         }

@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -18,6 +18,7 @@ import org.osgi.framework.BundleActivator;
 import org.osgi.framework.connect.ConnectContent;
 import org.osgi.framework.connect.ConnectModule;
 import org.osgi.framework.connect.ModuleConnector;
+import org.osgi.framework.wiring.BundleRevision;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,8 +32,10 @@ public final class ClassPathConnector implements ModuleConnector {
     private static final String REFERENCE = "reference:";
 
     private final Set<Path> classPath;
-    /** By location. A second request for a location is an update, which brings its own classes. */
-    private final Map<String, ClassPathContent> contents = new HashMap<>();
+    /** Locations. A second request for a location is an update, which brings its own classes. */
+    private final Set<String> connected = new HashSet<>();
+    /** If true, the framework makes a class loader for every bundle, also for one that is installed later. */
+    private volatile boolean isolated;
 
     /** @param classPath jars that the class loader of this class has */
     public ClassPathConnector(Set<Path> classPath) {
@@ -54,26 +57,33 @@ public final class ClassPathConnector implements ModuleConnector {
      * Called when all bundles are installed and none has started. A bundle on the class path sees only classes of the class path; if one of
      * them needs a package that only other bundles export, each gets a class loader of its own.
      *
-     * @param deployed packages that later bundles will export
+     * @param deployed packages that later bundles will export. Optional imports stay without them, as they do when such a bundle is deployed live
      */
     public void settle(Bundle[] installed, Set<String> deployed) {
-        Set<String> elsewhere = new HashSet<>(deployed);
+        Set<String> shared = new HashSet<>();
+        Set<String> elsewhere = new HashSet<>();
         for (Bundle bundle : installed) {
-            if (bundle.getBundleId() != 0 && !isShared(bundle)) {
-                BundlePackages.exportedBy(bundle, elsewhere);
-            }
+            BundlePackages.exportedBy(bundle, isShared(bundle) ? shared : elsewhere);
         }
+        Set<String> onlyDeployed = new HashSet<>(deployed);
+        onlyDeployed.removeAll(shared);
         for (Bundle bundle : installed) {
-            if (isShared(bundle) && BundlePackages.importsAny(bundle, elsewhere)) {
+            if (isShared(bundle) && BundlePackages.importsAny(bundle, elsewhere, onlyDeployed)) {
                 LOG.info("this start takes longer: a shipped bundle uses packages from outside the installation bundle={}", bundle.getSymbolicName());
-                contents.values().forEach(ClassPathContent::isolate);
+                isolated = true;
                 return;
             }
         }
     }
 
-    private synchronized boolean isShared(Bundle bundle) {
-        return contents.containsKey(bundle.getLocation());
+    boolean isShared(Bundle bundle) {
+        return bundle.adapt(BundleRevision.class) instanceof BundleRevision current && isShared(current);
+    }
+
+    /** True if the classes are those of the class path. The location does not tell, because an update keeps it. */
+    boolean isShared(BundleRevision revision) {
+        return revision.getBundle().getBundleId() == 0 || (!isolated && revision.getDeclaredCapabilities("osgi.identity").stream()
+                .anyMatch(identity -> identity.getAttributes().get("tags") instanceof List<?> tags && tags.contains(ConnectContent.TAG_OSGI_CONNECT)));
     }
 
     @Override
@@ -83,37 +93,30 @@ public final class ClassPathConnector implements ModuleConnector {
 
     @Override
     public synchronized Optional<ConnectModule> connect(String location) {
-        if (!location.startsWith("file:") || contents.containsKey(location)) {
+        if (!location.startsWith("file:")) {
             return Optional.empty();
         }
         Path jar = Path.of(URI.create(location));
-        if (!classPath.contains(jar)) {
+        if (!classPath.contains(jar) || !connected.add(location)) {
             return Optional.empty();
         }
         ClassPathContent content = new ClassPathContent(jar);
-        contents.put(location, content);
         return Optional.of(() -> content);
     }
 
     @Override
     public Optional<BundleActivator> newBundleActivator() {
-        return Optional.empty();
+        return Optional.of(new ClassPathHooks(this));
     }
 
     /** A jar of the class path as the framework sees it: manifest and resources from the file, classes from the class path. The framework calls it. */
-    private static final class ClassPathContent implements ConnectContent {
+    private final class ClassPathContent implements ConnectContent {
         private final Path jar;
         /** Set by {@link #open}. */
         private volatile ZipFile file;
-        private volatile boolean isolated;
 
         ClassPathContent(Path jar) {
             this.jar = jar;
-        }
-
-        /** From now on the framework makes a class loader for it. */
-        void isolate() {
-            isolated = true;
         }
 
         @Override

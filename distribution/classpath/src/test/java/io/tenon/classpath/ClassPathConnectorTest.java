@@ -2,12 +2,16 @@ package io.tenon.classpath;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.Hashtable;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.jar.Attributes;
@@ -20,10 +24,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.osgi.framework.AllServiceListener;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleException;
 import org.osgi.framework.Constants;
 import org.osgi.framework.launch.Framework;
+import org.osgi.framework.wiring.BundleRevision;
+import org.osgi.framework.wiring.BundleWiring;
 
 /** Bundles in Felix whose only class is also on the test's class path. */
 class ClassPathConnectorTest {
@@ -31,6 +38,8 @@ class ClassPathConnectorTest {
     /** The class of the bundles. */
     public static final class Greeting {
     }
+
+    private static final String PACKAGE = Greeting.class.getPackageName();
 
     @TempDir
     private Path folder;
@@ -40,8 +49,8 @@ class ClassPathConnectorTest {
 
     @BeforeEach
     void startFramework() throws BundleException, IOException {
-        shared = jar("org.shared", Map.of(Constants.IMPORT_PACKAGE, "org.gone;resolution:=optional"));
-        classes = new ClassPathConnector(Set.of(shared));
+        shared = jar("org.shared", Map.of(Constants.IMPORT_PACKAGE, "org.gone;resolution:=optional", Constants.DYNAMICIMPORT_PACKAGE, PACKAGE));
+        classes = new ClassPathConnector(Set.of(shared, folder.resolve("org.second.jar")));
         felix = new FrameworkFactory().newFramework(Map.of(Constants.FRAMEWORK_STORAGE, folder.resolve("cache").toString(),
                 FelixConstants.IMPLICIT_BOOT_DELEGATION_PROP, "false"), classes);
         felix.start();
@@ -114,9 +123,48 @@ class ClassPathConnectorTest {
     }
 
     @Test
-    void packagesDeployedLaterCountAsOutside() throws BundleException, ClassNotFoundException {
+    void packagesDeployedLaterCountAsOutside() throws BundleException, ClassNotFoundException, IOException {
         Bundle bundle = install(shared);
+        install(jar("org.second", Map.of(Constants.IMPORT_PACKAGE, "org.gone")));
         settle(Set.of("org.gone"));
         assertNotSame(Greeting.class, greeting(bundle));
+    }
+
+    @Test
+    void bundleInstalledLaterIsIsolatedLikeTheOthers() throws BundleException, ClassNotFoundException, IOException {
+        install(shared);
+        install(jar("org.other", Map.of(Constants.EXPORT_PACKAGE, "org.gone")));
+        settle(Set.of());
+        assertNotSame(Greeting.class, greeting(install(jar("org.second", Map.of()))));
+    }
+
+    @Test
+    void deployedPackageIsWiredOnlyAfterAnUpdate() throws BundleException, ClassNotFoundException, IOException {
+        Bundle bundle = install(shared);
+        settle(Set.of("org.gone"));
+        install(jar("org.other", Map.of(Constants.EXPORT_PACKAGE, "org.gone")));
+        bundle.start();
+        assertSame(Greeting.class, greeting(bundle));
+        assertEquals(List.of(), bundle.adapt(BundleWiring.class).getRequiredWires(BundleRevision.PACKAGE_NAMESPACE));
+        bundle.update();
+        assertEquals(1, bundle.adapt(BundleWiring.class).getRequiredWires(BundleRevision.PACKAGE_NAMESPACE).size());
+    }
+
+    @Test
+    void deployedServiceIsHiddenOnlyFromImportersOfItsType() throws Exception {
+        String type = Greeting.class.getName();
+        Bundle importer = install(shared);
+        Bundle reflecting = install(jar("org.second", Map.of()));
+        Bundle provider = install(jar("org.other", Map.of(Constants.EXPORT_PACKAGE, PACKAGE)));
+        Set<Bundle> notified = new HashSet<>();
+        for (Bundle bundle : List.of(importer, reflecting, provider)) {
+            bundle.start();
+            bundle.getBundleContext().addServiceListener((AllServiceListener) _ -> notified.add(bundle), "(objectClass=" + type + ")");
+        }
+        provider.getBundleContext().registerService(type, greeting(provider).getConstructor().newInstance(), new Hashtable<>(Map.of("command", "greet")));
+        assertEquals(Set.of(reflecting, provider), notified);
+        assertNull(importer.getBundleContext().getAllServiceReferences(type, null));
+        assertEquals(1, importer.getBundleContext().getAllServiceReferences(null, "(command=*)").length);
+        assertEquals(1, reflecting.getBundleContext().getAllServiceReferences(type, null).length);
     }
 }

@@ -30,6 +30,11 @@ final class OutsideBundle {
      * @param layers folders of {@link #SOURCES} with sources and resources; a file of a later one replaces that of an earlier one
      */
     static byte[] build(Path temporary, String... layers) throws IOException {
+        return build(temporary, List.of(), layers);
+    }
+
+    /** As {@link #build(Path, String...)}, for a bundle that also imports packages of these jars. */
+    static byte[] build(Path temporary, List<Path> libraries, String... layers) throws IOException {
         Path project = Files.createTempDirectory(temporary, "bundle");
         Path content = project.resolve("content");
         for (String layer : layers) {
@@ -39,7 +44,7 @@ final class OutsideBundle {
                 Files.copy(file, copy, StandardCopyOption.REPLACE_EXISTING);
             }
         }
-        List<String> javac = new ArrayList<>(List.of("-proc:none", "-d", content.toString(), "-cp", classPath()));
+        List<String> javac = new ArrayList<>(List.of("-proc:none", "-d", content.toString(), "-cp", classPath(libraries)));
         files(content, ".java").forEach(source -> javac.add(source.toString()));
         run("javac", javac);
         Path manifest = Files.move(content.resolve(MANIFEST), project.resolve("manifest"));
@@ -48,10 +53,10 @@ final class OutsideBundle {
         return Files.readAllBytes(jar);
     }
 
-    private static String classPath() throws IOException {
+    private static String classPath(List<Path> more) throws IOException {
         try (Stream<Path> libraries = Files.list(ServerKind.image().resolve("bundles/1-libraries"));
              Stream<Path> framework = Files.list(ServerKind.image().resolve("lib"))) {
-            return Stream.concat(libraries, framework).map(Path::toString).filter(name -> name.endsWith(".jar"))
+            return Stream.concat(Stream.concat(libraries, framework), more.stream()).map(Path::toString).filter(name -> name.endsWith(".jar"))
                     .collect(Collectors.joining(File.pathSeparator));
         }
     }
