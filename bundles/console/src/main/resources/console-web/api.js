@@ -80,10 +80,10 @@ export const api = {
   },
 
   /** Posts a file. fetch cannot tell the progress of an upload. */
-  upload(path, file, onProgress) {
+  upload(path, file, onProgress, query) {
     return new Promise((resolve, reject) => {
       const request = new XMLHttpRequest();
-      request.open('POST', address(path));
+      request.open('POST', address(path, query));
       request.setRequestHeader('Authorization', `Bearer ${token.get()}`);
       request.upload.onprogress = event => onProgress(event.loaded / event.total);
       request.onerror = () => reject(refusal(0, NO_ANSWER));

@@ -120,7 +120,7 @@ final class ConsoleApi {
     private List<Route> nodeRoutes() {
         var overview = new ClusterOverview(node.overview, node.config);
         OperatorCommands commands = node.commands;
-        var bundles = new BundleChanges(node.deployments, commands, node.bundles, node.config.dataDirectory());
+        var bundles = new BundleChanges(node.changes, node.bundles, node.config.dataDirectory());
         var swaps = new StorageSwaps(node.swaps);
         return List.of(
                 json(GET, "cluster", USER, _ -> overview.read()),

@@ -11,6 +11,7 @@ import io.tenon.api.comparison.MemberComparison;
 import io.tenon.api.config.LiveFlags;
 import io.tenon.api.config.LogLevels;
 import io.tenon.api.config.NodeConfig;
+import io.tenon.api.deploy.BundleChoices;
 import io.tenon.api.deploy.Deployments;
 import io.tenon.api.history.KeyRecovery;
 import io.tenon.api.kv.KeyValues;
@@ -20,6 +21,7 @@ import io.tenon.api.request.RequestMemory;
 import io.tenon.api.status.StatusBoard;
 import io.tenon.api.swap.EngineSwaps;
 import io.tenon.api.watch.Watches;
+import io.tenon.console.node.BundleChanges;
 import io.tenon.console.node.ClusterOverview;
 import io.tenon.console.node.FlagList;
 import io.tenon.spi.transport.PeerCalls;
@@ -42,7 +44,7 @@ public final class NodeServices {
     final Auth auth;
     final Gate gate;
     final Proposals proposals;
-    final Deployments deployments;
+    final BundleChanges.Services changes;
     final EngineSwaps swaps;
     final RequestMemory memory;
     final ClientCalls calls;
@@ -57,7 +59,8 @@ public final class NodeServices {
                         @Reference(target = Slot.TARGET) Cluster cluster, @Reference(target = Slot.TARGET) Maintenance maintenance,
                         @Reference(target = Slot.TARGET) Reconfiguration consensus, @Reference(target = Slot.TARGET) MemberComparison comparison,
                         @Reference(target = Slot.TARGET) PeerCalls peers, @Reference(target = Slot.TARGET) LiveFlags live,
-                        @Reference(target = Slot.TARGET) LogLevels log, @Reference(target = Slot.TARGET) ClientCalls calls) {
+                        @Reference(target = Slot.TARGET) LogLevels log, @Reference(target = Slot.TARGET) ClientCalls calls,
+                        @Reference(target = Slot.TARGET) BundleChoices choices) {
         this.config = config;
         this.bundles = bundles;
         this.commands = commands;
@@ -69,7 +72,7 @@ public final class NodeServices {
         this.auth = auth;
         this.gate = gate;
         this.proposals = proposals;
-        this.deployments = deployments;
+        changes = new BundleChanges.Services(deployments, choices, commands);
         this.swaps = swaps;
         this.memory = memory;
         this.calls = calls;

@@ -15,7 +15,7 @@ import org.eclipse.jetty.http.HttpException;
 final class RouteCalls {
     /** The parameters that tell what an action is about. Others are left out, such as the text of a search, which may be a part of a value. */
     private static final List<String> SUBJECTS = List.of("user", "name", "id", "bundle", "engine", "key", "revision", "number", "numbers", "since", "until",
-            "firstRevision", "lastRevision", "by", "namespace", "kind", "release", "prefix", "only", "except", "keys");
+            "firstRevision", "lastRevision", "by", "namespace", "kind", "release", "prefix", "only", "except", "keys", "keep");
 
     private RouteCalls() {
     }

@@ -2,8 +2,13 @@ package io.tenon.console.node;
 
 import com.google.gson.JsonParser;
 import io.tenon.api.command.OperatorCommands;
+import io.tenon.api.deploy.BundleChoices;
+import io.tenon.api.deploy.BundleChoices.Lifetime;
 import io.tenon.api.deploy.DeployOutcome;
 import io.tenon.api.deploy.Deployments;
+import io.tenon.api.deploy.PlannedBundle;
+import io.tenon.api.deploy.PlannedBundle.JarSource;
+import io.tenon.api.deploy.PlannedBundle.RunState;
 import io.tenon.console.http.ApiException;
 import io.tenon.console.http.Exchange;
 import java.io.IOException;
@@ -11,12 +16,15 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import java.util.jar.JarFile;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
@@ -28,27 +36,35 @@ public final class BundleChanges {
     private static final Set<String> NEEDED = Set.of("io.tenon.shell", "io.tenon.console");
 
     private final Deployments deployments;
+    private final BundleChoices choices;
     private final OperatorCommands commands;
     private final BundleContext bundles;
     /** Always the same file, so that a process that is killed during an upload leaves at most one. */
     private final Path upload;
     private final Semaphore uploading = new Semaphore(1);
 
-    /** How an update has ended. */
+    /** How a change has ended. */
     enum Result { DONE, REFUSED, ROLLED_BACK }
 
-    record Outcome(Result outcome, String text) {
+    /** @param temporary true if the change is done, and ends at the node's next start */
+    record Outcome(Result outcome, String text, boolean temporary) {
     }
 
-    public BundleChanges(Deployments deployments, OperatorCommands commands, BundleContext bundles, Path dataDirectory) {
-        this.deployments = deployments;
-        this.commands = commands;
+    /** The services that make the changes. */
+    public record Services(Deployments deployments, BundleChoices choices, OperatorCommands commands) {
+    }
+
+    public BundleChanges(Services node, BundleContext bundles, Path dataDirectory) {
+        deployments = node.deployments;
+        choices = node.choices;
+        commands = node.commands;
         this.bundles = bundles;
         upload = dataDirectory.resolve("member/tenon/console-upload.jar");
     }
 
     /** Installs the jar in the body, or replaces the bundle of its name with it. */
     public Object upload(Exchange exchange) throws Exception {
+        Lifetime lifetime = lifetime(exchange);
         InputStream body = exchange.body(MOST_JAR_BYTES, "the limit for a jar");
         if (!uploading.tryAcquire()) {
             throw ApiException.unavailable("another jar is being deployed");
@@ -56,7 +72,10 @@ public final class BundleChanges {
         return detached(() -> {
             try {
                 Files.copy(body, upload, StandardCopyOption.REPLACE_EXISTING);
-                return outcome(deployments.update(symbolicName(upload), upload));
+                // The kernel keeps no jar that other users may write, which the umask may allow.
+                Files.setPosixFilePermissions(upload, PosixFilePermissions.fromString("rw-------"));
+                String bundle = symbolicName(upload);
+                return outcome(choices.update(bundle, upload, lifetime), bundle, BundleChanges::hasTemporaryJar);
             } finally {
                 try {
                     Files.deleteIfExists(upload);
@@ -79,34 +98,72 @@ public final class BundleChanges {
     /** Reads the jar of a bundle again. */
     public Object update(Exchange exchange) throws Exception {
         String bundle = exchange.text("bundle");
-        Outcome outcome = detached(() -> outcome(deployments.update(bundle)));
+        Outcome outcome = detached(() -> outcome(deployments.update(bundle), bundle, BundleChanges::hasTemporaryJar));
         return outcome.outcome == Result.REFUSED && outcome.text.contains(upload.getFileName().toString())
-                ? new Outcome(Result.REFUSED, "this bundle was uploaded, and its file is not kept; upload it again") : outcome;
+                ? new Outcome(Result.REFUSED, "this bundle was uploaded, and its file is not kept; upload it again", false) : outcome;
     }
 
+    /** Starts a bundle. One that is named by its symbolic name need not be installed yet. */
     public Object start(Exchange exchange) throws Exception {
+        if (exchange.query().containsKey("bundle")) {
+            return setState(exchange, choices::start);
+        }
         long id = changeableId(exchange);
         return JsonParser.parseString(detached(() -> commands.startBundle(id)));
     }
 
     public Object stop(Exchange exchange) throws Exception {
+        if (exchange.query().containsKey("bundle")) {
+            return setState(exchange, choices::stop);
+        }
         long id = changeableId(exchange);
         return JsonParser.parseString(detached(() -> commands.stopBundle(id)));
     }
 
+    private Outcome setState(Exchange exchange, BiFunction<String, Lifetime, DeployOutcome> change) throws Exception {
+        String bundle = exchange.text("bundle");
+        Lifetime lifetime = lifetime(exchange);
+        requireChangeable(bundle);
+        return detached(() -> outcome(change.apply(bundle, lifetime), bundle, BundleChanges::hasTemporaryState));
+    }
+
     private long changeableId(Exchange exchange) {
         long id = exchange.number("id");
-        if (Optional.ofNullable(bundles.getBundle(id)).map(Bundle::getSymbolicName).filter(NEEDED::contains).isPresent()) {
-            throw ApiException.badRequest("the console needs this bundle, and could not start it again");
+        if (lifetime(exchange) == Lifetime.KEPT) {
+            throw ApiException.badRequest("keep needs the parameter bundle in the place of id");
         }
+        Optional.ofNullable(bundles.getBundle(id)).map(Bundle::getSymbolicName).ifPresent(BundleChanges::requireChangeable);
         return id;
     }
 
-    private static Outcome outcome(DeployOutcome outcome) {
+    private static void requireChangeable(String bundle) {
+        if (NEEDED.contains(bundle)) {
+            throw ApiException.badRequest("the console needs this bundle, and could not start it again");
+        }
+    }
+
+    private static Lifetime lifetime(Exchange exchange) {
+        return switch (exchange.text("keep")) {
+            case "true" -> Lifetime.KEPT;
+            case "false", "" -> Lifetime.UNTIL_RESTART;
+            default -> throw ApiException.badRequest("keep is true or false");
+        };
+    }
+
+    private static boolean hasTemporaryJar(PlannedBundle bundle) {
+        return bundle.now().source() == JarSource.TEMPORARY;
+    }
+
+    private static boolean hasTemporaryState(PlannedBundle bundle) {
+        return (bundle.now().state() == RunState.RUNNING) != (bundle.afterRestart().state() == RunState.RUNNING);
+    }
+
+    private Outcome outcome(DeployOutcome outcome, String bundle, Predicate<PlannedBundle> isTemporary) {
         return switch (outcome) {
-            case DeployOutcome.Done done -> new Outcome(Result.DONE, done.text() + " after " + done.took().toMillis() + " ms");
-            case DeployOutcome.Refused refused -> new Outcome(Result.REFUSED, refused.text());
-            case DeployOutcome.RolledBack back -> new Outcome(Result.ROLLED_BACK, back.text());
+            case DeployOutcome.Done done -> new Outcome(Result.DONE, done.text() + (done.took().isZero() ? "" : " after " + done.took().toMillis() + " ms"),
+                    choices.bundles().stream().filter(planned -> planned.name().symbolicName().equals(bundle)).anyMatch(isTemporary));
+            case DeployOutcome.Refused refused -> new Outcome(Result.REFUSED, refused.text(), false);
+            case DeployOutcome.RolledBack back -> new Outcome(Result.ROLLED_BACK, back.text(), false);
         };
     }
 

@@ -144,6 +144,9 @@ class AccessIT {
 
     private static void assertRefusalsKeepStatusAndText(Client owner) throws IOException {
         for (String[] refusal : new String[][] {{"GET /api/lease?id=5", "503", "there is no lease 5"}, {"GET /api/lease?id=x", "400", "hexadecimal"},
+                {"POST /api/bundles/stop?bundle=io.tenon.shell", "400", "the console needs this bundle"},
+                {"POST /api/bundles/stop?bundle=io.tenon.top&keep=yes", "400", "keep is true or false"},
+                {"POST /api/bundles/stop?id=9999&keep=true", "400", "keep needs the parameter bundle"},
                 {"POST /api/bundles/stop?id=9999", "400", "there is no bundle 9999"}, {"POST /api/bundles/upload", "400", "no complete jar"},
                 {"DELETE /api/swap", "503", "there is no swap to cancel"}, {"GET /api/swap/check?engine=bolt&rate=0", "400", "at least 1 MiB a second"},
                 {"DELETE /api/folder?revision=1", "400", "name a prefix"}, {"GET /api/folder?prefix=a&from=b", "400", "from begins with it"},

@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.openqa.selenium.Keys;
 
 /** The pages about the node and its cluster. */
 class NodePagesIT {
@@ -154,6 +155,7 @@ class NodePagesIT {
             browser.type("input[name=jar]", TEMPLATE.toString());
             browser.click("Deploy");
             browser.awaitText("1.0.0 runs after");
+            browser.awaitText("This change ends at the next start");
 
             browser.click("Storage");
             browser.find("select[name=engine]").sendKeys("example");
@@ -167,12 +169,59 @@ class NodePagesIT {
             browser.click("Bundles");
             browser.click("Stop history");
             browser.click("Stop history");
-            browser.awaitText("history is stopped.");
+            browser.awaitText("After a restart: history runs");
             browser.click("Deleted");
             browser.awaitText("the bundle history, which restores keys, does not run");
             node.shell().run("start history").ok();
             browser.awaitText("No such deletion is recorded");
             assertEquals("value", node.value("/key/7"));
+            assertEquals(List.of(), browser.errors());
+        }
+    }
+
+    @Test
+    void bundlesPageWarnsOfStopsAndKeepsChoices() throws Exception {
+        try (Browser browser = new Browser(folder, Browser.Scheme.LIGHT); ConsoleNode node = ConsoleNode.start(folder)) {
+            ServerProcess console = node.console();
+            browser.open(ConsoleNode.address(console), "All members answer");
+            browser.click("Bundles");
+            browser.awaitText("A restart changes no bundle. Client APIs");
+            browser.awaitText("mvcc Stores keys, values and their revisions. active");
+            browser.click("Stop wal");
+            browser.awaitText("Stopping wal ends this member's service to clients.");
+            browser.press(Keys.ENTER);
+            browser.find("dialog input[name=keep]").click();
+            browser.click("Stop wal");
+            browser.awaitText("Refused: that choice cannot be kept");
+
+            browser.click("Start delete-limit");
+            browser.click("Start delete-limit");
+            browser.awaitText("This change ends at the next start");
+            browser.awaitText("After a restart: delete-limit is not installed");
+            browser.click("Stop delete-limit");
+            browser.awaitText("Stopping delete-limit ends a protection");
+            browser.click("Cancel");
+
+            browser.click("Stop raft-checkquorum");
+            browser.find("dialog input[name=keep]").click();
+            browser.click("Stop raft-checkquorum");
+            browser.awaitText("This choice is kept across restarts");
+            browser.type("input[name=jar]", TEMPLATE.toString());
+            browser.find("input[name=keep]").click();
+            browser.click("Deploy");
+            browser.awaitText("1.0.0 kept update");
+
+            node.kill();
+            node.start();
+            browser.awaitText("Open the address that bin/tenon console has printed.");
+            browser.open(ConsoleNode.address(console), "All members answer");
+            browser.click("Bundles");
+            browser.awaitText("1.0.0 kept update");
+            browser.awaitText("stopped kept choice");
+            browser.find("button[aria-label='Start delete-limit']");
+            node.shell().run("storage swap example").ok();
+            node.shell().run("choices reset com.example.storage");
+            browser.awaitText("has no lasting jar, and runs from a copy until");
             assertEquals(List.of(), browser.errors());
         }
     }
