@@ -10,6 +10,7 @@ import io.tenon.api.config.BadFlagException;
 import io.tenon.api.config.Compat;
 import io.tenon.api.config.Flags;
 import io.tenon.offline.added.AddedCommands;
+import io.tenon.offline.choices.KeptChoicesCommand;
 import io.tenon.offline.command.CommandGroup;
 import io.tenon.offline.command.OutputFormat;
 import io.tenon.offline.convert.ConvertCommand;
@@ -49,7 +50,7 @@ import picocli.CommandLine.Spec;
         resourceBundle = "tenon-version", version = "tenon util ${bundle:tenon.version}",
         synopsisSubcommandLabel = "COMMAND", subcommands = {RecoverCommand.class, SnapshotCommand.class, HashKvCommand.class, DefragCommand.class,
         MigrateCommand.class, ConvertCommand.class, MigrateV2Command.class, BackupCommand.class, RescueCommand.class,
-        CheckCommand.class, Util.VersionCommand.class, CompletionCommand.class, Util.HelpCommand.class},
+        CheckCommand.class, KeptChoicesCommand.class, Util.VersionCommand.class, CompletionCommand.class, Util.HelpCommand.class},
         description = "Works on snapshots, on continuous backups, and on data directories of stopped members of Tenon or etcd.")
 public final class Util extends CommandGroup {
     private static final int WIDTH = 100;
@@ -128,7 +129,8 @@ public final class Util extends CommandGroup {
                 try {
                     return new CommandLine.RunLast().execute(parsed);
                 } catch (ExecutionException failed) {
-                    if (!(failed.getCause() instanceof FileInUseException) || System.nanoTime() - end >= 0) {
+                    boolean isLocked = failed.getCause() instanceof FileInUseException || failed.getCause() instanceof KeptChoicesCommand.MemberRunsException;
+                    if (!isLocked || System.nanoTime() - end >= 0) {
                         throw failed;
                     }
                 }

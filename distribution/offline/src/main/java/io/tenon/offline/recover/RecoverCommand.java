@@ -2,6 +2,7 @@ package io.tenon.offline.recover;
 
 import io.tenon.api.config.BadFlagException;
 import io.tenon.api.text.Times;
+import io.tenon.offline.choices.KeptChoicesCommand;
 import io.tenon.offline.command.OutputFormat;
 import io.tenon.offline.recover.Decision.Chosen;
 import io.tenon.offline.recover.Destination.Plan;
@@ -143,6 +144,7 @@ public final class RecoverCommand implements Callable<Integer> {
                     Optional<String> clusterId = target.write(plan, raise(chosen, raised, workspace), workspace);
                     workspace.progress().end();
                     report.written(plan, clusterId);
+                    survey.memberFolders().forEach(member -> KeptChoicesCommand.warnIfLeftBehind(member, command.commandLine().getErr()));
                 } else {
                     report.onlyLooked();
                 }

@@ -123,6 +123,10 @@ final class Survey {
         members.add(new DirectorySurvey.Member(name.toString(), folder, log));
     }
 
+    List<Path> memberFolders() {
+        return members.stream().map(DirectorySurvey.Member::folder).toList();
+    }
+
     /** The source that a new file or folder would be part of. */
     Optional<Path> sourceAround(Path target) {
         return protectedFolders.stream().filter(folder -> resolved(target).startsWith(resolved(folder))).findFirst();

@@ -1,5 +1,6 @@
 package io.tenon.offline.rescue;
 
+import io.tenon.offline.choices.KeptChoicesCommand;
 import io.tenon.offline.command.ProgressLine;
 import io.tenon.offline.snapshot.Restoration;
 import io.tenon.offline.store.MemberFolder;
@@ -93,6 +94,7 @@ public final class RescueCommand implements Callable<Integer> {
             PrivateFiles.create(scratch);
             rescue.writeTo(database, scratch);
         }, Restoration.Entries.NONE), bump, Optional.empty());
+        KeptChoicesCommand.warnIfLeftBehind(damaged.member(), command.commandLine().getErr());
         return report(rescue, revision);
     }
 

@@ -1,5 +1,6 @@
 package io.tenon.offline.snapshot;
 
+import io.tenon.offline.choices.KeptChoicesCommand;
 import io.tenon.offline.command.ProgressLine;
 import io.tenon.offline.store.MemberFolder;
 import io.tenon.offline.store.MemberStore;
@@ -57,6 +58,7 @@ public final class BackupCommand implements Callable<Integer> {
         return MemberStore.read(folder, store -> {
             restoration.run(Restoration.Content.of(folder.root().toString(), store, progress), 0, Optional.empty());
             SnapshotCommand.warnOfEntriesBehind(store, command.commandLine().getErr());
+            KeptChoicesCommand.warnIfLeftBehind(folder.member(), command.commandLine().getErr());
             return 0;
         });
     }
