@@ -113,7 +113,7 @@ public final class ShellServer {
             }
         }
         // A connection may have been accepted while the server was being closed.
-        sessions.keySet().forEach(ShellServer::closeQuietly);
+        sessions.forEach(ShellServer::disconnect);
     }
 
     /** A failure of one connection ends only that connection. */
@@ -158,7 +158,7 @@ public final class ShellServer {
     void close() {
         server.ifPresent(ShellServer::closeQuietly);
         sessions.values().forEach(openSession -> openSession.session().leave());
-        sessions.keySet().forEach(ShellServer::closeQuietly);
+        sessions.forEach(ShellServer::disconnect);
         for (OpenSession openSession : sessions.values()) {
             try {
                 if (!openSession.session().isBusy() && !openSession.thread().join(STOP)) {
@@ -176,6 +176,20 @@ public final class ShellServer {
                 LOG.warn("the shell's socket cannot be removed socket=\"{}\" reason=\"{}\"", path, failure.getMessage());
             }
         });
+    }
+
+    /** The session that stops the shell reads no further request, but still sends its answer. */
+    private static void disconnect(SocketChannel channel, OpenSession open) {
+        if (!open.session().stopsShell()) {
+            closeQuietly(channel);
+            return;
+        }
+        open.session().leave();
+        try {
+            channel.shutdownInput();
+        } catch (IOException gone) {
+            closeQuietly(channel);
+        }
     }
 
     private static void closeQuietly(java.nio.channels.Channel channel) {

@@ -1,5 +1,6 @@
 package io.tenon.shell;
 
+import io.tenon.shell.command.StopConsent;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.FilterOutputStream;
@@ -32,17 +33,22 @@ import org.slf4j.LoggerFactory;
  * <ul>
  *   <li>{@link #INTERRUPT}: ends the running command, if there is one; has no answer of its own
  *   <li>{@link #COMPLETE}: the words that may follow the rest of the line, one per line
- *   <li>{@link #NAME}: the member's name
+ *   <li>{@link #NAME}: the member's name. If {@link #AT_PROMPT} follows, an operator answers the questions of this session
+ *   <li>{@link #REPLY}: {@code y} or {@code n} follows. A question is a part of an answer that ends with {@code ?} in the place of the digit
  *   <li>anything else: a command
  * </ul>
  *
  * <p>One thread reads, so that it sees an interrupt while a command runs. A second thread runs the requests, in their order. A third one sends the
  * answers. When the client disconnects, the running command is interrupted, too.
  */
-final class ShellSession implements AutoCloseable {
+final class ShellSession implements AutoCloseable, StopConsent {
     static final char INTERRUPT = 3;
     static final char COMPLETE = '\t';
     static final char NAME = 5;
+    static final char REPLY = 6;
+    static final String AT_PROMPT = "prompt";
+    /** Gogo's variable with the failures of the commands before the last pipe. Each job overwrites it. */
+    private static final String PIPE_FAILURE = "pipe-exception";
     private static final int MOST_LINE_BYTES = 64 << 10;
     /** Requests in the queue; while it is full, the session does not read from the client. */
     private static final int MOST_WAITING = 64;
@@ -69,6 +75,13 @@ final class ShellSession implements AutoCloseable {
     /** The running command was interrupted. */
     private volatile boolean interrupted;
     private volatile boolean leaving;
+    private final BlockingQueue<Verdict> replies = new ArrayBlockingQueue<>(1);
+    private volatile boolean isAtPrompt;
+    /** A command of this session has failed. */
+    private volatile boolean hasFailed;
+    /** In the running line, a command before a pipe has failed. */
+    private volatile boolean pipeHasFailed;
+    private volatile boolean stopsShell;
 
     /** @param name of the member */
     ShellSession(CommandProcessor processor, CommandReporter reporter, String name, SocketChannel channel) {
@@ -87,7 +100,48 @@ final class ShellSession implements AutoCloseable {
         CommandSession opened = processor.createSession(InputStream.nullInputStream(), commands, commands);
         // The order in which Gogo searches a command without a scope: Tenon's come first, because they take bundles by name.
         opened.put("SCOPE", "tenon:felix:gogo:*");
+        opened.put(StopConsent.VARIABLE, this);
+        opened.setJobListener((_, before, now) -> {
+            if (before == Job.Status.Foreground && now == Job.Status.Done && opened.get(PIPE_FAILURE) != null) {
+                pipeHasFailed = true;
+            }
+        });
         return opened;
+    }
+
+    @Override
+    public Verdict ask(String warning) throws InterruptedException {
+        if (!isAtPrompt) {
+            return hasFailed || pipeHasFailed ? Verdict.SCRIPT_HAS_FAILED : Verdict.NOT_ASKED;
+        }
+        for (Job job = Job.Utils.current(); job != null; job = job.parent()) {
+            if (job.status() != Job.Status.Foreground) {
+                // The client expects a question only while it waits for an answer.
+                return Verdict.DECLINED;
+            }
+        }
+        // The commands of a pipe run at the same time, and each needs its own reply.
+        synchronized (this) {
+            replies.clear();
+            out.println(warning);
+            out.flush();
+            try {
+                raw.write(new byte[] {END, '?', '\n'});
+            } catch (IOException gone) {
+                return Verdict.DECLINED;
+            }
+            return replies.take();
+        }
+    }
+
+    @Override
+    public void keepConnection() {
+        stopsShell = true;
+    }
+
+    /** True if the latest command stops the shell. */
+    boolean stopsShell() {
+        return stopsShell;
     }
 
     /** Opens a new Gogo session with the variables of the old one, whose streams are channels and may have been closed by an interrupt. */
@@ -109,6 +163,8 @@ final class ShellSession implements AutoCloseable {
             for (Optional<String> line = readLine(); line.isPresent(); line = readLine()) {
                 if (line.get().equals(String.valueOf(INTERRUPT))) {
                     interrupt();
+                } else if (line.get().startsWith(String.valueOf(REPLY))) {
+                    replies.offer(line.get().equals(REPLY + "y") ? Verdict.CONFIRMED : Verdict.DECLINED);
                 } else {
                     pass(line, answers);
                 }
@@ -150,6 +206,9 @@ final class ShellSession implements AutoCloseable {
         try {
             for (Optional<String> line = requests.take(); line.isPresent(); line = requests.take()) {
                 boolean done = handle(line.get());
+                if (!done) {
+                    hasFailed = true;
+                }
                 out.flush();
                 raw.write(new byte[] {END, (byte) (done ? '0' : '1'), '\n'});
             }
@@ -165,10 +224,11 @@ final class ShellSession implements AutoCloseable {
                 yield true;
             }
             case NAME -> {
+                isAtPrompt = line.endsWith(AT_PROMPT);
                 out.println(name);
                 yield true;
             }
-            default -> reporter.run(line, session, () -> execute(line));
+            default -> reporter.run(line, session, () -> execute(line) && !pipeHasFailed);
         };
     }
 
@@ -179,6 +239,8 @@ final class ShellSession implements AutoCloseable {
 
     private boolean execute(String line) {
         interrupted = false;
+        pipeHasFailed = false;
+        stopsShell = false;
         busy = true;
         try {
             Object result = session.execute(KeyWords.quote(line));

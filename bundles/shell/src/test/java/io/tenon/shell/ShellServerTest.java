@@ -228,6 +228,8 @@ class ShellServerTest {
             greet https://host/a.jar?signature=sesame   => greet https://********
             greet --discovery-password sesame           => greet --discovery-password ********
             config set log-level debug                  => config set log-level debug
+            config set --keep log-level debug           => config set log-level debug --keep
+            config set discovery-password sesame --keep => config set discovery-password ******** --keep
             config --json set discovery-password sesame => config set discovery-password ********
             config set discovery-pasword sesame         => config ********
             config set discovery-password=sesame        => config ********

@@ -353,7 +353,8 @@ class ChartKubeletIT extends ChartStory {
                 + JARS + ",backup.url=file:///var/lib/etcd/backup";
         upgrade(options);
         release.etcdctl("put", "kept", "yes").ok();
-        Await.value("the jar is deployed", () -> release.exec(0, "tenon", "shell", "-c", "bundles").out(), bundles -> bundles.contains("delete-limit"));
+        Await.value("the jar is deployed", () -> release.exec(0, "tenon", "shell", "-c", "bundles").out(),
+                bundles -> bundles.lines().anyMatch(line -> line.matches(".* delete-limit .* active +deployed .*")));
         assertTrue(release.exec(0, "tenon", "shell", "-c", "status").ok().contains("rocksdb"));
         assertTrue(CommandResult.of(node.inNode(List.of("curl", "--silent", "--fail", "--noproxy", "*", "--cacert", release.authorities().toString(),
                 "https://tenon-0.tenon-members.default.svc.cluster.local:2389/"))).ok().contains("<title>"));

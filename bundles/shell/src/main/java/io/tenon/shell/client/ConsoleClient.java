@@ -54,13 +54,13 @@ public final class ConsoleClient {
             int port = takePort(words);
             try {
                 ShellArguments rest = ShellArguments.of(words, environment);
-                if (rest.commands().isEmpty()) {
+                if (rest.commands().isEmpty() && rest.afterFailure() == ShellArguments.AfterFailure.CONTINUE) {
                     return new Options(rest.nodeSelector(), mode, port);
                 }
             } catch (UsageException wrong) {
                 throw new UsageException(wrong.getMessage().replace("tenon shell", "tenon console").replace(": give a command with -c", ""), 2);
             }
-            throw new UsageException("tenon console: unknown option -c; --help lists all options", 2);
+            throw new UsageException("tenon console: unknown option " + (words.contains("-e") ? "-e" : "-c") + "; --help lists all options", 2);
         }
 
         private static int takePort(List<String> words) throws UsageException {
@@ -98,13 +98,15 @@ public final class ConsoleClient {
     /** Ends only by an exception, or with the process. */
     private void serve() throws IOException {
         Path socket = ShellClient.socket(options.node);
+        // Only once: a console that is left open must not undo a later "stop shell".
+        StoppedShell.requestStart(socket, notice -> System.err.println("tenon console: " + notice));
         for (long closedNanos = System.nanoTime();; LockSupport.parkNanos(PAUSE.toNanos())) {
             var answer = new Answer();
             String reason;
             try (NodeConnection connection = ShellClient.connect(socket)) {
                 connection.run("console:open " + port + " " + options.mode, answer);
                 reason = answer.refusal.contains("Command not found") ? "the bundle console does not run in this node: 'start console' in the shell "
-                        + "starts it if it is stopped; otherwise name it in the node's profile" : answer.refusal;
+                        + "starts it" : answer.refusal;
             } catch (IOException gone) {
                 reason = gone.getMessage();
             }

@@ -17,6 +17,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 
 /** A connection to a node's socket. One request at a time; only {@link #interrupt} may come from another thread. */
 public final class NodeConnection implements AutoCloseable {
@@ -24,6 +25,8 @@ public final class NodeConnection implements AutoCloseable {
     private static final String INTERRUPT = "\u0003";
     private static final String COMPLETE = "\t";
     private static final String NAME = "\u0005";
+    private static final String REPLY = "\u0006";
+    private static final String AT_PROMPT = "prompt";
     private static final int END = 0;
     private static final String CLOSED = "the node closed the connection";
     /** Longer than a node without a quorum takes to open its shell. */
@@ -36,6 +39,7 @@ public final class NodeConnection implements AutoCloseable {
     private final InputStream in;
     private final OutputStream out;
     private volatile boolean hasAnswered;
+    private BooleanSupplier confirmation = () -> false;
 
     /** @throws IOException if no node listens on the socket */
     private NodeConnection(Path socket) throws IOException {
@@ -63,7 +67,16 @@ public final class NodeConnection implements AutoCloseable {
         }
     }
 
-    private static boolean isNodeRunning(Path socket) {
+    /** A killed node leaves the file of its socket behind. */
+    static boolean isListening(Path socket) {
+        try (var _ = new NodeConnection(socket)) {
+            return true;
+        } catch (IOException refused) {
+            return false;
+        }
+    }
+
+    static boolean isNodeRunning(Path socket) {
         // The socket lies in a folder of its own, unless the operator has put it elsewhere.
         Path folder = socket.toAbsolutePath().resolve("../..").normalize();
         try (DirectoryStream<Path> locks = Files.newDirectoryStream(folder, LOCKS)) {
@@ -107,9 +120,14 @@ public final class NodeConnection implements AutoCloseable {
         return text(COMPLETE + line.replace('\n', ' ')).lines().toList();
     }
 
-    /** The member's name. */
-    String name() throws IOException {
-        return text(NAME).strip();
+    /**
+     * Tells the node that an operator answers its questions, and returns the member's name.
+     *
+     * @param operator asks whether a command may go on, after its warning has been printed
+     */
+    String beginPrompt(BooleanSupplier operator) throws IOException {
+        confirmation = operator;
+        return text(NAME + AT_PROMPT).strip();
     }
 
     private String text(String request) throws IOException {
@@ -120,6 +138,16 @@ public final class NodeConnection implements AutoCloseable {
 
     private boolean ask(String request, OutputStream print) throws IOException {
         send(request);
+        int status = receive(print);
+        while (status == '?') {
+            send(REPLY + (confirmation.getAsBoolean() ? "y" : "n"));
+            status = receive(print);
+        }
+        return status == '0';
+    }
+
+    /** Prints the output up to the end of the answer or to a question, and returns the character that tells which it is. */
+    private int receive(OutputStream print) throws IOException {
         for (int next = read(); next != END; next = read()) {
             print.write(next);
             if (in.available() == 0) {
@@ -127,9 +155,9 @@ public final class NodeConnection implements AutoCloseable {
             }
         }
         print.flush();
-        boolean done = read() == '0';
+        int status = read();
         read();
-        return done;
+        return status;
     }
 
     private int read() throws IOException {

@@ -13,7 +13,7 @@ import java.util.Optional;
  * @param nodeSelector    the node
  * @param commands run one after the other; if empty, they are read from the terminal or standard input
  */
-record ShellArguments(NodeSelector nodeSelector, List<String> commands) {
+record ShellArguments(NodeSelector nodeSelector, List<String> commands, AfterFailure afterFailure) {
     static final String WHERE = """
             WHERE selects a node on this machine:
 
@@ -30,10 +30,14 @@ record ShellArguments(NodeSelector nodeSelector, List<String> commands) {
               tenon shell [WHERE]                 commands as you type them: history, completion with TAB, Ctrl-D leaves
               tenon shell [WHERE] -c COMMAND      runs a command, prints its answer; more than one -c may be given
               tenon shell [WHERE] < FILE          runs the commands of a file, a line each
+              tenon shell [WHERE] -e ...          ends at the first command that fails
 
             %s
             Only root and the user that runs the node may use its shell. The exit code is 0 if every command succeeded, 1 if one did not, and
             2 if the node cannot be reached.
+
+            Before a command stops a part that the member needs, the prompt asks. A script only gets a warning, but after a failed command
+            such a stop is refused.
 
             Examples:
 
@@ -46,6 +50,9 @@ record ShellArguments(NodeSelector nodeSelector, List<String> commands) {
     private static final String NAME = "name";
     private static final String SOCKET = "socket";
     private static final String CONFIG_FILE = "config-file";
+
+    /** What a script does when a command has failed. */
+    enum AfterFailure { CONTINUE, EXIT }
 
     /** How the command line selects a node. */
     sealed interface NodeSelector {
@@ -87,6 +94,7 @@ record ShellArguments(NodeSelector nodeSelector, List<String> commands) {
         List<String> words = new ArrayList<>(arguments);
         List<String> commands = new ArrayList<>();
         Map<String, String> where = new HashMap<>();
+        AfterFailure afterFailure = AfterFailure.CONTINUE;
         while (!words.isEmpty()) {
             String word = words.removeFirst();
             int equals = word.startsWith("--") ? word.indexOf('=') : -1;
@@ -96,6 +104,10 @@ record ShellArguments(NodeSelector nodeSelector, List<String> commands) {
             }
             if (List.of("h", "help").contains(option)) {
                 throw new UsageException(USAGE.stripTrailing(), 0);
+            }
+            if (word.equals("-e")) {
+                afterFailure = AfterFailure.EXIT;
+                continue;
             }
             if (!List.of("c", DATA_DIR, NAME, SOCKET, CONFIG_FILE).contains(option)) {
                 throw new UsageException("tenon shell: unknown option " + word + "; --help lists all options", 2);
@@ -110,7 +122,7 @@ record ShellArguments(NodeSelector nodeSelector, List<String> commands) {
                 where.put(option, value);
             }
         }
-        return new ShellArguments(where.isEmpty() ? byVariables(environment) : selected(where), commands);
+        return new ShellArguments(where.isEmpty() ? byVariables(environment) : selected(where), commands, afterFailure);
     }
 
     /** A node's own command line may be repeated here, with its name beside its data directory. */

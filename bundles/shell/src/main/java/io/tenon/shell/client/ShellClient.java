@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -49,17 +50,19 @@ public final class ShellClient {
         }
         NodeConnection connection;
         try {
-            connection = connect(socket(asked.nodeSelector()));
+            Path socket = socket(asked.nodeSelector());
+            StoppedShell.requestStart(socket, notice -> System.err.println("tenon shell: " + notice));
+            connection = connect(socket);
         } catch (IOException unreachable) {
             System.err.println("tenon shell: " + unreachable.getMessage());
             return UNREACHABLE;
         }
         try (connection) {
             if (!asked.commands().isEmpty()) {
-                return all(connection, asked.commands());
+                return all(connection, asked.commands().iterator(), asked.afterFailure());
             }
             // Only a terminal needs the editor and its classes.
-            return System.console() != null && System.console().isTerminal() ? InteractiveShell.run(connection) : read(connection);
+            return System.console() != null && System.console().isTerminal() ? InteractiveShell.run(connection) : read(connection, asked.afterFailure());
         } catch (IOException gone) {
             System.err.println("tenon shell: " + gone.getMessage());
             return UNREACHABLE;
@@ -101,25 +104,24 @@ public final class ShellClient {
         return nodes.stream().findFirst().map(node -> NodeSelector.Socket.in(node.dataDirectory().toString()).path());
     }
 
-    private static int all(NodeConnection connection, List<String> commands) throws IOException {
+    private static int all(NodeConnection connection, Iterator<String> commands, ShellArguments.AfterFailure afterFailure) throws IOException {
         int worst = 0;
         PrintStream out = new PrintStream(new FileOutputStream(FileDescriptor.out), true, StandardCharsets.UTF_8);
-        for (String command : commands) {
-            worst = Math.max(worst, connection.run(command, out) ? 0 : 1);
+        while ((worst == 0 || afterFailure == ShellArguments.AfterFailure.CONTINUE) && commands.hasNext()) {
+            worst = Math.max(worst, connection.run(commands.next(), out) ? 0 : 1);
         }
         return worst;
     }
 
     /** Runs the commands from standard input, until its end or {@code exit}. */
-    private static int read(NodeConnection connection) throws IOException {
-        BufferedReader lines = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-        int worst = 0;
-        for (String line = lines.readLine(); line != null && !InteractiveShell.isFarewell(line); line = lines.readLine()) {
-            if (!line.isBlank() && !line.stripLeading().startsWith("#")) {
-                worst = Math.max(worst, all(connection, List.of(line)));
-            }
+    private static int read(NodeConnection connection, ShellArguments.AfterFailure afterFailure) throws IOException {
+        BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+        try {
+            return all(connection, input.lines().takeWhile(line -> !InteractiveShell.isFarewell(line))
+                    .filter(line -> !line.isBlank() && !line.stripLeading().startsWith("#")).iterator(), afterFailure);
+        } catch (UncheckedIOException unreadable) {
+            throw unreadable.getCause();
         }
-        return worst;
     }
 
     /**
@@ -139,7 +141,7 @@ public final class ShellClient {
         private InteractiveShell(NodeConnection connection, Terminal terminal) throws IOException {
             this.connection = connection;
             this.terminal = terminal;
-            prompt = connection.name() + "> ";
+            prompt = connection.beginPrompt(this::confirm) + "> ";
             if (terminal.getColumns() == 0) {
                 // A terminal that a program emulates may not know its size.
                 terminal.setSize(Size.of(USUAL_COLUMNS, USUAL_ROWS));
@@ -202,9 +204,23 @@ public final class ShellClient {
 
         private void complete(String line, List<Candidate> candidates) {
             try {
-                connection.complete(line).forEach(word -> candidates.add(new Candidate(word)));
+                connection.complete(line).forEach(word -> candidates.add(candidate(word)));
             } catch (IOException gone) {
                 throw new UncheckedIOException(gone);
+            }
+        }
+
+        /** A path is listed by its last name, and a folder gets no space after it. */
+        private static Candidate candidate(String word) {
+            return new Candidate(word, word.substring(word.lastIndexOf('/', word.length() - 2) + 1), null, null, null, null, !word.endsWith("/"));
+        }
+
+        /** Has a reader of its own, because the reply needs neither the history nor completion by the node, which is busy. */
+        private boolean confirm() {
+            try {
+                return LineReaderBuilder.builder().terminal(terminal).build().readLine("Continue? [y/N] ").strip().matches("(?i)y|yes");
+            } catch (UserInterruptException | EndOfFileException declined) {
+                return false;
             }
         }
 

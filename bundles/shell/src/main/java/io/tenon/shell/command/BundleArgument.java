@@ -1,5 +1,6 @@
 package io.tenon.shell.command;
 
+import io.tenon.api.deploy.BundleName;
 import io.tenon.shell.text.Cell;
 import io.tenon.shell.text.Report;
 import java.util.List;
@@ -9,7 +10,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
-import org.osgi.framework.BundleException;
 
 /** The common part of commands about one bundle: finds it by its name and reports on it. */
 final class BundleArgument {
@@ -22,26 +22,21 @@ final class BundleArgument {
         this.context = context;
     }
 
-    /** An action on a bundle. */
-    interface Action {
-        void to(Bundle bundle) throws BundleException;
+    Bundle require(CommandArguments arguments, String word) {
+        return find(arguments, word).orElseThrow(() -> unknown(arguments, word));
     }
 
-    /** Runs the action on the bundle that the next word names. */
-    String run(CommandArguments arguments, Action deed) throws BundleException {
-        String word = next(arguments);
-        arguments.end();
-        Bundle bundle = find(arguments, word).orElseThrow(() -> unknown(arguments, word));
-        deed.to(bundle);
-        if (arguments.wantsJson()) {
-            return arguments.answer(report(bundle).fact("state", Cell.of(BundleInfo.state(bundle))).fact("version", Cell.of(bundle.getVersion().toString())));
-        }
-        return new BundleNames(context).name(bundle) + " " + BundleInfo.state(bundle);
+    String name(Bundle bundle) {
+        return new BundleNames(context).name(bundle);
+    }
+
+    List<Bundle> called(String word) {
+        return new BundleNames(context).called(word);
     }
 
     /** For programs: the bundle's symbolic name, and the name that operators use. */
     Report report(Bundle bundle) {
-        return report(BundleInfo.symbolicName(bundle), new BundleNames(context).name(bundle));
+        return report(BundleInfo.symbolicName(bundle), name(bundle));
     }
 
     static Report report(String symbolicName, String name) {
@@ -54,7 +49,7 @@ final class BundleArgument {
 
     /** @throws IllegalArgumentException if more than one bundle has this name */
     Optional<Bundle> find(CommandArguments arguments, String word) {
-        List<Bundle> called = new BundleNames(context).called(word);
+        List<Bundle> called = called(word);
         if (called.size() > 1) {
             throw arguments.complaint(word + " may be " + called.stream().map(bundle -> BundleInfo.symbolicName(bundle) + " (" + bundle.getBundleId() + ")")
                     .collect(Collectors.joining(" or ")) + ", say which by the number");
@@ -69,11 +64,16 @@ final class BundleArgument {
     }
 
     IllegalArgumentException unknown(CommandArguments arguments, String word) {
-        List<String> nearest = new BundleNames(context).nearest(word);
+        return unknown(arguments, word, List.of());
+    }
+
+    /** @param available bundles that are not installed, but may have been meant */
+    IllegalArgumentException unknown(CommandArguments arguments, String word, List<BundleName> available) {
+        List<String> nearest = new BundleNames(context).nearest(word, available);
         return arguments.complaint("there is no bundle " + word + (nearest.isEmpty() ? "" : "; the nearest: " + String.join(", ", nearest)));
     }
 
-    List<String> candidates(List<String> before) {
-        return before.isEmpty() ? new BundleNames(context).names() : List.of(Command.JSON);
+    List<String> names() {
+        return new BundleNames(context).names();
     }
 }

@@ -28,11 +28,6 @@ final class BundleInfo {
         return Optional.ofNullable(bundle.getSymbolicName()).orElse(bundle.getLocation());
     }
 
-    /** Whether the bundle runs only if a flag or an operator starts it. */
-    static boolean isOptional(Bundle bundle) {
-        return bundle.getHeaders().get("Tenon-Starts-With") != null;
-    }
-
     static boolean isTenons(Bundle bundle) {
         return symbolicName(bundle).startsWith(OWN);
     }

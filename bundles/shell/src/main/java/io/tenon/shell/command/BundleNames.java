@@ -38,7 +38,7 @@ final class BundleNames {
     }
 
     /** Names similar to an unknown one. */
-    List<String> nearest(String word) {
-        return BundleName.nearest(word, names.values());
+    List<String> nearest(String word, List<BundleName> others) {
+        return BundleName.nearest(word, Stream.concat(names.values().stream(), others.stream()).toList());
     }
 }

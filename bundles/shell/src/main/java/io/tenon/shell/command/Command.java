@@ -6,7 +6,6 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.felix.service.command.CommandSession;
 import org.apache.felix.service.command.Function;
@@ -18,6 +17,8 @@ public abstract class Command implements Function {
     public static final String CALL_VARIABLE = ".tenon.call";
     /** An option of every command: the answer is one line of JSON. */
     static final String JSON = "--json";
+    /** An option of the commands that change the node: the change survives restarts. */
+    static final String KEEP = "--keep";
 
     private final Help help;
     private final List<String> options;
@@ -70,8 +71,7 @@ public abstract class Command implements Function {
 
     @Override
     public final Object execute(CommandSession session, List<Object> words) throws Exception {
-        Optional<ClientCall> call = session.get(CALL_VARIABLE) instanceof ClientCall line ? Optional.of(line) : Optional.empty();
-        return run(new CommandArguments(name(), words, session.getConsole(), call));
+        return run(CommandArguments.of(name(), words, session));
     }
 
     /** @return what the operator reads; the message of an exception is the answer, too */

@@ -1,9 +1,12 @@
 package io.tenon.shell.command;
 
 import io.tenon.api.call.ClientCall;
+import io.tenon.api.deploy.BundleChoices.Lifetime;
 import io.tenon.api.text.Durations;
 import io.tenon.api.text.Sizes;
+import io.tenon.shell.text.Cell;
 import io.tenon.shell.text.Report;
+import io.tenon.shell.text.TerminalText;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,6 +15,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.StringJoiner;
 import java.util.function.Predicate;
+import org.apache.felix.service.command.CommandSession;
 
 /** The words after a command's name. Each method removes the words that it finds; {@link #end} refuses the rest. Used by one thread. */
 public final class CommandArguments {
@@ -24,19 +28,65 @@ public final class CommandArguments {
     private final List<String> left;
     private final boolean json;
     private final PrintStream console;
+    private final Optional<CommandSession> session;
     private final Optional<ClientCall> call;
+    private final List<String> warnings = new ArrayList<>();
 
-    /** @param command its name without the scope, for complaints */
+    /** @param command its name, for complaints; without the scope if that is Tenon's */
     CommandArguments(String command, List<?> words, PrintStream console) {
         this(command, words, console, Optional.empty());
     }
 
-    CommandArguments(String command, List<?> words, PrintStream console, Optional<ClientCall> call) {
-        this.call = call;
+    private CommandArguments(String command, List<?> words, PrintStream console, Optional<CommandSession> session) {
+        this.session = session;
+        call = variable(Command.CALL_VARIABLE, ClientCall.class);
         this.command = command;
         this.console = console;
         left = new ArrayList<>(words.stream().map(String::valueOf).toList());
         json = flag(Command.JSON);
+    }
+
+    static CommandArguments of(String command, List<?> words, CommandSession session) {
+        return new CommandArguments(command, words, session.getConsole(), Optional.of(session));
+    }
+
+    private <T> Optional<T> variable(String name, Class<T> type) {
+        return session.map(its -> its.get(name)).filter(type::isInstance).map(type::cast);
+    }
+
+    /** The number of words that are not options. */
+    static long countOperands(List<String> words) {
+        return words.stream().filter(word -> !word.startsWith("-")).count();
+    }
+
+    /**
+     * Returns if the command may make the change that this warning describes. A prompt asks the operator, and a script gets the warning.
+     *
+     * @param warning empty if the change is harmless
+     * @throws IllegalStateException the operator has declined, or an earlier command of the script has failed
+     */
+    void confirm(String warning) throws InterruptedException {
+        if (warning.isEmpty()) {
+            return;
+        }
+        String text = TerminalText.line(warning);
+        switch (variable(StopConsent.VARIABLE, StopConsent.class).orElse(_ -> StopConsent.Verdict.NOT_ASKED).ask(text)) {
+            case CONFIRMED -> { }
+            case NOT_ASKED -> progress("Warning: " + text);
+            case DECLINED -> throw new IllegalStateException("nothing was changed");
+            case SCRIPT_HAS_FAILED -> throw new IllegalStateException(command + " is refused, because an earlier command of this script has failed. " + text);
+        }
+        warnings.add(warning);
+    }
+
+    /** See {@link StopConsent#keepConnection}. */
+    void keepConnection() {
+        variable(StopConsent.VARIABLE, StopConsent.class).ifPresent(StopConsent::keepConnection);
+    }
+
+    /** Removes the option {@link Command#KEEP}. */
+    Lifetime lifetime() {
+        return flag(Command.KEEP) ? Lifetime.KEPT : Lifetime.UNTIL_RESTART;
     }
 
     /** The line of this command, as the filters of calls see it. */
@@ -149,6 +199,16 @@ public final class CommandArguments {
         return left.isEmpty() || left.getFirst().startsWith("-") ? Optional.empty() : Optional.of(left.removeFirst());
     }
 
+    /** Removes and returns all words, and fails if an option is among them. */
+    List<String> rest() {
+        List<String> words = new ArrayList<>();
+        for (Optional<String> word = next(); word.isPresent(); word = next()) {
+            words.add(word.get());
+        }
+        end();
+        return words;
+    }
+
     /** Fails if an argument was not used. */
     CommandArguments end() {
         if (!left.isEmpty()) {
@@ -159,6 +219,9 @@ public final class CommandArguments {
 
     /** The report as text, or as JSON with {@link Command#JSON}. */
     String answer(Report report) {
+        if (!warnings.isEmpty()) {
+            report.forPrograms("warnings", Cell.list(warnings));
+        }
         return json ? report.json() : report.text();
     }
 
@@ -182,6 +245,9 @@ public final class CommandArguments {
 
     /** An error of one line, which refers to the command's help. */
     IllegalArgumentException complaint(String what) {
+        if (command.contains(":")) {
+            return new UsageException(command + ": " + what + "; felix:help " + command + " tells more");
+        }
         return new UsageException("tenon:" + command + ": " + what + "; help " + command + " tells more");
     }
 

@@ -57,12 +57,32 @@ public final class CommandRegistry {
         String command = line.substring(Math.max(line.lastIndexOf('|'), line.lastIndexOf(';')) + 1).stripLeading();
         List<String> words = new ArrayList<>(Arrays.asList(command.split("\\s+", -1)));
         String begun = words.removeLast();
-        Stream<String> candidates = words.isEmpty() ? names(session) : candidates(words.removeFirst(), words);
+        Stream<String> candidates = words.isEmpty() ? names(session) : candidates(words.removeFirst(), words, begun).filter(word -> !words.contains(word));
         return candidates.filter(word -> word.startsWith(begun)).sorted().distinct().toList();
     }
 
-    private Stream<String> candidates(String command, List<String> words) {
-        return command(command).stream().flatMap(known -> known.candidates(words).stream()).filter(word -> !words.contains(word));
+    private Stream<String> candidates(String command, List<String> words, String begun) {
+        long operands = CommandArguments.countOperands(words);
+        String plain = command.replaceFirst("^(felix|tenon):", "");
+        boolean takesJar = plain.equals("install") || (plain.equals("update") && operands == 1) || (command.equals("felix:start") && begun.contains("/"));
+        if (takesJar && !begun.startsWith("-")) {
+            return JarArgument.complete(begun).stream();
+        }
+        if (command(command).isPresent()) {
+            return candidatesOf(command, words);
+        }
+        // Felix's commands take the same names of bundles as Tenon's.
+        return switch (plain) {
+            case "start" -> candidatesOf("start", List.of());
+            case "lb", "headers", "which", "stop", "update", "uninstall", "refresh", "resolve", "bundlelevel" -> candidatesOf("stop", List.of());
+            case "inspect" -> operands == 0 ? Stream.of("capability", "requirement")
+                    : operands == 1 ? Stream.of("service", "osgi.wiring.package") : candidatesOf("stop", List.of());
+            default -> Stream.empty();
+        };
+    }
+
+    private Stream<String> candidatesOf(String command, List<String> words) {
+        return command(command).stream().flatMap(known -> known.candidates(words).stream());
     }
 
     /** The names of all commands, each with its scope and without it. */

@@ -69,7 +69,7 @@ public record CommandSummary(String operation, String subject) {
 
     /** The value of a misspelled flag is hidden too, because it may have been meant for a secret one. */
     private static List<String> config(List<String> all) {
-        List<String> words = all.stream().filter(word -> !word.equals(Command.JSON) && !word.equals("--all")).toList();
+        List<String> words = all.stream().filter(word -> !List.of(Command.JSON, Command.KEEP, "--all").contains(word)).toList();
         if (words.size() == 1) {
             return all;
         }
@@ -77,7 +77,8 @@ public record CommandSummary(String operation, String subject) {
         if (FlagTable.find(flag).isEmpty() && DeclaredFlags.owner(flag).isEmpty()) {
             return List.of(words.getFirst(), HIDDEN);
         }
-        return List.of(words.getFirst(), "set", flag, words.size() == 4 ? Secrets.shown(flag, withoutCredentials(words.getLast())) : HIDDEN);
+        String value = words.size() == 4 ? Secrets.shown(flag, withoutCredentials(words.getLast())) : HIDDEN;
+        return all.contains(Command.KEEP) ? List.of(words.getFirst(), "set", flag, value, Command.KEEP) : List.of(words.getFirst(), "set", flag, value);
     }
 
     /** Hides a URL that has a user or a query. One with a port is hidden too: it looks like a password that a semicolon has cut off. */

@@ -1,8 +1,10 @@
 package io.tenon.shell.command;
 
 import io.tenon.api.Slot;
+import io.tenon.api.deploy.BundleChoices;
 import io.tenon.api.deploy.DeployedFile;
 import io.tenon.api.deploy.Deployments;
+import io.tenon.api.deploy.PlannedBundle;
 import io.tenon.api.status.StatusBoard;
 import io.tenon.shell.text.Cell;
 import io.tenon.shell.text.Report;
@@ -32,21 +34,24 @@ import org.osgi.service.component.runtime.dto.UnsatisfiedReferenceDTO;
 @Command.Name(function = "diag")
 public final class DiagCommand extends Command {
     private static final Help HELP = new Help("missing parts, and what waits for them", List.of(
-            "diag    missing parts and the calls that wait for them; services that components wait for; bundles that do not run"), "diag");
+            "diag    missing parts and the calls that wait for them; services that components wait for; bundles that do not run",
+            "It also warns of outdated jars, and of kept choices that conflict with the flags."), "diag");
 
     private final BundleContext bundles;
     private final ServiceComponentRuntime components;
     private final StatusBoard board;
     private final Deployments deployments;
+    private final BundleChoices choices;
 
     @Activate
     public DiagCommand(BundleContext bundles, @Reference ServiceComponentRuntime components, @Reference(target = Slot.TARGET) StatusBoard board,
-                       @Reference(target = Slot.TARGET) Deployments deployments) {
+                       @Reference(target = Slot.TARGET) Deployments deployments, @Reference(target = Slot.TARGET) BundleChoices choices) {
         super(HELP);
         this.bundles = bundles;
         this.components = components;
         this.board = board;
         this.deployments = deployments;
+        this.choices = choices;
     }
 
     @Override
@@ -57,17 +62,23 @@ public final class DiagCommand extends Command {
         deployments.files().stream().filter(file -> file.state() != DeployedFile.State.DEPLOYED)
                 .forEach(file -> table.row(Cell.of("deploy/" + file.name()), Cell.none(), Cell.of(file.text()), Cell.none()));
         BundleNames names = new BundleNames(bundles);
+        BundlePlan plan = new BundlePlan(choices.bundles());
         for (Bundle bundle : bundles.getBundles()) {
-            bundle(table, bundle, names.name(bundle));
+            bundle(table, bundle, names.name(bundle), plan);
         }
         for (ComponentDescriptionDTO component : components.getComponentDescriptionDTOs()) {
             String name = Optional.ofNullable(bundles.getBundle(component.bundle.id)).map(names::name).orElse(component.bundle.symbolicName);
             components.getComponentConfigurationDTOs(component).forEach(configuration -> component(table, name, configuration));
         }
-        return arguments.answer(new Report().table("missing", table, "nothing is missing"));
+        plan.available().stream().filter(BundlePlan::restartChangesState).map(PlannedBundle::name).forEach(
+                name -> table.row(Cell.of(name.symbolicName()).reads(name.text()), Cell.none(), Cell.of("the bundle is uninstalled"), Cell.of(name.text())));
+        List<String> warnings = choices.warnings();
+        Report report = new Report().table("missing", table, "nothing is missing").forPrograms("warnings", Cell.list(warnings));
+        warnings.forEach(warning -> report.remark("Warning: " + warning));
+        return arguments.answer(report);
     }
 
-    private void bundle(Table table, Bundle bundle, String name) {
+    private void bundle(Table table, Bundle bundle, String name, BundlePlan plan) {
         boolean runs = bundle.getState() == Bundle.ACTIVE || BundleInfo.isFragment(bundle);
         if (runs) {
             return;
@@ -75,7 +86,7 @@ public final class DiagCommand extends Command {
         List<String> lacks = lacks(bundle);
         Cell who = Cell.of(BundleInfo.symbolicName(bundle)).reads(name);
         lacks.forEach(lack -> table.row(Cell.of(lack), who, Cell.of("no bundle exports it in that version"), Cell.of(name)));
-        if (lacks.isEmpty() && !BundleInfo.isOptional(bundle)) {
+        if (lacks.isEmpty() && !plan.staysStopped(bundle)) {
             table.row(who, Cell.none(), Cell.of("the bundle is " + BundleInfo.state(bundle)), Cell.of(name));
         }
     }

@@ -1,6 +1,8 @@
 package io.tenon.shell.command;
 
 import io.tenon.api.Slot;
+import io.tenon.api.deploy.BundleChoices;
+import io.tenon.api.deploy.BundleChoices.Lifetime;
 import io.tenon.api.deploy.DeployOutcome;
 import io.tenon.api.deploy.Deployments;
 import io.tenon.shell.text.Cell;
@@ -20,29 +22,34 @@ import org.osgi.service.component.annotations.Reference;
 @Command.Name(function = "update")
 public final class UpdateCommand extends Command {
     private static final Help HELP = new Help("replaces a bundle while the node serves", List.of(
-            "update BUNDLE        reads its jar again",
-            "update BUNDLE JAR    replaces it with this jar, or installs it; a path as the server sees it",
+            "update BUNDLE               reads its jar again",
+            "update BUNDLE JAR           replaces it with this jar, or installs it; a path or file: URL as the server sees it",
+            "update BUNDLE JAR --keep    also runs this jar after every restart, from a copy in the data directory",
             "A version that does not pass its self-check is rolled back.", BundleArgument.USAGE), "update raft-prevote");
 
     private final BundleArgument bundles;
     private final Deployments deployments;
+    private final BundleChoices choices;
 
     @Activate
-    public UpdateCommand(BundleContext bundles, @Reference(target = Slot.TARGET) Deployments deployments) {
-        super(HELP);
+    public UpdateCommand(BundleContext bundles, @Reference(target = Slot.TARGET) Deployments deployments,
+                         @Reference(target = Slot.TARGET) BundleChoices choices) {
+        super(HELP, KEEP);
+        this.choices = choices;
         this.bundles = new BundleArgument(bundles);
         this.deployments = deployments;
     }
 
     @Override
     public List<String> candidates(List<String> before) {
-        return bundles.candidates(before);
+        return CommandArguments.countOperands(before) == 0 ? bundles.names() : super.candidates(before);
     }
 
     @Override
     protected String run(CommandArguments arguments) {
+        Lifetime lifetime = arguments.lifetime();
         String word = BundleArgument.next(arguments);
-        Optional<Path> jar = arguments.next().map(Path::of);
+        Optional<Path> jar = arguments.next().map(location -> JarArgument.local(arguments, location));
         arguments.end();
         Optional<Bundle> there = bundles.find(arguments, word);
         if (there.isEmpty() && jar.isEmpty()) {
@@ -50,13 +57,28 @@ public final class UpdateCommand extends Command {
         }
         // A bundle that is not installed yet is installed from the jar.
         String name = there.map(BundleInfo::symbolicName).orElse(word);
-        DeployOutcome outcome = jar.map(path -> deployments.update(name, path)).orElseGet(() -> deployments.update(name));
-        String answer = arguments.wantsJson() ? arguments.answer(report(there.map(bundles::report).orElseGet(() -> BundleArgument.report(word, word)), outcome))
-                : outcome.text() + took(outcome).map(took -> " after " + took.toMillis() + " ms").orElse("");
+        if (jar.isEmpty() && lifetime == Lifetime.KEPT) {
+            jar = Optional.of(new BundlePlan(choices.bundles()).find(name).orElseThrow(() -> arguments.complaint("which jar?")).now().file());
+        }
+        // The shell may replace itself, and cannot look names up afterwards.
+        Report subject = there.map(bundles::report).orElseGet(() -> BundleArgument.report(word, word));
+        DeployOutcome outcome = jar.map(path -> choices.update(name, path, lifetime)).orElseGet(() -> deployments.update(name));
+        Permanence permanence = outcome.isDone() ? permanence(name, lifetime) : Permanence.AS_CONFIGURED;
+        String answer = arguments.wantsJson() ? arguments.answer(permanence.addTo(report(subject, outcome)))
+                : permanence.addTo(outcome.text() + took(outcome).map(took -> " after " + took.toMillis() + " ms").orElse(""));
         if (outcome.isDone()) {
             return answer;
         }
         throw new IllegalStateException(answer);
+    }
+
+    private Permanence permanence(String name, Lifetime lifetime) {
+        if (lifetime == Lifetime.KEPT) {
+            return Permanence.KEPT;
+        }
+        return choices.bundles().stream().filter(bundle -> bundle.name().isCalled(name))
+                .anyMatch(bundle -> BundlePlan.restartChangesJar(bundle) || BundlePlan.restartRemoves(bundle))
+                ? Permanence.TEMPORARY : Permanence.AS_CONFIGURED;
     }
 
     private static Report report(Report report, DeployOutcome outcome) {

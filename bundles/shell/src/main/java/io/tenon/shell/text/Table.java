@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /** Rows of values whose columns line up, for people, and an array of objects, for programs. Used by one thread. */
@@ -14,6 +15,8 @@ public final class Table {
 
     private final List<Column> columns;
     private final List<List<Cell>> rows = new ArrayList<>();
+    /** The title of each group, by the index of its first row. */
+    private final TreeMap<Integer, String> groups = new TreeMap<>();
 
     public Table(Column... columns) {
         this.columns = List.of(columns);
@@ -32,6 +35,14 @@ public final class Table {
         return this;
     }
 
+    /** Puts the following rows under a title, unless the rows before them have the same one. Only people see titles. */
+    public Table group(String title) {
+        if (groups.isEmpty() || !groups.lastEntry().getValue().equals(title)) {
+            groups.put(rows.size(), title);
+        }
+        return this;
+    }
+
     public boolean isEmpty() {
         return rows.isEmpty();
     }
@@ -41,7 +52,9 @@ public final class Table {
         List<List<Cell>> all = new ArrayList<>();
         all.add(headings());
         all.addAll(rows);
-        return aligned(all.stream().map(this::forPeople).toList());
+        List<String> lines = new ArrayList<>(aligned(all.stream().map(this::forPeople).toList()));
+        groups.descendingMap().forEach((row, title) -> lines.addAll(row + 1, List.of("", title + ":")));
+        return lines;
     }
 
     private List<Cell> forPeople(List<Cell> row) {

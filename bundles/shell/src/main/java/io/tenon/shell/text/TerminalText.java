@@ -8,7 +8,7 @@ import java.util.function.Function;
  * Escapes the characters that a terminal obeys or does not show: escape sequences, changes of the direction of writing, and the like. Names of users and
  * members, and lines of values, come from clients.
  */
-final class TerminalText {
+public final class TerminalText {
 
     private TerminalText() {
     }
@@ -19,7 +19,7 @@ final class TerminalText {
     }
 
     /** As {@link #lines}, and line feeds and tabs are escaped, too. */
-    static String line(String text) {
+    public static String line(String text) {
         return escape(text, TerminalText::bytes);
     }
 

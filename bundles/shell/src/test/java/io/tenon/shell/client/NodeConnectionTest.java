@@ -80,7 +80,7 @@ class NodeConnectionTest {
         Path socket = socket();
         try (var node = ServerSocketChannel.open(StandardProtocolFamily.UNIX).bind(UnixDomainSocketAddress.of(socket)); var connection = connect(socket)) {
             node.accept().close();
-            assertTrue(assertThrows(IOException.class, connection::name).getMessage().contains("too many shell sessions"));
+            assertTrue(assertThrows(IOException.class, () -> connection.complete("")).getMessage().contains("too many shell sessions"));
         }
     }
 

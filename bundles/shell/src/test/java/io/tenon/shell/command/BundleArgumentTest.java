@@ -12,7 +12,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
-import org.osgi.framework.BundleException;
 import org.osgi.framework.Version;
 
 class BundleArgumentTest {
@@ -41,8 +40,10 @@ class BundleArgumentTest {
         bundle("Guava: Google Core Libraries", "com.google.guava", "file:/image/bundles/1-libraries/guava-33.6.0-jre.jar");
     }
 
-    private String run(String... line) throws BundleException {
-        return words.run(new CommandArguments("stop", List.of(line), System.out), _ -> { });
+    private String run(String... line) {
+        var arguments = new CommandArguments("stop", List.of(line), System.out);
+        Bundle bundle = words.require(arguments, BundleArgument.next(arguments));
+        return arguments.wantsJson() ? words.report(bundle).json() : words.name(bundle);
     }
 
     private String refusal(String... line) {
@@ -50,17 +51,17 @@ class BundleArgumentTest {
     }
 
     @Test
-    void bundleIsFoundByEveryFormOfItsName() throws BundleException {
+    void bundleIsFoundByEveryFormOfItsName() {
         for (String word : List.of("api-grpc", "edge.grpc", "io.tenon.edge.grpc", "tenon-api-grpc", "tenon-api-grpc-0.1.0.jar", "11")) {
-            assertEquals("api-grpc active", run(word), word);
+            assertEquals("api-grpc", run(word), word);
         }
-        assertEquals("com.google.guava active", run("guava"));
-        assertEquals(List.of("api-grpc", "com.google.guava", "raft"), words.candidates(List.of()));
+        assertEquals("com.google.guava", run("guava"));
+        assertEquals(List.of("api-grpc", "com.google.guava", "raft"), words.names());
     }
 
     @Test
-    void jsonContainsSymbolicName() throws BundleException {
-        assertEquals("{\"bundle\":\"io.tenon.edge.grpc\",\"name\":\"api-grpc\",\"state\":\"active\",\"version\":\"0.1.0\"}", run("api-grpc", "--json"));
+    void jsonContainsSymbolicName() {
+        assertEquals("{\"bundle\":\"io.tenon.edge.grpc\",\"name\":\"api-grpc\"}", run("api-grpc", "--json"));
     }
 
     @Test
@@ -71,12 +72,12 @@ class BundleArgumentTest {
     }
 
     @Test
-    void ambiguousNameListsBothBundles() throws BundleException {
+    void ambiguousNameListsBothBundles() {
         bundle("raft", "org.raft", "tenon-deploy:org.raft");
         assertEquals("tenon:stop: raft may be io.tenon.raft (10) or org.raft (13), say which by the number; help stop tells more", refusal("raft"));
-        assertEquals("org.raft active", run("13"));
-        assertEquals("io.tenon.raft active", run("io.tenon.raft"));
-        assertEquals(List.of("api-grpc", "com.google.guava", "io.tenon.raft", "org.raft"), words.candidates(List.of()));
+        assertEquals("org.raft", run("13"));
+        assertEquals("io.tenon.raft", run("io.tenon.raft"));
+        assertEquals(List.of("api-grpc", "com.google.guava", "io.tenon.raft", "org.raft"), words.names());
     }
 
     @Test

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class ShellIT {
     private static final List<String> COMMANDS = List.of("status", "members", "bundles", "storage", "raft", "leases", "watchers", "config", "log",
-            "diag", "top", "slow", "allow", "limits", "compare", "deleted", "undelete", "undo", "help");
+            "diag", "top", "slow", "allow", "limits", "compare", "deleted", "undelete", "undo", "choices", "help");
 
     @RegisterExtension
     private static final SharedServer SHARED = new SharedServer();
@@ -150,9 +150,9 @@ class ShellIT {
 
     @Test
     void settingsAreChangedAtRunTime() {
-        assertEquals("log-level  debug\n", ok("config set log-level debug"));
+        assertTrue(ok("config set log-level debug").startsWith("log-level  debug\n"));
         assertTrue(ok("log").lines().anyMatch(line -> line.matches("root +debug")));
-        assertEquals("auto-compaction-retention  2h\n", ok("config set auto-compaction-retention 2h"));
+        assertTrue(ok("config set auto-compaction-retention 2h").startsWith("auto-compaction-retention  2h\n"));
         assertTrue(ok("config").lines().anyMatch(line -> line.matches("auto-compaction-retention +2h +0 +live")));
         assertTrue(refused("config set auto-compaction-retention soon").contains("invalid duration \"soon\""));
         assertTrue(refused("config set max-txn-ops 5").contains("is read only at start"));
@@ -163,7 +163,8 @@ class ShellIT {
     @Test
     void diagReportsMissingParts() {
         assertEquals("nothing is missing\n", ok("diag"));
-        ok("stop lease");
+        assertEquals("Warning: Stopping lease ends this member's service to clients.\nlease stopped\nThis change ends at the node's next start.\n",
+                ok("stop lease"));
         String missing = ok("diag");
         assertTrue(missing.contains("the lease service") && missing.lines().anyMatch(line -> line.matches("lease +- +the bundle is stopped")), missing);
         assertTrue(ok("diag --json").contains("{\"missing\":\"io.tenon.lease\",\"whoWaits\":null,\"reason\":\"the bundle is stopped\",\"name\":\"lease\"}"));
@@ -233,6 +234,38 @@ class ShellIT {
             again.await("members");
             again.type("\r");
             again.await("PEER URLS");
+        }
+    }
+
+    @Test
+    void promptAsksBeforeItStopsANeededPart() throws Exception {
+        try (PseudoTerminal terminal = new PseudoTerminal(OperatorShell.command(SERVER.dataDirectory()), home)) {
+            for (String reply : List.of("\r", "n\r", PseudoTerminal.CTRL_C, "y\r")) {
+                terminal.await("default> ");
+                terminal.type("stop lease\r");
+                terminal.await("ends this member's service");
+                terminal.await("Continue? [y/N] ");
+                assertEquals("nothing is missing\n", ok("diag"));
+                terminal.type(reply);
+                terminal.await(reply.startsWith("y") ? "lease stopped" : "nothing was changed");
+            }
+        } finally {
+            ok("start lease");
+        }
+    }
+
+    @Test
+    void promptCompletesAvailableBundlesAndPaths() throws Exception {
+        Files.createFile(Files.createDirectory(home.resolve("fixes")).resolve("lease-fix.jar"));
+        Map<String, String> completions = Map.of("start delete-l\t", "delete-limit ", "headers raft-ch\t", "raft-checkquorum ",
+                "update lease " + home + "/fi\tle\t", "fixes/lease-fix.jar ");
+        try (PseudoTerminal terminal = new PseudoTerminal(OperatorShell.command(SERVER.dataDirectory()), home)) {
+            for (Map.Entry<String, String> completion : completions.entrySet()) {
+                terminal.await("default> ");
+                terminal.type(completion.getKey());
+                terminal.await(completion.getValue());
+                terminal.type(PseudoTerminal.CTRL_C);
+            }
         }
     }
 

@@ -98,7 +98,7 @@ class TopIT {
             try {
                 server.shell().run("update top").ok();
                 Await.value("calls after the update", () -> rows(server, "top prefixes", "prefix"), prefixes -> prefixes.contains("/app/"));
-                assertEquals("top stopped", server.shell().run("stop top").ok());
+                assertTrue(server.shell().run("stop top").ok().startsWith("top stopped\n"));
                 client.assertServed();
             } finally {
                 done.set(true);

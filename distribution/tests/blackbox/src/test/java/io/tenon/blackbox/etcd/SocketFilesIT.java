@@ -106,8 +106,8 @@ class SocketFilesIT {
         try (TenonServer server = TenonServer.launch(folder.resolve("m1"), "--listen-peer-urls=unix://" + folder.resolve("localhost:1001"))) {
             server.awaitReady();
             // Bundles stop by descending levels, so this one stops before the transport.
-            server.shell().run("felix:bundlelevel -i 4").ok();
             server.shell().run("felix:start " + NeverStops.writeJar(folder).toUri()).ok();
+            server.shell().run("felix:bundlelevel -s 4 example.never.stops").ok();
             assertEquals(List.of("localhost:1001"), socketFiles());
 
             server.stop();

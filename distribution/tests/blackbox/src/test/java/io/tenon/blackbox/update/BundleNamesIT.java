@@ -64,11 +64,11 @@ class BundleNamesIT {
     @Test
     void commandsAcceptAllFormsOfBundleNames() {
         for (String word : PREVOTE) {
-            assertEquals("raft-prevote stopped", ok("stop " + word));
+            assertTrue(ok("stop " + word).startsWith("raft-prevote stopped\n"), word);
             assertEquals("raft-prevote active", ok("start " + word));
             assertTrue(ok("update " + word).startsWith("raft-prevote " + VERSION + " runs after "), word);
         }
-        assertTrue(ok("bundles").lines().anyMatch(line -> line.matches(" *[0-9]+ +api-grpc +" + VERSION + " +active +4-edges +.*")), ok("bundles"));
+        assertTrue(ok("bundles").lines().anyMatch(line -> line.matches(" *[0-9]+ +api-grpc +" + VERSION + " +active +shipped +.*")), ok("bundles"));
     }
 
     @Test
@@ -97,6 +97,6 @@ class BundleNamesIT {
         server.awaitPrinted("\"text\":\"raft 1.0.0 runs; it is com.example.storage, beside io.tenon.raft of the same name\"");
         assertTrue(names().containsAll(List.of("io.tenon.raft", "com.example.storage")));
         assertTrue(refused("stop raft").matches("tenon:stop: raft may be io\\.tenon\\.raft \\([0-9]+\\) or com\\.example\\.storage \\([0-9]+\\), .*"));
-        assertEquals("com.example.storage stopped", ok("stop com.example.storage"));
+        assertTrue(ok("stop com.example.storage").startsWith("com.example.storage stopped\n"));
     }
 }

@@ -60,7 +60,7 @@ class ElectionOptionsIT {
     private static void stopAndStart(OperatorShell shell, UpdateLoad load, String option, String rest) throws Exception {
         String bundle = "raft-" + option;
         load.findings.during(() -> {
-            assertEquals(new CommandResult(0, bundle + " stopped\n", ""), shell.run("stop", bundle));
+            assertEquals(bundle + " stopped", shell.run("stop", bundle).ok().lines().findFirst().orElseThrow());
             String without = inForce(shell, rest);
             assertEquals("", OperatorShell.line(without, "option " + option), without);
         });
