@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.tenon.blackbox.TenonServer;
 import io.tenon.blackbox.update.OperatorJars.JarVariant;
 import io.tenon.blackbox.update.OperatorJars.Quality;
 import io.tenon.blackbox.update.OperatorStep.FailedStart;
@@ -19,6 +20,8 @@ import io.tenon.harness.ServerKind;
 import io.tenon.servers.Await;
 import io.tenon.servers.ServerProcess;
 import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -127,7 +130,6 @@ class LastingBundlesIT {
 
     @Test
     void brokenProtectionHoldsTheMemberUntilReplaced() throws IOException {
-        // The node learns that a filter is mandatory when that filter first runs.
         deploy(RULES, Quality.GOOD);
         start();
         ServerProcess process = member.process();
@@ -147,6 +149,19 @@ class LastingBundlesIT {
             member.assertKeepsData();
         });
         assertEquals(FIX_RUNS, state(RULES));
+    }
+
+    @Test
+    void filterThatNeverRanHoldsANewMember() {
+        deploy(RULES, Quality.CLASS_MISSING);
+        member.forbidding(Set.of(GuardedWrite.FILTERED_PUT), () -> {
+            member.process().launch();
+            member.awaitShell();
+        });
+        member.process().awaitPrinted(WAITS);
+        assertTrue(member.image().deployed(RULES.shortName + ".jar").toFile().delete());
+        member.process().awaitReady();
+        member.assertKeepsData();
     }
 
     @Test
@@ -189,5 +204,21 @@ class LastingBundlesIT {
         Map<String, String> bundles = member.bundles();
         assertEquals(List.of(), symbolicNames.values().stream().filter(name -> !bundles.getOrDefault(name, "").startsWith(OperatedMember.ACTIVE)).toList());
         member.assertKeepsData();
+    }
+
+    @Test
+    void filterThatNeedsTheIdentityAndFailsEndsTheStart(@TempDir Path own) throws IOException {
+        Path jar = Files.write(own.resolve("rules.jar"), jars.bytes(new JarVariant(RULES, FIX, Quality.GOOD)));
+        try (FileSystem entries = FileSystems.newFileSystem(jar)) {
+            Path component = entries.getPath("OSGI-INF/rules.xml");
+            Files.writeString(component, Files.readString(component)
+                    .replace("<service>", "<reference name='identity' interface='io.tenon.api.cluster.NodeIdentity'/><service>"));
+        }
+        ImageCopy image = ImageCopy.in(own);
+        image.deploy("rules.jar", Files.readAllBytes(jar));
+        Files.createFile(image.conf("invalid-rules"));
+        String log = TenonServer.logOfFailedStartFrom(image.home(), own.resolve("data"));
+        assertTrue(log.contains("the protection com.example.rules cannot run"), log);
+        assertFalse(log.contains("ready to serve client requests"), log);
     }
 }
