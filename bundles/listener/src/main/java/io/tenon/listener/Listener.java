@@ -200,8 +200,8 @@ public final class Listener {
         return given == null ? PortSettings.defaultThreads(Runtime.getRuntime().availableProcessors()) : Integer.parseInt(given);
     }
 
-    /** Called when the node has booted. */
-    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    /** Called when the node has booted, and all other components that need its identity have started. */
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC, target = "(!(tenon.clients.wait=true))")
     void bindIdentity(NodeIdentity identity) {
         served.countDown();
     }

@@ -174,7 +174,7 @@ public final class ServerMain {
     static int restartWith(String clusterVersion) {
         log(new LogLine(Severity.INFO, "restarting with the version of the cluster").with("cluster-version", clusterVersion));
         try {
-            ProcessRestart.begin(Map.of(CompatChoice.CLUSTER_VERSION, clusterVersion));
+            ProcessRestart.begin(Map.of(CompatChoice.CLUSTER_VERSION, clusterVersion, Supervisor.DEFER_VARIABLE, "false"));
         } catch (IOException refused) {
             log(new LogLine(Severity.FATAL, refused.getMessage()));
         }
@@ -212,10 +212,10 @@ public final class ServerMain {
                         new CompatRestart(start.versionFixedBy(), restartCheck::refusal));
             }
             if (RemovedMember.setAside(config) && !Signals.isEnding()) {
-                ProcessRestart.begin(Map.of());
+                ProcessRestart.begin(Map.of(Supervisor.DEFER_VARIABLE, "false"));
             } else if (System.getProperty(RECOVERED) != null && !Signals.isEnding()) {
                 DataDirectorySetup.installRecovered(Path.of(System.getProperty(RECOVERED)), config);
-                ProcessRestart.begin(Map.of());
+                ProcessRestart.begin(Map.of(Supervisor.DEFER_VARIABLE, "false"));
             } else if (exitCode != 0 && System.getProperty(Supervisor.AGAIN_PROPERTY) != null && !Signals.isEnding()) {
                 ProcessRestart.begin(Map.of(Supervisor.DEFER_VARIABLE, System.getProperty(Supervisor.AGAIN_PROPERTY)));
             }

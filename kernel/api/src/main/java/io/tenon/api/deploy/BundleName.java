@@ -9,8 +9,6 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * What operators call a bundle. There is one name that they read, {@code api-grpc}, and several that they may type: {@code edge.grpc},
@@ -47,7 +45,8 @@ public record BundleName(String text, String symbolicName, String jar) {
     /** The name of a jar without {@code tenon-}, version and {@code .jar}, each of which may be missing. */
     public static String ofFile(String file) {
         Matcher matcher = FILE.matcher(file);
-        return matcher.matches() ? matcher.group(1) : file;
+        // Most words are plain names, and a listing of bundles compares thousands of them.
+        return (file.contains(".") || file.startsWith("tenon-")) && matcher.matches() ? matcher.group(1) : file;
     }
 
     private static String withoutPrefix(String name) {
@@ -56,7 +55,9 @@ public record BundleName(String text, String symbolicName, String jar) {
 
     /** All its names. */
     public Set<String> spellings() {
-        return Stream.of(text, symbolicName, withoutPrefix(symbolicName), jar).filter(name -> !name.isEmpty()).collect(Collectors.toSet());
+        Set<String> spellings = new HashSet<>(List.of(text, symbolicName, withoutPrefix(symbolicName), jar));
+        spellings.remove("");
+        return spellings;
     }
 
     /** Whether an operator may mean this bundle by a word. */

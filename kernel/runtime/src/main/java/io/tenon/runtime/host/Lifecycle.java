@@ -353,7 +353,13 @@ final class Lifecycle implements ProviderTracker.Listener {
         // For the launcher, which does not share the kernel's classes.
         Supplier<Optional<String>> restartRefusal = () -> startChecks.restartRefusal().or(authRequirement::restartRefusal);
         bundles.registerService(Supplier.class, restartRefusal, new Hashtable<>(Map.of("tenon.restart.refusal", true)));
-        bundles.registerService(NodeIdentity.class, now.identity(), new Hashtable<>());
+        // This starts the components that need the identity, which may be protections. The listener ignores it as long as it has the property.
+        var identity = bundles.registerService(NodeIdentity.class, now.identity(), new Hashtable<>(Map.of("tenon.clients.wait", true)));
+        Optional<String> unprotected = supervisor.flatMap(NodeHealth.StartListener::failedProtection);
+        if (unprotected.isPresent()) {
+            throw new StartRefusedException(unprotected.get());
+        }
+        identity.setProperties(new Hashtable<>());
         LOG.info("the node has booted name={} member={} cluster={} listen-client-urls={}", config.name(),
                 Long.toHexString(now.identity().memberId()), Long.toHexString(now.identity().clusterId()),
                 config.urls().listenClient().stream().map(Object::toString).collect(Collectors.joining(",")));

@@ -44,12 +44,18 @@ public record BundleJar(BundleManifest manifest, JarSource source, Path file, Pa
         try (JarFile jar = new JarFile(copy.toFile())) {
             BundleManifest manifest = BundleManifest.of(jar, "");
             boolean guards = false;
+            boolean declaresFilter = false;
+            boolean hasFilter = false;
             for (JarEntry entry : jar.stream().toList()) {
                 // The names in the classes decide, because the answer is needed most for a bundle that does not start.
                 String start = readThrough(jar, entry);
                 guards |= entry.getName().endsWith(".class") && (start.contains("isMandatory") && start.contains("io/tenon/spi/call/")
                         || start.contains("io/tenon/spi/kv/DeleteCheck"));
+                declaresFilter |= entry.getName().endsWith(".xml") && (start.contains("spi.call.CallFilter") || start.contains("spi.kv.DeleteCheck"));
+                hasFilter |= start.contains("io/tenon/spi/call/CallFilter");
             }
+            // A filter whose class is missing may be a mandatory one.
+            guards |= declaresFilter && !hasFilter;
             if (!manifest.header("Fragment-Host").isEmpty()) {
                 throw InvalidJarException.of("is a fragment, which a running node cannot use");
             } else if (manifest.header("Bundle-SymbolicName").isEmpty()) {

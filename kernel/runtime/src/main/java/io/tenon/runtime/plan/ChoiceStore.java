@@ -97,6 +97,6 @@ public record ChoiceStore(Path folder) {
 
     private Path created() throws IOException {
         DurableFiles.sync(Files.createDirectories(folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"))).getParent());
-        return folder;
+        return Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx------"));
     }
 }

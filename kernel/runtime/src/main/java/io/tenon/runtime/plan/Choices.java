@@ -62,9 +62,9 @@ public record Choices(List<Choice> all) {
         return new Choice(Kind.STATE, bundle.jar().symbolicName(), state.name(), Map.of(Fact.NAME, bundle.jar().name().text(), Fact.BASE, bundle.flag()));
     }
 
-    public static Choice keptUpdate(BundleJar jar, Optional<BundleJar> shipped) {
+    public static Choice keptUpdate(BundleJar jar, Optional<BundleJar> shipped, String owner) {
         return new Choice(Kind.UPDATE, jar.symbolicName(), jar.digest(), Map.of(Fact.NAME, jar.name().text(), Fact.VERSION, jar.version().toString(),
-                Fact.BASE, shipped.map(other -> other.version().toString()).orElse(""), Fact.PROTECTS, String.valueOf(jar.guards())));
+                Fact.BASE, shipped.map(other -> other.version().toString()).orElse(""), Fact.PROTECTS, String.valueOf(jar.guards()), Fact.OWNER, owner));
     }
 
     public static Choice temporaryUpdate(BundleJar jar, Plan.Inputs now) {
@@ -81,8 +81,9 @@ public record Choices(List<Choice> all) {
         BundleJar jar = entry.jar();
         Choices result = jar.source() != JarSource.FOLDER ? this : with(new Choice(Kind.DEPLOYED, jar.symbolicName(), jar.digest(), Map.of(Fact.OWNER, owner,
                 Fact.NAME, jar.name().text(), Fact.FILE, jar.file().toString(), Fact.PROTECTS, String.valueOf(entry.importance() == Importance.PROTECTION))));
+        String origin = jar.source() == JarSource.KEPT ? find(Kind.UPDATE, jar.symbolicName()).orElseThrow().fact(Fact.OWNER) : owner;
         return engines.filter(ids -> jar.source() != JarSource.COPY && !(ids.isEmpty() && jar.manifest().offers().isEmpty())).map(ids -> result.with(
-                new Choice(Kind.PROVIDER, jar.symbolicName(), jar.digest(), Map.of(Fact.OWNER, owner, Fact.ENGINES, String.join(",", ids))))).orElse(result);
+                new Choice(Kind.PROVIDER, jar.symbolicName(), jar.digest(), Map.of(Fact.OWNER, origin, Fact.ENGINES, String.join(",", ids))))).orElse(result);
     }
 
     /** With the record that the member serves without exactly these jars. A jar that has worked is not rejected. */
@@ -96,7 +97,9 @@ public record Choices(List<Choice> all) {
 
     /** Without the records of bundles that the operator has removed. If the file of a record is gone, another file with its bundle takes that place. */
     public Choices pruned(Plan.Inputs in, Plan plan) {
-        Choices result = without(choice -> choice.kind == Kind.PROVIDER && plan.find(choice.subject).isEmpty());
+        // A bundle that has worked may come back, and need its providers again.
+        boolean isComplete = in.folder().isPresent() && in.failed().keySet().stream().noneMatch(this::hasJar);
+        Choices result = without(choice -> isComplete && choice.kind == Kind.PROVIDER && plan.find(choice.subject).isEmpty());
         for (Choice last : of(Kind.DEPLOYED)) {
             List<String> files = in.folderJars().stream().filter(jar -> jar.symbolicName().equals(last.subject)).map(jar -> jar.file().toString()).toList();
             if (!JarSelection.hasUnusableFile(last, in) && !files.contains(last.fact(Fact.FILE))) {

@@ -42,6 +42,8 @@ public final class Inventory {
     private DeploySettings settings = DeploySettings.DEFAULT;
     private Optional<String> settingsProblem = Optional.empty();
     private Choices saved;
+    /** After a failed write, the disk may have either content. */
+    private boolean isUncertain;
 
     /**
      * @param self the user that runs the server
@@ -57,7 +59,14 @@ public final class Inventory {
                 : Optional.of("conf/deploy.conf does not trust the files of " + self).filter(_ -> !policy.owners().contains(self)));
         store = ChoiceStore.in(dataDirectory);
         saved = store.read();
-        withJars(saved).forEach(this::readCopy);
+        readCopies();
+    }
+
+    /** Reads the stored jars that have been unusable so far. True if one is usable now. */
+    public boolean readCopies() {
+        int before = copies.size();
+        withJars(saved).stream().filter(choice -> !copies.containsKey(choice.value())).forEach(this::readCopy);
+        return copies.size() > before;
     }
 
     private void readSettings(Path file) {
@@ -115,8 +124,10 @@ public final class Inventory {
                 unreadable.remove(digest);
             }
         }
-        if (!choices.equals(saved)) {
+        if (isUncertain || !choices.equals(saved)) {
+            isUncertain = true;
             store.write(choices);
+            isUncertain = false;
             saved = choices;
         }
     }

@@ -61,7 +61,7 @@ public record Plan(Map<String, Entry> bundles, Map<String, String> warnings, Lis
         public static Request of(NodeConfig config) {
             return new Request(config.text("profile"), Stream.of(config.text("tenon-bundles").split("[,\\s]+")).filter(word -> !word.isEmpty()).toList(),
                     DeclaredFlags.startedBundles(config), DeclaredFlags.bundles().stream().collect(Collectors.toMap(BundleFlags::bundle, flags -> flags)),
-                    config.flags());
+                    Map.copyOf(config.flags()));
         }
     }
 

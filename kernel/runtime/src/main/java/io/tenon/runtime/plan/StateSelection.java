@@ -94,13 +94,14 @@ final class StateSelection {
         return new Plan(entries, selection.warnings, errors, lostProtections());
     }
 
-    /** The protections that the operator has deployed, and whose jars are all unusable. A jar that a serving member has rejected has never protected. */
+    /** The protections whose jars are all unusable. A jar that a serving member has rejected has never protected, and counts only if a flag asks for it. */
     private List<Lack> lostProtections() {
         Map<String, Lack> lost = new TreeMap<>();
         selection.protections.forEach((name, last) -> lost.put(name, new Lack("the protection " + last.fact(Fact.NAME), "clients", selection.failure(last)
                 + (last.kind() == Kind.UPDATE ? "; update it, or run: choices reset " + last.fact(Fact.NAME)
-                        : "; replace or remove " + last.fact(Fact.FILE)))));
-        in.folderJars().stream().filter(jar -> in.failed().containsKey(jar.digest()) && in.stored().find(Kind.REJECTED, jar.digest()).isEmpty())
+                        : in.folder().isEmpty() ? "; correct that and restart" : "; replace or remove " + last.fact(Fact.FILE)))));
+        in.folderJars().stream().filter(jar -> !in.isUsable(jar))
+                .filter(jar -> byFlags.containsKey(jar.symbolicName()) || in.stored().find(Kind.REJECTED, jar.digest()).isEmpty())
                 .filter(jar -> importance(jar) == Importance.PROTECTION).forEach(jar -> lost.put(jar.symbolicName(),
                         new Lack("the protection " + jar.name().text(), "clients", in.failed().get(jar.digest()) + "; replace or remove " + jar.file())));
         lost.keySet().removeIf(name -> state(name) == STOPPED || state(name) == RUNNING && jars.containsKey(name));
@@ -158,12 +159,14 @@ final class StateSelection {
     private void applyKept(Choice choice) {
         String name = choice.subject();
         Verdict kept = new Verdict(RunState.valueOf(choice.value()), "kept choice");
-        Verdict flag = byFlags.getOrDefault(name, kept);
+        // Turning off the flag of an API closes it, also if its start was kept while the flag was on.
+        Verdict flag = byFlags.getOrDefault(name, choice.fact(Fact.BASE).isEmpty() ? kept : unlessWaiting(name, kept));
         String subject = "the kept " + (kept.state == RUNNING ? "start" : "stop") + " of " + choice.fact(Fact.NAME);
         boolean protects = flag.state == RUNNING && !flag.reason.startsWith(FLAG) && jars.containsKey(name)
                 && importance(jars.get(name)) == Importance.PROTECTION;
         if (flag.state != kept.state && (protects || !flag.reason.equals(choice.fact(Fact.BASE)))) {
-            selection.warn(name, subject + " has no effect: " + flag.reason + (protects ? " asks for this protection" : " was set later"));
+            selection.warn(name, subject + " has no effect: " + (!byFlags.containsKey(name) ? choice.fact(Fact.BASE) + " was removed later"
+                    : flag.reason + (protects ? " asks for this protection" : " was set later")));
             return;
         }
         verdicts.put(name, kept);
@@ -203,7 +206,7 @@ final class StateSelection {
         for (String need : state(name) == ABSENT ? List.<String>of() : manifests(name).flatMap(manifest -> manifest.needs().stream()).toList()) {
             boolean isPackage = need.startsWith(BundleManifest.PACKAGE);
             List<String> offering = providers.getOrDefault(need, List.of());
-            if (!isPackage && state(name) == STOPPED || offering.stream().anyMatch(
+            if (offering.isEmpty() || state(offering.getFirst()) == RUNNING || !isPackage && state(name) == STOPPED || offering.stream().anyMatch(
                     one -> state(one) == RUNNING || isPackage && state(one) == STOPPED && !in.installation().isKernelOrLibrary(one))) {
                 continue;
             }

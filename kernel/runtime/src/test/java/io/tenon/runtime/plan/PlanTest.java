@@ -122,4 +122,35 @@ class PlanTest {
         node.started.put("mail", "mail-server");
         assertPlanned("mail", RUNNING, "");
     }
+
+    @Test
+    void removedFlagClosesAnApiWhoseStartWasKept() {
+        node.started.put("api-v2", "enable-v2");
+        keep("api-v2", RUNNING);
+        node.started.clear();
+        assertPlanned("api-v2", STOPPED, "the kept start of api-v2 has no effect: --enable-v2 was removed later");
+    }
+
+    @Test
+    void rejectedProtectionCountsOnlyIfAFlagAsksForIt() {
+        node.settle();
+        node.write("filter.jar", jar("broken", "filter", 1));
+        node.settle();
+        node.kill();
+        assertEquals(List.of(), node.plan().obstacles());
+        node.started.put("filter", "filter-rules");
+        assertEquals(1, node.plan().obstacles().size());
+    }
+
+    @Test
+    void copyOfALibraryOutlastsOneFailureOfItsUser() {
+        node.write("user.jar", jar("good", "user", 1));
+        node.write("library.jar", jar("good", "library", 1));
+        node.settle();
+        node.folder.remove("library.jar");
+        node.failed.put("good user 1", "its port is in use");
+        node.settle();
+        node.kill();
+        assertEquals(RUNNING, node.settle().state("library"));
+    }
 }

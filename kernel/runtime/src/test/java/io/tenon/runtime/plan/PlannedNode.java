@@ -84,7 +84,7 @@ final class PlannedNode {
 
     void update(BundleJar jar, BundleChoices.Lifetime lifetime) {
         copies.put(jar.digest(), jar);
-        choose(lifetime == BundleChoices.Lifetime.KEPT ? Choices.keptUpdate(jar, inputs().installation().find(jar.symbolicName()))
+        choose(lifetime == BundleChoices.Lifetime.KEPT ? Choices.keptUpdate(jar, inputs().installation().find(jar.symbolicName()), "")
                 : Choices.temporaryUpdate(jar, inputs()), lifetime);
     }
 

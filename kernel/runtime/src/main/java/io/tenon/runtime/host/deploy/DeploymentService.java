@@ -20,6 +20,7 @@ import io.tenon.runtime.plan.Inventory;
 import io.tenon.runtime.plan.Plan;
 import io.tenon.runtime.plan.Profiles;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -162,8 +163,10 @@ public final class DeploymentService implements Deployments, BundleChoices, Auto
             if (same.isPresent() && lifetime == Lifetime.UNTIL_RESTART) {
                 return supervisor.updater.stuck(jar.symbolicName()).orElseGet(() -> supervisor.updater.replace(same.get()));
             }
-            state.plan().find(jar.symbolicName()).filter(entry -> entry.state() == RunState.ABSENT).ifPresent(entry -> choose(Choices.state(entry,
-                    entry.jar().manifest().header(BundleManifest.STARTS_WITH).isEmpty() ? RunState.RUNNING : RunState.STOPPED), lifetime));
+            // As released, this starts a bundle that was not installed. A kept update selects only the version.
+            state.plan().find(jar.symbolicName()).filter(entry -> entry.state() == RunState.ABSENT && lifetime == Lifetime.UNTIL_RESTART)
+                    .ifPresent(entry -> choose(Choices.state(entry,
+                            entry.jar().manifest().header(BundleManifest.STARTS_WITH).isEmpty() ? RunState.RUNNING : RunState.STOPPED), lifetime));
             return useJar(jar, lifetime);
         });
     }
@@ -178,16 +181,18 @@ public final class DeploymentService implements Deployments, BundleChoices, Auto
         });
     }
 
-    private DeployOutcome useJar(BundleJar jar, Lifetime lifetime) {
+    private DeployOutcome useJar(BundleJar jar, Lifetime lifetime) throws IOException {
         String name = jar.symbolicName();
         Optional<BundleJar> shipped = state.installation.find(name);
         if (state.installation.isKernelOrLibrary(name)) {
-            return supervisor.framework.find(name).isEmpty() && shipped.orElseThrow().version().equals(jar.version()) ? carryOut(name, jar.text() + " runs")
+            return lifetime == Lifetime.UNTIL_RESTART && supervisor.framework.find(name).isEmpty() && shipped.orElseThrow().version().equals(jar.version())
+                    ? carryOut(name, jar.text() + " runs")
                     : new DeployOutcome.Refused(jar.text() + " " + FrameworkBundles.pinOfKernel(shipped.orElseThrow().file()));
         }
         state.inventory.add(jar);
         state.failed.forget(jar.digest()::equals);
-        choose(lifetime == Lifetime.KEPT ? Choices.keptUpdate(jar, shipped) : Choices.temporaryUpdate(jar, state.inputs()), lifetime);
+        choose(lifetime == Lifetime.KEPT ? Choices.keptUpdate(jar, shipped, Files.getOwner(jar.file()).getName())
+                : Choices.temporaryUpdate(jar, state.inputs()), lifetime);
         return carryOut(name, jar.text() + " is in place");
     }
 

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -64,9 +65,10 @@ final class FailedJars {
     }
 
     /** A bundle has come or gone. Trying a refused jar again disturbs nothing, but a rollback does, so that needs a reason. */
-    void retryAfter(BundleManifest changed) {
-        forget(reasons(outcome -> outcome instanceof DeployOutcome.Refused
-                || changed.offers().stream().anyMatch(offer -> outcome.text().contains(" lacks " + offer + " ")))::containsKey);
+    void retryAfter(BundleManifest changed, List<String> digests) {
+        Map<String, String> due = reasons(outcome -> outcome instanceof DeployOutcome.Refused
+                || changed.offers().stream().anyMatch(offer -> outcome.text().contains(" lacks " + offer + " ")));
+        forget(digest -> digests.contains(digest) && due.containsKey(digest));
     }
 
     void forget(Predicate<String> digests) {

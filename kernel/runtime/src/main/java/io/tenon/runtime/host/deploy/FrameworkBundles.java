@@ -97,7 +97,9 @@ final class FrameworkBundles {
 
     /** For each reference of a component, bnd writes a requirement with the filter {@code (objectClass=TYPE)}. A bundle provides its own types itself. */
     boolean lacksService(Bundle bundle) {
-        return Stream.ofNullable(bundle.adapt(BundleRevision.class)).flatMap(revision -> revision.getDeclaredRequirements("osgi.service").stream())
+        // Only components wait for services. Felix Log, for example, declares a need and runs without it.
+        return bundle.getHeaders("").get("Service-Component") != null
+                && Stream.ofNullable(bundle.adapt(BundleRevision.class)).flatMap(revision -> revision.getDeclaredRequirements("osgi.service").stream())
                 .map(BundleRequirement::getDirectives).filter(need -> !Constants.RESOLUTION_OPTIONAL.equals(need.get(Constants.RESOLUTION_DIRECTIVE)))
                 .flatMap(need -> SERVICE_TYPE.matcher(need.getOrDefault(Constants.FILTER_DIRECTIVE, "")).results()).map(match -> match.group(1))
                 .anyMatch(type -> bundle.getEntry(type.replace('.', '/') + ".class") == null && bundles.getServiceReference(type) == null);

@@ -154,8 +154,8 @@ public final class NodeFlags {
                 Map<String, String> next = new LinkedHashMap<>(values);
                 next.put(flag, choice.value());
                 String kept = Flags.parse(next).flags().get(flag);
-                if (!given.equals(kept) && !given.equals(choice.fact(Choices.Fact.BASE))) {
-                    throw BadFlagException.refused("the flag was changed later, to '" + Secrets.shown(flag, given) + "'");
+                if (!given.equals(kept) && !withUnit(flag, given).equals(choice.fact(Choices.Fact.BASE))) {
+                    throw BadFlagException.refused("the flag was changed later, to '" + Secrets.shown(flag, withUnit(flag, given)) + "'");
                 } else if (!given.equals(kept) && !given.equals(FlagTable.find(flag).map(Flag::defaultValue).orElse(""))) {
                     conflicts.put(flag, "a kept value overrides --" + flag + "=" + Secrets.shown(flag, given));
                 }
@@ -175,7 +175,12 @@ public final class NodeFlags {
 
     /** The value of a flag without the kept choices. */
     String configured(String flag) {
-        return overridden.getOrDefault(flag, state.values.getOrDefault(flag, ""));
+        return withUnit(flag, overridden.getOrDefault(flag, state.values.getOrDefault(flag, "")));
+    }
+
+    /** A kept retention of one hour must not become one revision when the mode changes. */
+    private String withUnit(String flag, String value) {
+        return flag.equals("auto-compaction-retention") ? value + " (" + state.values.get("auto-compaction-mode") + ")" : value;
     }
 
     /** The values of the current state. */

@@ -3,6 +3,7 @@ package io.tenon.runtime.host.deploy;
 import io.tenon.api.status.Lack;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.osgi.framework.Bundle;
 
@@ -31,6 +32,9 @@ public interface NodeHealth {
     interface StartListener {
         /** No client is served before this is empty. */
         List<Lack> lacks();
+
+        /** Asked last, for components that start only when the member is ready. */
+        Optional<String> failedProtection();
 
         void onBoot();
 

@@ -100,9 +100,10 @@ final class PlanExecutor {
             DeployOutcome outcome = make(change, plan);
             conclude(change, outcome);
             before.filter(jar -> contents.added(change.name).isEmpty()).ifPresent(jar -> withdrawn(jar, outcome));
-            // Only once for each change, so that a jar that fails again cannot cause an endless loop.
+            // Only once for each change, so that there is no endless loop. An old failure of the subject must not become the command's result.
             if (outcome.isDone() && made.add(change)) {
-                plan.find(change.name).map(Plan.Entry::jar).or(() -> before).ifPresent(jar -> state.failed.retryAfter(jar.manifest()));
+                plan.find(change.name).map(Plan.Entry::jar).or(() -> before).ifPresent(jar -> state.failed.retryAfter(jar.manifest(),
+                        state.addedJars().stream().filter(other -> !other.symbolicName().equals(subject)).map(BundleJar::digest).toList()));
             }
             result = change.name.equals(subject) ? Optional.of(outcome) : result;
         }
@@ -160,8 +161,8 @@ final class PlanExecutor {
         }
         boolean loads = change.action == Action.LOAD || change.action == Action.REPLACE;
         boolean starts = change.action == Action.START || change.action == Action.START_DEPENDENT;
-        if (outcome.isDone() && (change.action == Action.REMOVE || change.action == Action.MAKE_WAY)) {
-            applied.put(change.name, RunState.ABSENT);
+        if (outcome.isDone() && Set.of(Action.STOP, Action.REMOVE, Action.MAKE_WAY).contains(change.action)) {
+            applied.put(change.name, change.action == Action.STOP ? RunState.STOPPED : RunState.ABSENT);
         } else if (change.action != Action.REPLACE && !(outcome instanceof DeployOutcome.Refused)) {
             applied.put(change.name, outcome.isDone() && starts ? RunState.RUNNING : actualState(change.name));
         }

@@ -24,6 +24,11 @@ final class PlanState {
     boolean isBooted;
     /** The jars that wait until the member has booted, because a start with them has failed; by digest. */
     final Map<String, String> deferred = new TreeMap<>();
+    /** The last plans with and without temporary choices. Most steps of a change leave the inputs as they are. */
+    private final Map<Boolean, Computed> recent = new TreeMap<>();
+
+    private record Computed(Plan.Inputs inputs, Plan.Request request, Plan plan) {
+    }
 
     PlanState(Inventory inventory, Installation installation, NodeFlags flags) {
         this.inventory = inventory;
@@ -32,10 +37,6 @@ final class PlanState {
         failed = new FailedJars(FailedJarsFile.in(flags.config().dataDirectory()));
         engines = inventory.engines();
         stored = inventory.saved();
-        // Releases up to 0.3.0 have only the list of failed jars.
-        if (stored.all().isEmpty()) {
-            recordRejected();
-        }
     }
 
     Plan plan() {
@@ -62,7 +63,10 @@ final class PlanState {
 
     private Plan plan(Choices untilRestart, Map<String, String> unusable) {
         flags.keep(stored);
-        return Plan.of(inventory.inputs(installation, new Inventory.Situation(stored, untilRestart, unusable, engines)), Plan.Request.of(flags.config()));
+        Plan.Inputs inputs = inventory.inputs(installation, new Inventory.Situation(stored, untilRestart, unusable, engines));
+        Plan.Request request = Plan.Request.of(flags.config());
+        return recent.compute(untilRestart.all().isEmpty(), (_, last) -> last != null && last.inputs.equals(inputs) && last.request.equals(request) ? last
+                : new Computed(inputs, request, Plan.of(inputs, request))).plan;
     }
 
     Plan.Inputs inputs() {

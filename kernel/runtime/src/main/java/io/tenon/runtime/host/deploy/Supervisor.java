@@ -3,6 +3,7 @@ package io.tenon.runtime.host.deploy;
 import io.tenon.api.config.SmallTextFile;
 import io.tenon.api.deploy.BundleChoices;
 import io.tenon.api.deploy.DeployOutcome;
+import io.tenon.api.deploy.PlannedBundle;
 import io.tenon.api.deploy.PlannedBundle.Importance;
 import io.tenon.api.deploy.PlannedBundle.RunState;
 import io.tenon.api.status.Lack;
@@ -125,6 +126,7 @@ public final class Supervisor implements NodeHealth.StartListener, AutoCloseable
             }
             boolean isDue = state.inventory.step(jar -> state.failed.forget(jar.digest()::equals));
             isDue |= readMember();
+            isDue |= unsaved.isPresent() || !lacks.isEmpty() && state.inventory.readCopies();
             isDue |= executor.step();
             if (changed.getAndSet(false) || isDue || !lacks.isEmpty() && !health.engines().isEmpty()) {
                 settle();
@@ -184,7 +186,7 @@ public final class Supervisor implements NodeHealth.StartListener, AutoCloseable
         contents.retainCopies(state.addedJars());
     }
 
-    /** A start that does not get as far as serving blames no jar. A process that has not booted may be a second one on the same data directory. */
+    /** A start that does not boot, or lacks a protection, bans no jar. A process that has not booted may be a second one on the same data directory. */
     private void save(Plan plan, List<Lack> missing) {
         try {
             if (state.isBooted) {
@@ -239,6 +241,13 @@ public final class Supervisor implements NodeHealth.StartListener, AutoCloseable
     @Override
     public List<Lack> lacks() {
         return lacks;
+    }
+
+    @Override
+    public Optional<String> failedProtection() {
+        return report.bundles().stream().filter(planned -> planned.importance() == Importance.PROTECTION).map(PlannedBundle::name)
+                .flatMap(name -> framework.find(name.symbolicName()).flatMap(new ComponentCheck(bundles)::failure)
+                        .map(failure -> "the protection " + name.text() + " cannot run: " + failure).stream()).findFirst();
     }
 
     @Override

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -58,7 +59,7 @@ class FailedJarsTest {
         FailedJars jars = jars();
         jars.add("d1", rolledBack("its component a lacks the service org.Door after 3000 ms"), Choices.NONE);
         jars.add("d2", rolledBack("its component b lacks the service org.Doorbell after 3000 ms"), Choices.NONE);
-        jars.retryAfter(BundleManifest.of(Map.of("Provide-Capability", "osgi.service;objectClass=org.Door"), "door.jar"));
+        jars.retryAfter(BundleManifest.of(Map.of("Provide-Capability", "osgi.service;objectClass=org.Door"), "door.jar"), List.of("d1", "d2"));
         assertEquals(Set.of("d2"), jars.reasons(_ -> true).keySet());
     }
 }

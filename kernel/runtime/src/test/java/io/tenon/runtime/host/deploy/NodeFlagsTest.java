@@ -99,4 +99,12 @@ class NodeFlagsTest {
         assertTrue(keep("mail-port", "many", "25").contains("has no effect"));
         assertEquals(25, config.number("mail-port"));
     }
+
+    @Test
+    void keptRetentionEndsWhenItsUnitChanges() throws IOException {
+        String flag = "auto-compaction-retention";
+        NodeFlags later = new NodeFlags(name -> Optional.ofNullable(Map.of("tenon.flag.auto-compaction-mode", "revision").get(name)), _ -> late);
+        later.keep(Choices.NONE.with(new Choices.Choice(Choices.Kind.SETTING, flag, "1", Map.of(Choices.Fact.BASE, flags.configured(flag)))));
+        assertFalse(later.isKept(flag));
+    }
 }

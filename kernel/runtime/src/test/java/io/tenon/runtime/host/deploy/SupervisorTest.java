@@ -9,6 +9,9 @@ import io.tenon.api.deploy.DeployedFile;
 import io.tenon.api.deploy.DeployedFile.State;
 import io.tenon.api.deploy.FailedJarsFile;
 import io.tenon.api.status.Lack;
+import io.tenon.runtime.plan.BundleJar;
+import io.tenon.runtime.plan.ChoiceStore;
+import io.tenon.runtime.plan.Choices;
 import io.tenon.runtime.plan.Installation;
 import io.tenon.runtime.plan.Inventory;
 import io.tenon.runtime.plan.Profiles;
@@ -426,5 +429,40 @@ class SupervisorTest extends BundleUpdaterFixture {
         restart("");
         assertEquals(List.of("deploy org.a 1.0.0"), news());
         assertEquals(List.of(), watch.lacks());
+    }
+
+    @Test
+    void bannedProtectionHoldsClientsUntilItIsTouched() throws Exception {
+        Path jar = TestJars.write(folder.resolve("a.jar"), TestJars.bytes(TestJars.headers(NAME, "1.0.0"), Check.class));
+        Files.writeString(FailedJarsFile.in(temp.resolve("data")), BundleJar.digestOf(jar) + " its start does not end\n");
+        restart("");
+        assertEquals(1, watch.lacks().size());
+        Files.setLastModifiedTime(jar, FileTime.fromMillis(5_000));
+        twoLooks();
+        assertEquals(List.of(), watch.lacks());
+    }
+
+    @Test
+    void startContinuesWhenItsCopiesAreTrustedAgain() throws Exception {
+        Path jar = TestJars.write(folder.resolve("a.jar"), TestJars.bytes(TestJars.headers(NAME, "1.0.0"), Check.class));
+        twoLooks();
+        TestJars.write(jar, new byte[1]);
+        Path store = Files.setPosixFilePermissions(ChoiceStore.in(temp.resolve("data")).folder(), PosixFilePermissions.fromString("rwxrwx---"));
+        restart("");
+        assertEquals(List.of(), news());
+        Files.setPosixFilePermissions(store, PosixFilePermissions.fromString("rwx------"));
+        assertEquals(List.of("deploy org.a 1.0.0"), newsAfter(1));
+    }
+
+    @Test
+    void failedSaveIsReportedAndRepeated() throws IOException {
+        ChoiceStore store = ChoiceStore.in(temp.resolve("data"));
+        Files.createFile(store.folder());
+        drop("a.jar", NAME, "1.0.0");
+        newsAfter(4);
+        assertTrue(watch.report().warnings().stream().anyMatch(line -> line.contains("cannot be saved")));
+        Files.delete(store.folder());
+        watch.step();
+        assertEquals(1, store.read().of(Choices.Kind.DEPLOYED).size());
     }
 }
