@@ -52,6 +52,11 @@ public final class BundlesCommand extends Command {
             return Cell.of(line.length() <= MAX_DESCRIPTION_CHARS ? line : line.substring(0, MAX_DESCRIPTION_CHARS - "...".length()) + "...");
         }
 
+        /** A list of more than two flags would make the table too wide. */
+        Cell shortReason() {
+            return Cell.of(reason.replaceFirst("( or --\\S+){2,}", " or a related flag"));
+        }
+
         Cell[] after(Cell... first) {
             return Stream.concat(Stream.of(first), Stream.of(role, description, source, reason, afterRestart).map(Cell::of)).toArray(Cell[]::new);
         }
@@ -80,7 +85,7 @@ public final class BundlesCommand extends Command {
         }
         Table others = Table.of("available to start", "what it does", "why it is not installed");
         available.stream().sorted(Comparator.comparing(bundle -> bundle.name().text())).forEach(
-                bundle -> others.row(Cell.of(bundle.name().text()), Details.of(bundle).shortDescription(), Cell.of(bundle.now().reason())));
+                bundle -> others.row(Cell.of(bundle.name().text()), Details.of(bundle).shortDescription(), Details.of(bundle).shortReason()));
         Table restart = Table.of("bundle", "after a restart");
         plan.bundles().stream().filter(bundle -> !BundlePlan.afterRestart(bundle).isEmpty())
                 .forEach(bundle -> restart.row(Cell.of(bundle.name().text()), Cell.of(BundlePlan.afterRestart(bundle))));
@@ -119,7 +124,7 @@ public final class BundlesCommand extends Command {
             // Felix resolves a bundle only when it starts it for the first time.
             String state = bundle.getState() == Bundle.INSTALLED && plan.staysStopped(bundle) ? "stopped" : BundleInfo.state(bundle);
             table.group(details.role).row(Cell.number(bundle.getBundleId()), Cell.of(names.name(bundle)), Cell.of(bundle.getVersion().toString()),
-                    Cell.of(state), Cell.of(details.source), Cell.of(details.reason), lastCell.apply(bundle));
+                    Cell.of(state), Cell.of(details.source), details.shortReason(), lastCell.apply(bundle));
         }
         return table;
     }

@@ -20,6 +20,8 @@ record StopImpact(Vote vote, int otherVoters, int connectedVoters) {
         String stopping = "Stopping " + bundle.name().text();
         String service = stopping + " ends this member's service to clients.";
         return switch (bundle.name().symbolicName()) {
+            // It runs the components of all other bundles, including the shell.
+            case "org.apache.felix.scr" -> service + " Only a restart undoes that." + quorum("loses");
             // A member can start without these four, so the plan does not call them essential.
             case "io.tenon.listener" -> service;
             case "io.tenon.edge.grpc" -> stopping + " ends this member's service to gRPC clients.";

@@ -139,7 +139,8 @@ class BundleCommandsIT {
 
     @Test
     void scriptStopsNoNeededPartAfterAFailure() {
-        for (String command : List.of("stop storage-mvstore", "felix:stop top wal", "uninstall watch", "refresh lease", "stop listener", "stop 0")) {
+        for (String command : List.of("stop storage-mvstore", "felix:stop top wal", "uninstall watch", "refresh lease", "stop listener", "stop 0",
+                "stop org.apache.felix.scr")) {
             assertFails("an earlier command of this script has failed", "storage swap rockdb --wait", command);
         }
         assertFails("an earlier command", "nonsense | cat; stop wal");
