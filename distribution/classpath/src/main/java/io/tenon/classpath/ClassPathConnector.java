@@ -77,7 +77,7 @@ public final class ClassPathConnector implements ModuleConnector {
     }
 
     boolean isShared(Bundle bundle) {
-        return bundle.adapt(BundleRevision.class) instanceof BundleRevision current && isShared(current);
+        return Optional.ofNullable(bundle.adapt(BundleRevision.class)).filter(this::isShared).isPresent();
     }
 
     /** True if the classes are those of the class path. The location does not tell, because an update keeps it. */

@@ -44,7 +44,8 @@ record ClassPathHooks(ClassPathConnector connector) implements BundleActivator, 
      * @param query has the names of the types that the user asks for
      */
     private boolean isHidden(ServiceReference<?> service, BundleContext user, String query) {
-        BundleContext provider = service.getBundle() instanceof Bundle registrant ? registrant.getBundleContext() : null;
+        Bundle registrant = service.getBundle();
+        BundleContext provider = registrant != null ? registrant.getBundleContext() : null;
         return provider != null && Stream.of((String[]) service.getProperty(Constants.OBJECTCLASS))
                 .anyMatch(type -> query.contains(type) && (lacks(user, type, provider) || lacks(provider, type, user)));
     }

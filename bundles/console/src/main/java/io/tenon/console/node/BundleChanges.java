@@ -33,7 +33,7 @@ import org.osgi.framework.Constants;
 /** Updates, starts and stops bundles. Thread-safe. */
 public final class BundleChanges {
     private static final long MOST_JAR_BYTES = 256L << 20;
-    private static final Set<String> NEEDED = Set.of("io.tenon.shell", "io.tenon.console");
+    private static final Set<String> NEEDED = Set.of("io.tenon.shell", "io.tenon.console", "org.apache.felix.gogo.runtime");
 
     private final Deployments deployments;
     private final BundleChoices choices;

@@ -3,6 +3,7 @@ package io.tenon.shell.command;
 import io.tenon.api.Slot;
 import io.tenon.api.deploy.BundleChoices.Lifetime;
 import io.tenon.api.deploy.Deployments;
+import io.tenon.api.deploy.PlannedBundle.RunState;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.util.ArrayList;
@@ -162,7 +163,10 @@ public final class FelixCommands {
     private Bundle installJar(CommandArguments arguments, String word) throws BundleException, IOException {
         try (JarArgument jar = JarArgument.open(arguments, word)) {
             String name = jar.symbolicName();
-            BundleActions.require(actions.choices().install(jar.file()));
+            // As in Felix, a second installation of a file returns the bundle.
+            if (actions.plan().find(name).filter(known -> known.now().state() != RunState.ABSENT && known.now().file().equals(jar.file())).isEmpty()) {
+                BundleActions.require(actions.choices().install(jar.file()));
+            }
             return bundles.require(arguments, name);
         }
     }

@@ -143,6 +143,7 @@ class LifecycleIT {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             --nope                          | there is no flag --nope
+            --tenon-bundles=@shell          | --tenon-bundles cannot name a group
             --data-dir=/a                   | --data-dir cannot be set
             --election-timeout=1            | should be at least as 5 times
             --tenon-backup-buffer-bytes=1   | must be 0 or at least

@@ -87,6 +87,9 @@ record ClusterSettings(Map<String, String> options, Map<String, String> flags, M
                 throw new IllegalArgumentException("there are flags for member " + number + ", but members are numbered from 1 to " + memberCount());
             }
         }
+        if (flagsOfEachMember().anyMatch(own -> own.getOrDefault("tenon-bundles", "").contains("@"))) {
+            throw new IllegalArgumentException("--tenon-bundles cannot name a group: an embedded server has no profiles");
+        }
         if (issuesClientCertificates() && flagsOfEachMember().anyMatch(own -> own.containsKey("trusted-ca-file"))) {
             throw new IllegalArgumentException("--trusted-ca-file cannot be set with clientCertificates(), which has its own CA; use --client-cert-auth");
         }

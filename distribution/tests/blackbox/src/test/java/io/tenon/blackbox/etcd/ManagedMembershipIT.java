@@ -216,7 +216,7 @@ class ManagedMembershipIT {
     @CsvSource(delimiter = '|', textBlock = """
             --force-new-cluster             | would split the cluster at every start
             --discovery-srv=example.invalid | two ways to find the members
-            --tenon-bundles=nothing         | nothing is missing
+            --tenon-bundles=nothing         | names nothing, and there is no such part
             """)
     void contradictingFlagsAreRefused(String flag, String reason) {
         String log = TenonServer.logOfFailedStart(folder.resolve("data"), "--tenon-peers=localhost", "--initial-advertise-peer-urls=http://{hostname}:1", flag);

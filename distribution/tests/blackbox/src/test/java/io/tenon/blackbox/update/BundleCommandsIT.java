@@ -170,6 +170,7 @@ class BundleCommandsIT {
     @Test
     void installedBundleIsPartOfThePlan() throws IOException {
         String id = ok("install " + write("engine.jar", ImageCopy.template())).replace("Bundle ID: ", "");
+        assertEquals("Bundle ID: " + id, ok("install " + write("engine.jar", ImageCopy.template())));
         assertContains("\"temporary\":true", ok("start " + id + " --json"));
         ok("uninstall com.example.storage");
         assertFails("there is no bundle", "lb " + id);

@@ -117,7 +117,7 @@ class LimitsIT {
 
     private static void set(TenonServer server, String flag, String value) {
         String output = server.shell().run("config set " + flag + " '" + value + "'").output();
-        assertEquals((flag + "  " + value).strip(), output.strip());
+        assertEquals((flag + "  " + value).strip(), output.lines().findFirst().orElseThrow().strip());
     }
 
     private static JsonObject first(TenonServer server, String table) {

@@ -89,7 +89,7 @@ final class PlanExecutor {
         while (result.stream().allMatch(DeployOutcome::isDone) && !Thread.currentThread().isInterrupted() && updater.restartReason().isEmpty()) {
             Plan plan = state.plan();
             List<Change> changes = Stream.concat(plan.bundles().keySet().stream(), applied.keySet().stream()).distinct()
-                    .flatMap(name -> change(name, plan).stream()).sorted(Comparator.comparing(Change::action).thenComparing(Change::rank)).toList();
+                    .flatMap(name -> change(name, plan).stream()).sorted(Comparator.comparing(Change::action).thenComparingInt(Change::rank)).toList();
             blocked.values().removeIf(old -> !changes.contains(old.change));
             Optional<Change> next = changes.stream().filter(one -> !blocked.containsKey(one.name) || blocked.get(one.name).retryStep <= steps).findFirst();
             if (next.isEmpty()) {
@@ -116,7 +116,10 @@ final class PlanExecutor {
         RunState next = plan.state(name);
         int level = plan.find(name).map(Plan.Entry::level).orElse(Installation.NODE_LEVEL);
         Action action;
-        if (next == RunState.ABSENT && now != next) {
+        if (bundle.isEmpty() && applied.get(name) == RunState.RUNNING) {
+            // Other code has uninstalled it, and may be about to install it again.
+            return Optional.empty();
+        } else if (next == RunState.ABSENT && now != next) {
             boolean makesWay = contents.added(name).filter(jar -> !jar.guards()).isPresent() && bundle.flatMap(FrameworkBundles::pin).isEmpty();
             action = makesWay ? Action.MAKE_WAY : Action.REMOVE;
         } else if (next == RunState.STOPPED && now == RunState.RUNNING) {

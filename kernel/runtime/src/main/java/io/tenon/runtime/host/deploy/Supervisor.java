@@ -128,10 +128,11 @@ public final class Supervisor implements NodeHealth.StartListener, AutoCloseable
             isDue |= readMember();
             isDue |= unsaved.isPresent() || !lacks.isEmpty() && state.inventory.readCopies();
             isDue |= executor.step();
+            if (Files.exists(startRequest())) {
+                startRequested();
+            }
             if (changed.getAndSet(false) || isDue || !lacks.isEmpty() && !health.engines().isEmpty()) {
                 settle();
-            } else if (Files.exists(startRequest())) {
-                startRequested();
             } else {
                 contents.copyNext();
             }
@@ -247,7 +248,8 @@ public final class Supervisor implements NodeHealth.StartListener, AutoCloseable
     public Optional<String> failedProtection() {
         return report.bundles().stream().filter(planned -> planned.importance() == Importance.PROTECTION).map(PlannedBundle::name)
                 .flatMap(name -> framework.find(name.symbolicName()).flatMap(new ComponentCheck(bundles)::failure)
-                        .map(failure -> "the protection " + name.text() + " cannot run: " + failure).stream()).findFirst();
+                        .map(failure -> "the protection " + name.text() + " cannot run: " + failure
+                                + "; replace or remove its jar, or reset its kept choice with: tenon util choices").stream()).findFirst();
     }
 
     @Override

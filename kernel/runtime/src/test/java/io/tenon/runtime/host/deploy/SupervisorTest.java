@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.tenon.api.deploy.BundleChoices;
 import io.tenon.api.deploy.DeployedFile;
 import io.tenon.api.deploy.DeployedFile.State;
 import io.tenon.api.deploy.FailedJarsFile;
@@ -464,5 +465,26 @@ class SupervisorTest extends BundleUpdaterFixture {
         Files.delete(store.folder());
         watch.step();
         assertEquals(1, store.read().of(Choices.Kind.DEPLOYED).size());
+    }
+
+    @Test
+    void requestStartsABundleWhileClientsAreHeld() throws Exception {
+        Path jar = TestJars.write(folder.resolve("a.jar"), TestJars.bytes(TestJars.headers(NAME, "1.0.0"), Check.class));
+        Files.writeString(FailedJarsFile.in(temp.resolve("data")), BundleJar.digestOf(jar) + " broken\n");
+        drop("b.jar", "org.b", "1.0.0");
+        restart("");
+        find("org.b").orElseThrow().stop();
+        Files.writeString(temp.resolve("data").resolve(BundleChoices.START_REQUEST), "org.b");
+        watch.step();
+        assertRuns("1.0.0", find("org.b").orElseThrow());
+    }
+
+    @Test
+    void bundleThatItsHostUninstallsStaysAway() throws BundleException {
+        Bundle bundle = imageOne();
+        watch.executor.carryOut("");
+        bundle.uninstall();
+        watch.executor.carryOut("");
+        assertEquals(Optional.empty(), find(NAME));
     }
 }
