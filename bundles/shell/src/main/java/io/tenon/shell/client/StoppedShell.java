@@ -2,6 +2,7 @@ package io.tenon.shell.client;
 
 import io.tenon.api.deploy.BundleChoices;
 import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -37,7 +38,9 @@ public final class StoppedShell {
         try {
             // The copy keeps the owner, so the node can read the request of root.
             Files.copy(marker, unfinished, StandardCopyOption.COPY_ATTRIBUTES, StandardCopyOption.REPLACE_EXISTING, LinkOption.NOFOLLOW_LINKS);
-            Files.move(unfinished, request, StandardCopyOption.ATOMIC_MOVE);
+            Files.move(unfinished, request);
+        } catch (FileAlreadyExistsException requestedByAnotherClient) {
+            Files.delete(unfinished);
         } catch (IOException failure) {
             Files.deleteIfExists(unfinished);
             // The marker is gone if the shell has started meanwhile.

@@ -94,10 +94,12 @@ public final class DiagCommand extends Command {
     /** Packages that the bundle requires and no bundle exports. */
     private List<String> lacks(Bundle bundle) {
         List<String> lacks = new ArrayList<>();
-        if (bundle.getState() != Bundle.INSTALLED) {
+        // A bundle that is uninstalled meanwhile has no revision.
+        BundleRevision revision = bundle.adapt(BundleRevision.class);
+        if (revision == null || bundle.getState() != Bundle.INSTALLED) {
             return lacks;
         }
-        for (BundleRequirement requirement : bundle.adapt(BundleRevision.class).getDeclaredRequirements(PackageNamespace.PACKAGE_NAMESPACE)) {
+        for (BundleRequirement requirement : revision.getDeclaredRequirements(PackageNamespace.PACKAGE_NAMESPACE)) {
             boolean optional = Namespace.RESOLUTION_OPTIONAL.equals(requirement.getDirectives().get(Namespace.REQUIREMENT_RESOLUTION_DIRECTIVE));
             if (!optional && !isExported(requirement)) {
                 lacks.add("package " + requirement.getDirectives().getOrDefault(Namespace.REQUIREMENT_FILTER_DIRECTIVE, "").replaceFirst(

@@ -94,16 +94,30 @@ public final class FelixCommands {
         if (Collections.frequency(List.of(location, symbolicName, updateLocation), true) > 1) {
             throw arguments.complaint("takes only one of -l, -s and -u");
         }
-        String all = callOriginal("lb", location, symbolicName, updateLocation);
+        String all = list(location, symbolicName, updateLocation);
         if (word.isEmpty()) {
             return all;
         }
-        String matching = callOriginal("lb", location, symbolicName, updateLocation, word.get());
+        String matching = list(location, symbolicName, updateLocation, word.get());
         if (matching.contains("|") && !word.get().matches("[0-9]+")) {
             return matching;
         }
         String id = bundles.require(arguments, word.get()).getBundleId() + "|";
         return all.lines().filter(line -> !line.matches(" *[0-9]+\\|.*") || line.stripLeading().startsWith(id)).collect(Collectors.joining("\n"));
+    }
+
+    /** Felix's list fails if a bundle is uninstalled meanwhile. */
+    private String list(Object... options) throws Exception {
+        while (true) {
+            Bundle[] listed = context.getBundles();
+            try {
+                return callOriginal("lb", options);
+            } catch (IllegalArgumentException failure) {
+                if (Stream.of(listed).noneMatch(bundle -> bundle.getState() == Bundle.UNINSTALLED)) {
+                    throw failure;
+                }
+            }
+        }
     }
 
     @Descriptor("headers [BUNDLE...]: shows the manifests")
