@@ -87,7 +87,7 @@ final class RestartCheck {
             NodeConfig next = settingsFor(clusterVersion);
             requireLogFiles(next);
             requireTlsFiles(next);
-            return Plan.of(image.inputs(next.dataDirectory()), Plan.Request.of(next)).errors().stream().findFirst();
+            return Plan.of(image.inputs(next.dataDirectory()), Plan.Request.of(next, List.of())).errors().stream().findFirst();
         } catch (IOException | BadFlagException refused) {
             return Optional.of(String.valueOf(refused.getMessage()));
         }

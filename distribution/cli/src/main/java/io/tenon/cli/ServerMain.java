@@ -199,7 +199,8 @@ public final class ServerMain {
             }
             // Before anything is installed, so that an incomplete profile is reported at once.
             Plan.Inputs inputs = read.isPresent() ? read.get() : Image.current().inputs(config.dataDirectory());
-            Plan plan = Plan.of(inputs, Plan.Request.of(config));
+            var lateFlags = new LateFlags(arguments, System.getenv());
+            Plan plan = Plan.of(inputs, Plan.Request.of(config, lateFlags.given()));
             if (!check(plan, config)) {
                 return 1;
             }
@@ -208,7 +209,7 @@ public final class ServerMain {
             var restartCheck = new RestartCheck(arguments, System.getenv(), start.config(), Image.current());
             int exitCode;
             try (DataDirectorySetup.FrameworkCache cache = directory.claimCache()) {
-                exitCode = runFramework(config, cache.folder(), new Bundles(inputs.installation(), plan, bundles, new LateFlags(arguments, System.getenv())),
+                exitCode = runFramework(config, cache.folder(), new Bundles(inputs.installation(), plan, bundles, lateFlags),
                         new CompatRestart(start.versionFixedBy(), restartCheck::refusal));
             }
             if (RemovedMember.setAside(config) && !Signals.isEnding()) {
@@ -267,7 +268,7 @@ public final class ServerMain {
             MemoryLock.take();
         }
         SystemdNotifier notifier = notifier();
-        FrameworkLauncher framework = FrameworkLauncher.create(config, bundles.flags.properties(), cache, notifier);
+        FrameworkLauncher framework = FrameworkLauncher.create(config, bundles.flags.properties(bundles.lateFlags.given()), cache, notifier);
         // The values of flags that a deployed bundle adds.
         framework.offer("tenon.flags.late", Function.class, bundles.lateFlags);
         // The restart with the version of the peers: why it is impossible, and its request, which returns at once.

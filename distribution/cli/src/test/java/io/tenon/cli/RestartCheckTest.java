@@ -41,7 +41,8 @@ class RestartCheckTest {
         for (String jar : List.of("lib/tenon-launcher-1.jar", "bundles/1-kernel/tenon-runtime-1.jar")) {
             new JarOutputStream(Files.newOutputStream(home.resolve(jar)), new Manifest()).close();
         }
-        for (String bundle : List.of("raft", "wal", "cluster", "v2store", "lease", "auth", "mvcc")) {
+        for (String bundle : List.of("raft", "wal", "cluster", "v2store", "lease", "auth", "mvcc", "membership", "transport-http", "root-account", "backup",
+                "backup-directory")) {
             Files.copy(home.resolve("lib/tenon-launcher-1.jar"), home.resolve("bundles/1-kernel/tenon-" + bundle + "-1.jar"));
         }
         Files.writeString(home.resolve("lib/jvm/java-25.options"), "-Xss1m");

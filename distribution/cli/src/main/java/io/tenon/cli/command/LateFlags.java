@@ -3,6 +3,7 @@ package io.tenon.cli.command;
 import io.tenon.api.config.BundleFlags;
 import io.tenon.api.config.DeclaredFlags;
 import io.tenon.api.config.Flag;
+import io.tenon.api.config.Flags;
 import io.tenon.cli.file.ConfigFile;
 import io.tenon.cli.file.ConfigFileException;
 import java.util.HashMap;
@@ -17,16 +18,25 @@ import java.util.function.Function;
  */
 public final class LateFlags implements Function<String, Map<String, String>> {
     private final Optional<String> file;
+    private final List<String> given;
     private final Map<String, String> environment;
 
     /** @param arguments of a node that has started */
     public LateFlags(List<String> arguments, Map<String, String> environment) {
         this.environment = environment;
         try {
-            file = StartupAction.configFile(CommandLine.parse(arguments).flags(), environment);
-        } catch (CommandLine.UsageException bug) {
-            throw new IllegalStateException("the command line was accepted before", bug);
+            Map<String, String> line = CommandLine.parse(arguments).flags();
+            file = StartupAction.configFile(line, environment);
+            given = file.isPresent() ? List.copyOf(ConfigFile.read(file.get()).flags().keySet()) : Flags.names().stream()
+                    .filter(flag -> line.containsKey(flag) || !environment.getOrDefault(EnvironmentFlags.variable(flag), "").isEmpty()).toList();
+        } catch (CommandLine.UsageException | ConfigFileException changed) {
+            throw new IllegalStateException("the configuration was accepted before", changed);
         }
+    }
+
+    /** The flags that the operator has set at the start, also to their defaults. Such a flag can override a kept choice. */
+    public List<String> given() {
+        return given;
     }
 
     /**

@@ -198,9 +198,10 @@ public final class InstalledFlags {
         return BundleName.of(headers::getValue, jar.toString()).text();
     }
 
-    /** The declarations as properties for the framework. */
-    public Map<String, String> properties() {
-        return Map.of("tenon.flags.shipped", DeclaredFlags.format(shipped), "tenon.flags.deployed", DeclaredFlags.format(deployed));
+    /** The declarations, and the names of the flags that are set, as properties for the framework. */
+    public Map<String, String> properties(List<String> given) {
+        return Map.of("tenon.flags.shipped", DeclaredFlags.format(shipped), "tenon.flags.deployed", DeclaredFlags.format(deployed),
+                "tenon.flags.given", String.join(",", given));
     }
 
     /** The flags that were changed although their bundle does not run, each with the name of that bundle. */

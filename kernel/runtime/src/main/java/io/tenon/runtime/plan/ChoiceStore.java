@@ -46,7 +46,7 @@ public record ChoiceStore(Path folder) {
         String body = text.substring(0, Math.max(0, text.lastIndexOf("crc32c=")));
         if (!body.startsWith(FIRST_LINE) || !text.equals(sealed(body))) {
             throw new IOException(file() + " is damaged, or has a newer format. It has the kept choices of bundles and settings; "
-                    + "\"tenon util choices reset --all\" discards them");
+                    + "\"tenon util choices reset --all --data-dir " + folder.resolve("../../..").normalize() + "\" discards them");
         }
         return new Choices(body.lines().skip(1).map(ChoiceStore::parse).toList());
     }

@@ -56,12 +56,14 @@ public record Plan(Map<String, Entry> bundles, Map<String, String> warnings, Lis
      * @param words    of {@code --tenon-bundles}
      * @param started  the flag that starts a bundle
      * @param declared the declarations of flags
+     * @param given    the names of the flags that the operator has set, also to their defaults
      */
-    public record Request(String profile, List<String> words, Map<String, String> started, Map<String, BundleFlags> declared, Map<String, String> flags) {
-        public static Request of(NodeConfig config) {
+    public record Request(String profile, List<String> words, Map<String, String> started, Map<String, BundleFlags> declared, Map<String, String> flags,
+                          List<String> given) {
+        public static Request of(NodeConfig config, List<String> given) {
             return new Request(config.text("profile"), Stream.of(config.text("tenon-bundles").split("[,\\s]+")).filter(word -> !word.isEmpty()).toList(),
                     DeclaredFlags.startedBundles(config), DeclaredFlags.bundles().stream().collect(Collectors.toMap(BundleFlags::bundle, flags -> flags)),
-                    Map.copyOf(config.flags()));
+                    Map.copyOf(config.flags()), given);
         }
     }
 

@@ -148,6 +148,10 @@ final class StateSelection {
         providers.getOrDefault(BundleManifest.SERVICE + "io.tenon.spi.node.StartCheck", List.of()).stream()
                 .filter(name -> state(name) == RUNNING && comparesFirst(jars.get(name))).forEach(name -> askFor(name, "experimental-initial-corrupt-check"));
         verdicts.putAll(byFlags);
+        // A flag that is explicitly off changes no state here, but can override a kept start.
+        jars.keySet().stream().filter(name -> state(name) != RUNNING).forEach(name -> manifests(name).map(one -> one.header(BundleManifest.STARTS_WITH))
+                .filter(request.given()::contains).forEach(flag -> byFlags.putIfAbsent(name,
+                        new Verdict(STOPPED, "--" + flag + "=" + request.flags().get(flag)))));
     }
 
     private void askFor(String name, String flag) {

@@ -99,7 +99,8 @@ final class PlannedNode {
     }
 
     Plan plan() {
-        return Plan.of(inputs(), new Plan.Request(profile, words, started, DECLARED, Map.of("enable-v2", String.valueOf(started.containsKey("api-v2")))));
+        return Plan.of(inputs(), new Plan.Request(profile, words, started, DECLARED, Map.of("enable-v2", String.valueOf(started.containsKey("api-v2"))),
+                List.of()));
     }
 
     /** Tries the jars of the plan until all work, and then records them. */

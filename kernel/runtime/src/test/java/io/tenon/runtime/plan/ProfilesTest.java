@@ -60,7 +60,7 @@ class ProfilesTest {
     private Set<String> running(String profile, String... words) throws IOException {
         Plan plan = Plan.of(new Plan.Inputs(Installation.read(temp), Optional.empty(), Choices.NONE, Choices.NONE, Map.of(), Map.of(), Set.of("memory")),
                 new Plan.Request(profile, List.of(words), Map.of(),
-                        Map.of("delete-limit", BundleFlags.parse("delete-limit", "[delete-limit]\nhelp = x\nstarts = true")), Map.of()));
+                        Map.of("delete-limit", BundleFlags.parse("delete-limit", "[delete-limit]\nhelp = x\nstarts = true")), Map.of(), List.of()));
         if (!plan.errors().isEmpty()) {
             throw new IOException(String.join("; ", plan.errors()));
         }

@@ -221,4 +221,14 @@ class LastingBundlesIT {
         assertTrue(log.contains("the protection com.example.rules cannot run"), log);
         assertFalse(log.contains("ready to serve client requests"), log);
     }
+
+    @Test
+    void laterFlagThatIsOffClosesAKeptApi() {
+        start();
+        member.ok("start api-v2 --keep");
+        member.process().stop();
+        member.start(List.of("--enable-v2=false"), Set.of(GuardedWrite.V2_PUT));
+        String diag = member.ok("diag");
+        assertTrue(diag.contains("--enable-v2=false was set later"), diag);
+    }
 }

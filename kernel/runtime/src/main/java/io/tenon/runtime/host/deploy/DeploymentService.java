@@ -120,7 +120,7 @@ public final class DeploymentService implements Deployments, BundleChoices, Auto
         choose(Choices.state(entry, wanted), lifetime);
         Plan next = state.lastingPlan();
         if (lifetime == Lifetime.KEPT && next.state(bundle) != wanted) {
-            return new DeployOutcome.Refused("that choice cannot be kept: " + next.find(bundle).map(then -> "the next start has to run " + name + " ("
+            return new DeployOutcome.Refused("nothing was changed, because that choice cannot be kept: " + next.find(bundle).map(then -> "the next start has to run " + name + " ("
                     + then.reason() + ")").orElse("the jar of " + name + " is not kept; first run: update " + name + " --keep"));
         }
         if (wanted == RunState.ABSENT) {

@@ -154,9 +154,9 @@ public final class NodeFlags {
                 Map<String, String> next = new LinkedHashMap<>(values);
                 next.put(flag, choice.value());
                 String kept = Flags.parse(next).flags().get(flag);
-                if (!given.equals(kept) && !withUnit(flag, given).equals(choice.fact(Choices.Fact.BASE))) {
-                    throw BadFlagException.refused("the flag was changed later, to '" + Secrets.shown(flag, withUnit(flag, given)) + "'");
-                } else if (!given.equals(kept) && !given.equals(FlagTable.find(flag).map(Flag::defaultValue).orElse(""))) {
+                if (!given.equals(kept) && !asBase(flag, given).equals(choice.fact(Choices.Fact.BASE))) {
+                    throw BadFlagException.refused("the flags were changed later, to '" + Secrets.shown(flag, asBase(flag, given)) + "'");
+                } else if (!given.equals(kept) && isSet(flag, given)) {
                     conflicts.put(flag, "a kept value overrides --" + flag + "=" + Secrets.shown(flag, given));
                 }
                 overridden.put(flag, values.put(flag, kept));
@@ -175,12 +175,22 @@ public final class NodeFlags {
 
     /** The value of a flag without the kept choices. */
     String configured(String flag) {
-        return withUnit(flag, overridden.getOrDefault(flag, state.values.getOrDefault(flag, "")));
+        return asBase(flag, overridden.getOrDefault(flag, state.values.getOrDefault(flag, "")));
     }
 
-    /** A kept retention of one hour must not become one revision when the mode changes. */
-    private String withUnit(String flag, String value) {
-        return flag.equals("auto-compaction-retention") ? value + " (" + state.values.get("auto-compaction-mode") + ")" : value;
+    /** The names of the flags that the launcher has found set. */
+    List<String> given() {
+        return properties.apply("tenon.flags.given").filter(names -> !names.isEmpty()).map(names -> List.of(names.split(","))).orElse(List.of());
+    }
+
+    private boolean isSet(String flag, String value) {
+        return given().contains(flag) || !value.equals(FlagTable.find(flag).map(Flag::defaultValue).orElse(""));
+    }
+
+    /** A flag that is set to its default differs from an absent one. A kept retention of one hour must not become one revision when the mode changes. */
+    private String asBase(String flag, String value) {
+        return (isSet(flag, value) ? value : "(not set)")
+                + (flag.equals("auto-compaction-retention") ? " with --auto-compaction-mode=" + state.values.get("auto-compaction-mode") : "");
     }
 
     /** The values of the current state. */

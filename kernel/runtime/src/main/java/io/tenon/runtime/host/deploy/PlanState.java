@@ -64,7 +64,7 @@ final class PlanState {
     private Plan plan(Choices untilRestart, Map<String, String> unusable) {
         flags.keep(stored);
         Plan.Inputs inputs = inventory.inputs(installation, new Inventory.Situation(stored, untilRestart, unusable, engines));
-        Plan.Request request = Plan.Request.of(flags.config());
+        Plan.Request request = Plan.Request.of(flags.config(), flags.given());
         return recent.compute(untilRestart.all().isEmpty(), (_, last) -> last != null && last.inputs.equals(inputs) && last.request.equals(request) ? last
                 : new Computed(inputs, request, Plan.of(inputs, request))).plan;
     }

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -89,7 +90,7 @@ class NodeFlagsTest {
 
     @Test
     void changedFlagOverridesAKeptValue() {
-        assertEquals("the kept value of --mail-server has no effect: the flag was changed later, to 'a'", keep("mail-server", "b", ""));
+        assertEquals("the kept value of --mail-server has no effect: the flags were changed later, to 'a'", keep("mail-server", "b", ""));
         assertEquals("a", config.text("mail-server"));
     }
 
@@ -106,5 +107,15 @@ class NodeFlagsTest {
         NodeFlags later = new NodeFlags(name -> Optional.ofNullable(Map.of("tenon.flag.auto-compaction-mode", "revision").get(name)), _ -> late);
         later.keep(Choices.NONE.with(new Choices.Choice(Choices.Kind.SETTING, flag, "1", Map.of(Choices.Fact.BASE, flags.configured(flag)))));
         assertFalse(later.isKept(flag));
+    }
+
+    @Test
+    void flagThatIsLaterSetToItsDefaultOverridesAKeptValue() throws IOException {
+        Choices kept = Choices.NONE.with(new Choices.Choice(Choices.Kind.SETTING, "log-level", "warn",
+                Map.of(Choices.Fact.BASE, flags.configured("log-level"))));
+        assertEquals(Map.of(), flags.keep(kept));
+        NodeFlags later = new NodeFlags(name -> Optional.of("log-level").filter(_ -> name.equals("tenon.flags.given")), _ -> late);
+        assertEquals(Set.of("log-level"), later.keep(kept).keySet());
+        assertEquals("info", later.config().text("log-level"));
     }
 }
