@@ -354,7 +354,7 @@ final class Lifecycle implements ProviderTracker.Listener {
         Supplier<Optional<String>> restartRefusal = () -> startChecks.restartRefusal().or(authRequirement::restartRefusal);
         bundles.registerService(Supplier.class, restartRefusal, new Hashtable<>(Map.of("tenon.restart.refusal", true)));
         // This starts the components that need the identity, which may be protections. The listener ignores it as long as it has the property.
-        var identity = bundles.registerService(NodeIdentity.class, now.identity(), new Hashtable<>(Map.of("tenon.clients.wait", true)));
+        var identity = bundles.registerService(NodeIdentity.class, now.identity(), new Hashtable<>(Map.of(NodeHealth.CLIENTS_WAIT, true)));
         Optional<String> unprotected = supervisor.flatMap(NodeHealth.StartListener::failedProtection);
         if (unprotected.isPresent()) {
             throw new StartRefusedException(unprotected.get());

@@ -19,6 +19,7 @@ import io.tenon.testkit.TestEffort;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -36,7 +37,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * determines the steps, but not the exact moment of a kill.
  */
 class GeneratedOperatorIT {
-    private static final String FIRST = "tenon.operator.first";
+    private static final Optional<Long> FIRST = Optional.ofNullable(Long.getLong("tenon.operator.first"));
     private static final String COUNT = "tenon.operator.seeds";
     private static final List<Long> FIXED_SEEDS = List.of(12L, 13L, 20L, 22L, 51L);
     /** A sequence waits for about half of its time, so this many keep two processors busy. */
@@ -76,10 +77,10 @@ class GeneratedOperatorIT {
     }
 
     private static List<Long> seeds() {
-        if (!TestEffort.LONG && System.getProperty(FIRST) == null && System.getProperty(COUNT) == null) {
+        if (!TestEffort.LONG && FIRST.isEmpty() && System.getProperty(COUNT) == null) {
             return FIXED_SEEDS;
         }
-        long first = Long.getLong(FIRST, 1);
+        long first = FIRST.orElse(1L);
         return LongStream.range(first, first + Integer.getInteger(COUNT, TestEffort.of(FIXED_SEEDS.size(), 200))).boxed().toList();
     }
 

@@ -89,7 +89,9 @@ final class ComponentCheck {
      * any other service stays a complaint, because the member may be waiting for that very component.
      */
     List<String> comingWithMember(Bundle bundle) {
-        List<String> absent = OF_MEMBER.stream().filter(service -> bundles.getServiceReference(service) == null).toList();
+        // While clients wait, a rollback would remove a failed protection before the start has seen it.
+        List<String> absent = OF_MEMBER.stream().filter(service -> Optional.ofNullable(bundles.getServiceReference(service))
+                .filter(reference -> reference.getProperty(NodeHealth.CLIENTS_WAIT) == null).isEmpty()).toList();
         return components(bundle).stream()
                 .filter(component -> Stream.of(component.references).anyMatch(reference -> absent.contains(reference.interfaceName)
                         && (reference.interfaceName.equals(OF_MEMBER.getFirst()) || reference.cardinality.startsWith("1"))))

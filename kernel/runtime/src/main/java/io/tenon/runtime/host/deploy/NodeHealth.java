@@ -11,6 +11,8 @@ import org.osgi.framework.Bundle;
 public interface NodeHealth {
     /** No leader: the only problem that may outlast the self-check. */
     String NO_LEADER = "no leader is known";
+    /** A property of the node's identity while the components that need it start. */
+    String CLIENTS_WAIT = "tenon.clients.wait";
 
     /**
      * What is missing behind the slots, one line each; empty if the node is complete or has not started yet. Waits until all earlier changes
