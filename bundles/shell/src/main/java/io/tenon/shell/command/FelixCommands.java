@@ -36,7 +36,7 @@ import org.osgi.service.component.annotations.Reference;
     "osgi.command.function=lb", "osgi.command.function=headers", "osgi.command.function=inspect", "osgi.command.function=which",
     "osgi.command.function=install", "osgi.command.function=uninstall", "osgi.command.function=start", "osgi.command.function=stop",
     "osgi.command.function=update", "osgi.command.function=refresh", "osgi.command.function=resolve", "osgi.command.function=bundlelevel",
-    "osgi.command.function=frameworklevel"})
+    "osgi.command.function=frameworklevel", "osgi.command.function=help"})
 public final class FelixCommands {
     private static final String ORIGINALS = "org.apache.felix.gogo.command";
     private static final long REFRESH_TIMEOUT_SECONDS = 30;
@@ -81,6 +81,18 @@ public final class FelixCommands {
             throw arguments.complaint("which " + kind + "?");
         }
         return given;
+    }
+
+    /** Felix's own help ignores the ranking, and describes any one of the commands that have the same name. */
+    @Descriptor("help [COMMAND]: lists all commands, or describes one")
+    public String help(CommandSession session, Object[] words) throws Exception {
+        CommandArguments arguments = parse("help", session, words);
+        Optional<String> command = arguments.next();
+        arguments.end();
+        Optional<String> own = command.map(name -> name.replaceFirst("^felix:", "")).flatMap(name -> Stream.of(FelixCommands.class.getMethods())
+                .filter(method -> method.getName().equals(name) && method.isAnnotationPresent(Descriptor.class))
+                .map(method -> method.getAnnotation(Descriptor.class).value()).findFirst());
+        return own.isPresent() ? own.get() : callOriginal("help", command.stream().toArray());
     }
 
     @Descriptor("lb [-l|-s|-u] [BUNDLE]: lists the installed bundles, or those with this id, name or part of a name")

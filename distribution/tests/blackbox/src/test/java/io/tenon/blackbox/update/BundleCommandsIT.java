@@ -164,7 +164,9 @@ class BundleCommandsIT {
             assertEquals("active", field("metrics", "state"));
         }
         ok("refresh");
-        assertContains("uninstall BUNDLE", ok("felix:help felix:uninstall"));
+        assertTrue(ok("felix:help felix:uninstall").startsWith("uninstall BUNDLE"));
+        assertContains("scope: gogo", ok("felix:help grep"));
+        assertContains("felix:lb", ok("felix:help"));
     }
 
     @Test
