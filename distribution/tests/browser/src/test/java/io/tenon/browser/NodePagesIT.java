@@ -192,7 +192,7 @@ class NodePagesIT {
             browser.press(Keys.ENTER);
             browser.find("dialog input[name=keep]").click();
             browser.click("Stop wal");
-            browser.awaitText("Refused: that choice cannot be kept");
+            browser.awaitText("Refused: nothing was changed, because that choice cannot be kept");
 
             browser.click("Start delete-limit");
             browser.click("Start delete-limit");
