@@ -159,7 +159,7 @@ final class StateSelection {
                 .ifPresent(earlier -> errors.add(earlier.reason + " leaves out a bundle that --" + flag + " needs"));
     }
 
-    /** Of a kept choice and a flag, the later one counts. But a protection that a flag asks for always runs. */
+    /** A kept choice overrides an earlier flag, and a later flag overrides the choice. A protection that a flag asks for always runs. */
     private void applyKept(Choice choice) {
         String name = choice.subject();
         Verdict kept = new Verdict(RunState.valueOf(choice.value()), "kept choice");
