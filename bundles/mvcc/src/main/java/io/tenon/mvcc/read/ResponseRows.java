@@ -57,6 +57,7 @@ public record ResponseRows(List<ByteString> kvs, Optional<RowPieces> listing) {
 
     /** The small ones as messages. */
     public List<KeyValue> messages() {
-        return kvs.stream().map(StoredKeyValue::message).toList();
+        // Most writes return no rows, and an empty stream would allocate 180 bytes for each.
+        return kvs.isEmpty() ? List.of() : kvs.stream().map(StoredKeyValue::message).toList();
     }
 }

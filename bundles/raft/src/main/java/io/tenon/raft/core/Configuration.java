@@ -70,7 +70,8 @@ public record Configuration(JointConfig voters, List<Long> learners, List<Long> 
     }
 
     public boolean isLearner(long id) {
-        return learners.contains(id);
+        // The test of emptiness avoids boxing the id, several times for each request.
+        return !learners.isEmpty() && learners.contains(id);
     }
 
     public boolean isMember(long id) {
