@@ -62,6 +62,15 @@ class RequestCostIT {
             }
             return new Target(servers, client, look);
         }
+
+        /**
+         * Leaves each key of a round with two revisions. A write copies a leaf of the index, which grows with the history of its keys. Each round would
+         * otherwise cost more than the one before, and a busy machine needs more rounds.
+         */
+        void resetHistory() throws Exception {
+            client.compact(client.putOk("cost/compacted", VALUE));
+            IntStream.range(0, REQUESTS).forEach(number -> client.ok("KV/Put", put(number)));
+        }
     }
 
     @BeforeAll
@@ -150,6 +159,7 @@ class RequestCostIT {
 
     /** Subtracts what the servers allocate in the same time without requests. That is the least of several pauses, so that a rare task hides no growth. */
     private static RequestWork allocationsBeyondIdle(Target target, String method, IntFunction<MessageLite> request) throws Exception {
+        target.resetHistory();
         RequestWork before = RequestWork.sumOf(target.servers);
         long startNanos = System.nanoTime();
         IntStream.range(0, REQUESTS).forEach(number -> target.client.ok(method, request.apply(number)));
@@ -166,6 +176,7 @@ class RequestCostIT {
     }
 
     private static RequestWork measure(Target target, String method, IntFunction<MessageLite> request) throws Exception {
+        target.resetHistory();
         RequestWork before = RequestWork.sumOf(target.servers);
         IntStream.range(0, REQUESTS).forEach(number -> target.client.ok(method, request.apply(number)));
         return RequestWork.sumOf(target.servers).minus(before).minus(target.look).dividedBy(REQUESTS);
