@@ -9,6 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.scanner.StreamReader;
 
@@ -19,14 +21,16 @@ public final class FileText {
 
     private static final Pattern INDENTATION = Pattern.compile("(?m)^[ ]*\t[ \t]*");
     private static final Pattern STAR = Pattern.compile("(?m)(: +|- +)[*](?=[ \t\r]*(#.*)?$)");
+    /** A pipe, such as that of {@code --config-file <(envsubst …)}, can be read only once, and a start reads its configuration several times. */
+    private static final Map<String, byte[]> PIPES = new ConcurrentHashMap<>();
 
     private FileText() {
     }
 
     /** @param file as it was given; messages name it so, in the words of etcd */
     static String read(String file) throws ConfigFileException {
-        try (InputStream in = Files.newInputStream(Path.of(file))) {
-            return decode(file, in.readNBytes(BYTES_MAX + 1));
+        try {
+            return decode(file, PIPES.containsKey(file) ? PIPES.get(file) : readBytes(file));
         } catch (NoSuchFileException e) {
             throw new ConfigFileException("open " + file + ": no such file or directory");
         } catch (AccessDeniedException e) {
@@ -38,9 +42,23 @@ public final class FileText {
         }
     }
 
+    private static byte[] readBytes(String file) throws IOException {
+        try (InputStream in = Files.newInputStream(Path.of(file))) {
+            byte[] bytes = in.readNBytes(BYTES_MAX + 1);
+            if (!Files.isRegularFile(Path.of(file)) && !file.equals("/dev/null")) {
+                PIPES.put(file, bytes);
+            }
+            return bytes;
+        }
+    }
+
     public static String decode(String file, byte[] bytes) throws ConfigFileException {
         if (bytes.length > BYTES_MAX) {
             throw new ConfigFileException(file + ": has more than " + (BYTES_MAX >> 20) + " MiB, so it is not a configuration file");
+        }
+        if (bytes.length == 0 && PIPES.containsKey(file)) {
+            // The member would start with the defaults: in a new data directory, and without TLS.
+            throw new ConfigFileException(file + ": the pipe is empty. Its writer has failed, or the member has restarted itself and needs a regular file");
         }
         String text;
         try {

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 class ConfigFileTest {
@@ -227,5 +228,28 @@ class ConfigFileTest {
         assertTrue(assertThrows(ConfigFileException.class, () -> parse(merges.toString())).getMessage().contains("more than 20000 keys and values"));
         assertRefused("f.yml: line 1: is nested deeper than 16 levels", "a: " + "[".repeat(500_000));
         assertRefused("f.yml: line 1: is nested deeper than 16 levels", "- ".repeat(200_000));
+    }
+
+    /** Returns a named pipe that has the text for its first reader only. */
+    private String pipe(String text) throws Exception {
+        Path pipe = folder.resolve("pipe");
+        assertEquals(0, new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor());
+        new ProcessBuilder("sh", "-c", "printf %s \"$0\" > \"$1\"", text, pipe.toString()).start();
+        return pipe.toString();
+    }
+
+    @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void pipeHasTheSameSettingsAtEachRead() throws Exception {
+        String pipe = pipe("name: piped");
+        assertEquals("piped", ConfigFile.read(pipe).flags().get("name"));
+        assertEquals("piped", ConfigFile.read(pipe).flags().get("name"));
+    }
+
+    @Test
+    void emptyPipeIsRefused() throws Exception {
+        String pipe = pipe("");
+        assertTrue(assertThrows(ConfigFileException.class, () -> ConfigFile.read(pipe)).getMessage().contains("the pipe is empty"));
+        assertEquals(read(new byte[0]).flags(), ConfigFile.read("/dev/null").flags());
     }
 }
