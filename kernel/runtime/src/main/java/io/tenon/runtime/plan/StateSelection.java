@@ -163,8 +163,8 @@ final class StateSelection {
     private void applyKept(Choice choice) {
         String name = choice.subject();
         Verdict kept = new Verdict(RunState.valueOf(choice.value()), "kept choice");
-        // Turning off the flag of an API closes it, also if its start was kept while the flag was on.
-        Verdict flag = byFlags.getOrDefault(name, choice.fact(Fact.BASE).isEmpty() ? kept : unlessWaiting(name, kept));
+        // Turning off the flag of an API closes it, also if its start was kept while the flag was on. Removing a flag that was off does not.
+        Verdict flag = byFlags.getOrDefault(name, choice.fact(Fact.BASE).matches("|.*=(false|-.*)") ? kept : unlessWaiting(name, kept));
         String subject = "the kept " + (kept.state == RUNNING ? "start" : "stop") + " of " + choice.fact(Fact.NAME);
         boolean protects = flag.state == RUNNING && !flag.reason.startsWith(FLAG) && jars.containsKey(name)
                 && importance(jars.get(name)) == Importance.PROTECTION;

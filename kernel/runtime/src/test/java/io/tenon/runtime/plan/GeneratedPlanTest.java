@@ -112,7 +112,12 @@ class GeneratedPlanTest {
         }
 
         private String file(String step) {
-            String file = any(subjects) + any(List.of("-a", "-b"));
+            String name = any(subjects);
+            if (plan.state(name) != RUNNING && DEPENDENCIES.containsKey(name)) {
+                // A library is installed and removed with the only jar of a stopped bundle.
+                touched.add(DEPENDENCIES.get(name));
+            }
+            String file = name + any(List.of("-a", "-b"));
             steps.add(step + " " + file);
             return file;
         }
@@ -133,7 +138,7 @@ class GeneratedPlanTest {
         /** A broken jar changes nothing once it has failed. One that is outranked or stopped is never started, and so cannot differ from a good one. */
         private void deployBroken() {
             BundleJar jar = write("broken");
-            node.settle();
+            assertTrue(node.settle().state("filter") == RUNNING || !running().containsKey("filter"), "a broken jar has ended the protection");
             if (!node.failed.containsKey(jar.digest())) {
                 touched.add(jar.symbolicName());
             }
@@ -203,8 +208,10 @@ class GeneratedPlanTest {
 
         private void restart() {
             steps.add("restart");
-            // A protection that was stopped until now may have a broken jar.
-            boolean served = node.serves && !temporary.contains("filter") && !temporary.contains("limit");
+            // A temporary choice may have hidden that the jar of a protection is broken.
+            boolean served = node.serves && node.folder.values().stream().flatMap(Optional::stream)
+                    .filter(jar -> List.of("filter", "limit").contains(jar.symbolicName()) && temporary.contains(jar.symbolicName()))
+                    .noneMatch(jar -> jar.digest().startsWith("broken") && !node.failed.containsKey(jar.digest()));
             kill();
             node.settle();
             assertTrue(node.serves || !served, "the member no longer serves");
@@ -233,8 +240,9 @@ class GeneratedPlanTest {
             node.started.clear();
             node.started.putAll(any(List.of(Map.of(), Map.of("limit", "protect"), Map.of("api-v2", "enable-v2"))));
             node.words = node.started.containsKey("api-v2") ? List.of() : node.words;
+            node.given = any(List.of(List.of(), List.of("enable-v2")));
             askedForV2 |= node.started.containsKey("api-v2");
-            steps.add("restart release " + node.release + " " + node.profile + " " + node.words + " " + node.started);
+            steps.add("restart release " + node.release + " " + node.profile + " " + node.words + " " + node.started + " " + node.given);
             touched.addAll(List.of("lease", "option", "limit", "api-v2", "tool", "storage-rocksdb", "storage-mvstore"));
         }
     }

@@ -153,4 +153,13 @@ class PlanTest {
         node.kill();
         assertEquals(RUNNING, node.settle().state("library"));
     }
+
+    @Test
+    void removedFlagThatWasOffLeavesAKeptApiOpen() {
+        node.given = List.of("enable-v2");
+        keep("api-v2", RUNNING);
+        assertPlanned("api-v2", RUNNING, "the kept start of api-v2 overrides --enable-v2=false");
+        node.given = List.of();
+        assertPlanned("api-v2", RUNNING, "");
+    }
 }

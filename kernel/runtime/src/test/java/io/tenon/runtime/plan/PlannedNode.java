@@ -44,6 +44,8 @@ final class PlannedNode {
     final Map<String, String> started = new TreeMap<>();
     String profile = "full";
     List<String> words = List.of();
+    /** The flags that are set, also to their defaults. */
+    List<String> given = List.of();
     String release = "3";
     String engine = "mvstore";
     Choices stored = Choices.NONE;
@@ -100,7 +102,7 @@ final class PlannedNode {
 
     Plan plan() {
         return Plan.of(inputs(), new Plan.Request(profile, words, started, DECLARED, Map.of("enable-v2", String.valueOf(started.containsKey("api-v2"))),
-                List.of()));
+                given));
     }
 
     /** Tries the jars of the plan until all work, and then records them. */

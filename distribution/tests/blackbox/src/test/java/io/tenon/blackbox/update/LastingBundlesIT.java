@@ -12,6 +12,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.tenon.api.ClientAddresses;
+import io.tenon.api.cluster.NodeIdentity;
 import io.tenon.blackbox.TenonServer;
 import io.tenon.blackbox.update.OperatorJars.JarVariant;
 import io.tenon.blackbox.update.OperatorJars.Quality;
@@ -37,6 +39,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.osgi.framework.Version;
 
 /** Fixed cases of which bundles a member runs after a restart. {@link GeneratedOperatorIT} composes random ones. */
@@ -206,13 +210,14 @@ class LastingBundlesIT {
         member.assertKeepsData();
     }
 
-    @Test
-    void filterThatNeedsTheIdentityAndFailsEndsTheStart(@TempDir Path own) throws IOException {
+    @ParameterizedTest
+    @ValueSource(classes = {NodeIdentity.class, ClientAddresses.class})
+    void filterThatNeedsALateServiceAndFailsEndsTheStart(Class<?> service, @TempDir Path own) throws IOException {
         Path jar = Files.write(own.resolve("rules.jar"), jars.bytes(new JarVariant(RULES, FIX, Quality.GOOD)));
         try (FileSystem entries = FileSystems.newFileSystem(jar)) {
             Path component = entries.getPath("OSGI-INF/rules.xml");
             Files.writeString(component, Files.readString(component)
-                    .replace("<service>", "<reference name='identity' interface='io.tenon.api.cluster.NodeIdentity'/><service>"));
+                    .replace("<service>", "<reference name='late' interface='" + service.getName() + "'/><service>"));
         }
         ImageCopy image = ImageCopy.in(own);
         image.deploy("rules.jar", Files.readAllBytes(jar));

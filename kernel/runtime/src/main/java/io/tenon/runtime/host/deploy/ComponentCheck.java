@@ -63,6 +63,14 @@ final class ComponentCheck {
                 .map(one -> "its component " + one.description.name + " failed: " + reason(one));
     }
 
+    /** As {@link #failure}, for a protection. A filter or check that needs the open client ports would start after the first call. */
+    Optional<String> failureBeforeClients(Bundle bundle) {
+        return failure(bundle).or(() -> components(bundle).stream()
+                .filter(component -> Stream.of(component.serviceInterfaces).anyMatch(type -> type.matches("io\\.tenon\\.spi\\.(call|kv)\\..*")))
+                .flatMap(component -> Stream.of(component.references)).filter(one -> one.interfaceName.equals(OF_MEMBER.getLast()))
+                .filter(one -> one.cardinality.startsWith("1")).findFirst().map(_ -> "it requires ClientAddresses, which exist only when clients are served"));
+    }
+
     private static String reason(ComponentConfigurationDTO failed) {
         String trace = failed.failure == null ? "" : failed.failure;
         return OneLine.of(trace.lines().filter(line -> line.startsWith(CAUSE)).reduce((_, last) -> last)

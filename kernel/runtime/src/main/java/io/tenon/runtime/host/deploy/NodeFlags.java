@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.util.AbstractMap;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +38,8 @@ public final class NodeFlags {
     private final NodeConfig config;
     /** The configured values of the flags that have a kept value. */
     private final Map<String, String> overridden = new HashMap<>();
+    /** The flags of bundles that were deployed after the start, and that the configuration sets. */
+    private final Set<String> givenLate = new HashSet<>();
     private volatile State state;
 
     /**
@@ -108,6 +111,7 @@ public final class NodeFlags {
         List<String> added = version.flags().stream().map(declared -> declared.flag().name()).filter(name -> !before.containsKey(name)).toList();
         Map<String, String> late = added.isEmpty() ? Map.of() : lateValues.apply(DeclaredFlags.format(withShipped(deployed)));
         added.forEach(name -> atStart(name).or(() -> Optional.ofNullable(late.get(name))).ifPresent(value -> values.put(name, value)));
+        added.stream().filter(late::containsKey).forEach(givenLate::add);
         return Flags.parse(values).flags();
     }
 
@@ -184,7 +188,7 @@ public final class NodeFlags {
     }
 
     private boolean isSet(String flag, String value) {
-        return given().contains(flag) || !value.equals(FlagTable.find(flag).map(Flag::defaultValue).orElse(""));
+        return given().contains(flag) || givenLate.contains(flag) || !value.equals(FlagTable.find(flag).map(Flag::defaultValue).orElse(""));
     }
 
     /** A flag that is set to its default differs from an absent one. A kept retention of one hour must not become one revision when the mode changes. */

@@ -247,7 +247,7 @@ public final class Supervisor implements NodeHealth.StartListener, AutoCloseable
     @Override
     public Optional<String> failedProtection() {
         return report.bundles().stream().filter(planned -> planned.importance() == Importance.PROTECTION).map(PlannedBundle::name)
-                .flatMap(name -> framework.find(name.symbolicName()).flatMap(new ComponentCheck(bundles)::failure)
+                .flatMap(name -> framework.find(name.symbolicName()).flatMap(new ComponentCheck(bundles)::failureBeforeClients)
                         .map(failure -> "the protection " + name.text() + " cannot run: " + failure
                                 + "; replace or remove its jar, or reset its kept choice with: tenon util choices").stream()).findFirst();
     }

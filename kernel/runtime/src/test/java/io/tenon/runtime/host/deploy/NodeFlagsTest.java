@@ -118,4 +118,11 @@ class NodeFlagsTest {
         assertEquals(Set.of("log-level"), later.keep(kept).keySet());
         assertEquals("info", later.config().text("log-level"));
     }
+
+    @Test
+    void addedFlagThatIsSetToItsDefaultCountsAsSet() {
+        late.put("mail-port", "25");
+        declare(SECOND);
+        assertEquals("25", flags.configured("mail-port"));
+    }
 }

@@ -487,4 +487,25 @@ class SupervisorTest extends BundleUpdaterFixture {
         watch.executor.carryOut("");
         assertEquals(Optional.empty(), find(NAME));
     }
+
+    /** The next process would otherwise run the same jar and fail again, without end. */
+    @ParameterizedTest
+    @ValueSource(strings = {"writable", "unwritable"})
+    void nodeRestartsItselfOnlyIfTheFailedJarIsRecorded(String list) throws Exception {
+        drop("a.jar", NAME, "1.0.0");
+        twoLooks();
+        if (list.equals("unwritable")) {
+            Files.createDirectories(FailedJarsFile.in(temp.resolve("data")).resolve("obstacle"));
+        }
+        bundles.addBundleListener((SynchronousBundleListener) event -> {
+            if (event.getType() == BundleEvent.STARTED) {
+                trialVersions.recordFailure(event.getBundle().getBundleId(), new IllegalStateException("the store is in use"));
+            }
+        });
+        node.unusableUntil = () -> true;
+        drop("b.jar", NAME, "2.0.0");
+        twoLooks();
+        assertEquals(list.equals("writable"), System.clearProperty(Supervisor.AGAIN_PROPERTY) != null);
+        assertTrue(watch.updater.needsRestart());
+    }
 }
