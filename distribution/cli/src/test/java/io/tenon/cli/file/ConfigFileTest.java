@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.tenon.api.config.FileKey;
 import io.tenon.api.config.Flags;
 import io.tenon.cli.log.LogLine;
+import io.tenon.servers.ChildProcess;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -233,8 +234,8 @@ class ConfigFileTest {
     /** Returns a named pipe that has the text for its first reader only. */
     private String pipe(String text) throws Exception {
         Path pipe = folder.resolve("pipe");
-        assertEquals(0, new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor());
-        new ProcessBuilder("sh", "-c", "printf %s \"$0\" > \"$1\"", text, pipe.toString()).start();
+        assertEquals(0, ChildProcess.builder("mkfifo", pipe.toString()).start().waitFor());
+        ChildProcess.builder("sh", "-c", "printf %s \"$0\" > \"$1\"", text, pipe.toString()).start();
         return pipe.toString();
     }
 
