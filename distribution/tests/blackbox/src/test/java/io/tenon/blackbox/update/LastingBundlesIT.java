@@ -12,8 +12,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.tenon.api.ClientAddresses;
-import io.tenon.api.cluster.NodeIdentity;
 import io.tenon.blackbox.TenonServer;
 import io.tenon.blackbox.update.OperatorJars.JarVariant;
 import io.tenon.blackbox.update.OperatorJars.Quality;
@@ -40,7 +38,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.osgi.framework.Version;
 
 /** Fixed cases of which bundles a member runs after a restart. {@link GeneratedOperatorIT} composes random ones. */
@@ -211,13 +209,13 @@ class LastingBundlesIT {
     }
 
     @ParameterizedTest
-    @ValueSource(classes = {NodeIdentity.class, ClientAddresses.class})
-    void filterThatNeedsALateServiceAndFailsEndsTheStart(Class<?> service, @TempDir Path own) throws IOException {
-        Path jar = Files.write(own.resolve("rules.jar"), jars.bytes(new JarVariant(RULES, FIX, Quality.GOOD)));
+    @CsvSource({"io.tenon.api.cluster.NodeIdentity, GOOD", "io.tenon.api.cluster.NodeIdentity, CLASS_MISSING", "io.tenon.api.ClientAddresses, GOOD"})
+    void filterThatNeedsALateServiceAndFailsEndsTheStart(String service, Quality quality, @TempDir Path own) throws IOException {
+        Path jar = Files.write(own.resolve("rules.jar"), jars.bytes(new JarVariant(RULES, FIX, quality)));
         try (FileSystem entries = FileSystems.newFileSystem(jar)) {
             Path component = entries.getPath("OSGI-INF/rules.xml");
             Files.writeString(component, Files.readString(component)
-                    .replace("<service>", "<reference name='late' interface='" + service.getName() + "'/><service>"));
+                    .replace("<service>", "<reference name='late' interface='" + service + "'/><service>"));
         }
         ImageCopy image = ImageCopy.in(own);
         image.deploy("rules.jar", Files.readAllBytes(jar));
@@ -235,5 +233,14 @@ class LastingBundlesIT {
         member.start(List.of("--enable-v2=false"), Set.of(GuardedWrite.V2_PUT));
         String diag = member.ok("diag");
         assertTrue(diag.contains("--enable-v2=false was set later"), diag);
+    }
+
+    @Test
+    void updateWhoseComponentLacksItsClassIsRolledBack() throws IOException {
+        start();
+        String before = state(OperatedBundle.TOP);
+        String answer = member.shell().run("update top " + member.offer(new JarVariant(OperatedBundle.TOP, FIX, Quality.CLASS_MISSING))).output();
+        assertTrue(answer.contains("ClassNotFoundException: io.tenon.top.TopComponent"), answer);
+        assertEquals(before, state(OperatedBundle.TOP));
     }
 }

@@ -3,12 +3,11 @@ package io.tenon.runtime.host.deploy;
 import io.tenon.api.ClientAddresses;
 import io.tenon.api.cluster.NodeIdentity;
 import io.tenon.spi.transport.LocalMember;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
@@ -18,49 +17,49 @@ import org.osgi.service.component.runtime.dto.ComponentConfigurationDTO;
 import org.osgi.service.component.runtime.dto.ComponentDescriptionDTO;
 
 /** Checks whether a bundle's components have started. Used by the deploy thread. */
-final class ComponentCheck {
+record ComponentCheck(BundleContext bundles) {
     /** Ends the complaint about a service that cannot be created, which is no effect of a slow machine. */
     static final String UNAVAILABLE = " is not available";
     private static final String CAUSE = "Caused by: ";
     /** These exist when the member has booted, is ready, and serves. The last two wait for the start of all added bundles. */
     private static final List<String> OF_MEMBER = List.of(LocalMember.class.getName(), NodeIdentity.class.getName(), ClientAddresses.class.getName());
-    private final BundleContext bundles;
-
-    ComponentCheck(BundleContext bundles) {
-        this.bundles = bundles;
-    }
 
     /** Names of the enabled components of a bundle that already fail before an update. */
     Set<String> lame(Bundle bundle) {
-        Set<String> names = new TreeSet<>();
-        for (ComponentDescriptionDTO component : components(bundle)) {
-            if (complaint(bundle, component).isPresent()) {
-                names.add(component.name);
-            }
-        }
-        return names;
+        return components(bundle).stream().filter(component -> complaint(bundle, component).isPresent()).map(component -> component.name)
+                .collect(Collectors.toSet());
     }
 
     /** One line for each component that has failed or still waits, except for these. */
     List<String> complaints(Bundle bundle, Set<String> excused) {
-        List<String> complaints = new ArrayList<>();
-        for (ComponentDescriptionDTO component : components(bundle)) {
-            if (!excused.contains(component.name)) {
-                complaint(bundle, component).ifPresent(complaints::add);
-            }
-        }
+        List<String> complaints = components(bundle).stream().filter(component -> !excused.contains(component.name))
+                .flatMap(component -> complaint(bundle, component).stream()).toList();
         Optional<String> barren = barrenService(bundle);
-        if (complaints.isEmpty()) {
-            barren.ifPresent(complaints::add);
-        }
-        return complaints;
+        return complaints.isEmpty() ? barren.stream().toList() : complaints;
     }
 
     /** A failure that waiting does not fix. */
     Optional<String> failure(Bundle bundle) {
         return components(bundle).stream().flatMap(component -> configurations(component).stream())
                 .filter(one -> one.state == ComponentConfigurationDTO.FAILED_ACTIVATION).findFirst()
-                .map(one -> "its component " + one.description.name + " failed: " + reason(one));
+                .map(one -> "its component " + one.description.name + " failed: " + reason(one))
+                .or(() -> inactive(bundle).stream().flatMap(component -> loadFailure(bundle, component).stream()).findFirst());
+    }
+
+    /** SCR keeps no record of a class that it cannot load. It disables the component, or leaves it satisfied if a reference has arrived later. */
+    private Collection<ComponentDescriptionDTO> inactive(Bundle bundle) {
+        return ask(runtime -> runtime.getComponentDescriptionDTOs(bundle).stream().filter(component -> runtime.isComponentEnabled(component)
+                ? configurations(component).stream().anyMatch(one -> one.state == ComponentConfigurationDTO.SATISFIED) : component.defaultEnabled).toList());
+    }
+
+    private static Optional<String> loadFailure(Bundle bundle, ComponentDescriptionDTO component) {
+        try {
+            // This links the class and loads the types of its constructors, but runs none of its code.
+            var _ = bundle.loadClass(component.implementationClass).getConstructors();
+            return Optional.empty();
+        } catch (ClassNotFoundException | LinkageError missing) {
+            return Optional.of("its component " + component.name + " failed: " + OneLine.of(missing.toString()));
+        }
     }
 
     /** As {@link #failure}, for a protection. A filter or check that needs the open client ports would start after the first call. */
