@@ -112,13 +112,18 @@ class GeneratedPlanTest {
         }
 
         private String file(String step) {
-            String name = any(subjects);
-            if (plan.state(name) != RUNNING && DEPENDENCIES.containsKey(name)) {
-                // A library is installed and removed with the only jar of a stopped bundle.
+            String file = any(subjects) + any(List.of("-a", "-b"));
+            steps.add(step + " " + file);
+            return file;
+        }
+
+        /** The library of a temporarily stopped bundle is installed if the bundle would run, and a change of an untried jar may decide that. */
+        private String changedFile(String step) {
+            String file = file(step);
+            String name = file.substring(0, file.length() - 2);
+            if (plan.state(name) == STOPPED && temporary.contains(name) && DEPENDENCIES.containsKey(name)) {
                 touched.add(DEPENDENCIES.get(name));
             }
-            String file = name + any(List.of("-a", "-b"));
-            steps.add(step + " " + file);
             return file;
         }
 
@@ -145,7 +150,7 @@ class GeneratedPlanTest {
         }
 
         private void damage() {
-            node.folder.put(file("truncate"), Optional.empty());
+            node.folder.put(changedFile("truncate"), Optional.empty());
         }
 
         private void remove() {
@@ -155,7 +160,7 @@ class GeneratedPlanTest {
         }
 
         private void rename() {
-            String file = file("rename");
+            String file = changedFile("rename");
             String other = file.substring(0, file.length() - 1) + (file.endsWith("a") ? "b" : "a");
             if (node.folder.getOrDefault(file, Optional.empty()).isPresent() && !node.folder.containsKey(other)) {
                 node.write(other, node.folder.remove(file).orElseThrow());

@@ -44,6 +44,8 @@ final class ExpectedBundle {
     private Version installed;
     private Optional<Version> keptJar = Optional.empty();
     private boolean keptJarHasYielded;
+    /** True if an update has replaced a running jar of the folder, and the folder is unchanged since. */
+    private boolean folderJarHasRun;
     private Optional<Version> temporaryJar = Optional.empty();
     private boolean temporaryJarMayHaveEnded;
     private Optional<Boolean> keptState = Optional.empty();
@@ -108,8 +110,10 @@ final class ExpectedBundle {
             // A standard bundle may work or be refused.
             case FELIX_LOG -> Optional.empty();
             case ROCKSDB, DELETE_LIMIT, TOP -> {
-                boolean added = flagged || inProfile || !versions().contains(installed);
-                yield !added && (hasBrokenFile() || temporaryJar.isPresent() || keptJarHasYielded) ? Optional.empty() : Optional.of(added);
+                // A kept update selects only the version. A jar of the folder then adds the bundle only if it has run before.
+                boolean added = flagged || inProfile || (keptJar.isPresent() ? folderJarHasRun : !versions().contains(installed));
+                boolean folderMayAdd = keptJar.isPresent() ? deployedJar().isPresent() || !copies.isEmpty() : hasBrokenFile();
+                yield !added && (folderMayAdd || temporaryJar.isPresent() || keptJarHasYielded) ? Optional.empty() : Optional.of(added);
             }
         };
     }
@@ -159,6 +163,7 @@ final class ExpectedBundle {
             case StartBundle start -> choose(Optional.of(true), start.lifetime());
             case StopBundle stop -> choose(Optional.of(false), stop.lifetime());
             case UpdateBundle update -> {
+                folderJarHasRun |= keptJar.isEmpty() && temporaryJar.isEmpty() && deployedJar().isPresent() && mustRun();
                 temporaryJar = Optional.of(update.jar().version());
                 temporaryJarMayHaveEnded = false;
                 if (update.lifetime() == Lifetime.KEPT) {
@@ -178,6 +183,7 @@ final class ExpectedBundle {
         boolean hadBrokenFile = hasBrokenFile();
         files.values().stream().filter(JarVariant::works).map(JarVariant::version).forEach(copies::add);
         change.run();
+        folderJarHasRun = false;
         if (!hasBrokenFile()) {
             copies.clear();
         }
