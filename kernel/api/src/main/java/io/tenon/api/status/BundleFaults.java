@@ -1,0 +1,57 @@
+package io.tenon.api.status;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/**
+ * Takes reports of mistakes in services, so that the log, the shell and a metric can name the added bundle that made them (ADR 91). The caller still handles
+ * the failure, and logs it: a report has no effect if the code is Tenon's own, or if no recorder runs.
+ *
+ * <p>The methods are static, like those that find a logger, because their callers are the catch blocks of many bundles. They are thread-safe, wait for no other
+ * bundle, and keep neither the service nor the failure.
+ */
+public final class BundleFaults {
+    private static final List<Recorder> RECORDERS = new CopyOnWriteArrayList<>();
+
+    /** The kinds of faults. An {@link Error} counts as an exception. The recorder finds the last two kinds by itself. */
+    public enum Kind { EXCEPTION, NO_ANSWER, SECOND_ANSWER, BLOCKED_THREAD, LEAKED_THREAD }
+
+    /** Attributes faults to the added bundles of one member. It is also registered as a service, for the readers of its warnings. Thread-safe. */
+    public interface Recorder {
+        /**
+         * Records a fault of an added bundle, and returns the bundle's name. The result is empty for any other fault.
+         *
+         * @param service the class of the faulty service; if it is empty, the stack of the failure decides
+         */
+        Optional<String> record(Kind kind, Optional<Class<?>> service, Throwable failure);
+
+        /** One line for each kind of fault of each running bundle, and for each thread that is still blocked or leaked. */
+        List<String> warnings();
+    }
+
+    private BundleFaults() {
+    }
+
+    /** Passes all later reports to this recorder, until the caller runs the result. */
+    public static Runnable subscribe(Recorder recorder) {
+        RECORDERS.add(recorder);
+        return () -> RECORDERS.remove(recorder);
+    }
+
+    /**
+     * Reports a fault of a service.
+     *
+     * @param service the bundle's own object, and not a slot or a wrapper
+     * @param failure was thrown by the service, or is a new exception that describes the fault
+     */
+    public static void report(Kind kind, Object service, Throwable failure) {
+        RECORDERS.forEach(recorder -> recorder.record(kind, Optional.of(service.getClass()), failure));
+    }
+
+    /** Reports an exception of unknown origin. Returns a suffix for the caller's message: {@code " (in the bundle NAME)"}, or an empty string. */
+    public static String report(Throwable failure) {
+        return RECORDERS.stream().flatMap(recorder -> recorder.record(Kind.EXCEPTION, Optional.empty(), failure).stream()).findFirst()
+                .map(bundle -> " (in the bundle " + bundle + ")").orElse("");
+    }
+}
