@@ -26,7 +26,7 @@ import org.osgi.framework.Version;
  * @param file    the place that the operator knows
  * @param copy    the bytes that were checked, which the framework gets
  * @param digest  SHA-256 of the bytes, in hexadecimal; empty for a jar of the installation, of which only the manifest is read
- * @param guards  whether a class has a mandatory filter or a check of deletes
+ * @param guards  whether a class has a mandatory filter or a check of deletes or writes
  */
 public record BundleJar(BundleManifest manifest, JarSource source, Path file, Path copy, String digest, Optional<BundleFlags> flags, boolean guards) {
     static final String CALL_FILTERS = BundleManifest.PACKAGE + "io.tenon.spi.call";
@@ -36,7 +36,8 @@ public record BundleJar(BundleManifest manifest, JarSource source, Path file, Pa
     /** A jar of the installation. */
     public static BundleJar shipped(BundleManifest manifest, Path file) {
         return new BundleJar(manifest, JarSource.INSTALLATION, file, file, "", Optional.empty(),
-                manifest.offers().contains(BundleManifest.SERVICE + "io.tenon.spi.kv.DeleteCheck"));
+                manifest.offers().contains(BundleManifest.SERVICE + "io.tenon.spi.kv.DeleteCheck")
+                        || manifest.offers().contains(BundleManifest.SERVICE + "io.tenon.spi.kv.WriteCheck"));
     }
 
     /** Reads the manifest, and every entry once with its checksum, so that damage is found here and not when a class is needed. */
@@ -49,9 +50,10 @@ public record BundleJar(BundleManifest manifest, JarSource source, Path file, Pa
             for (JarEntry entry : jar.stream().toList()) {
                 // The names in the classes decide, because the answer is needed most for a bundle that does not start.
                 String start = readThrough(jar, entry);
-                guards |= entry.getName().endsWith(".class") && (start.contains("isMandatory") && start.contains("io/tenon/spi/call/")
-                        || start.contains("io/tenon/spi/kv/DeleteCheck"));
-                declaresFilter |= entry.getName().endsWith(".xml") && (start.contains("spi.call.CallFilter") || start.contains("spi.kv.DeleteCheck"));
+                guards |= entry.getName().endsWith(".class") && ((start.contains("isMandatory") || start.contains("isStrict")) && start.contains("io/tenon/spi/call/")
+                        || start.contains("io/tenon/spi/kv/DeleteCheck") || start.contains("io/tenon/spi/kv/WriteCheck"));
+                declaresFilter |= entry.getName().endsWith(".xml") && (start.contains("spi.call.CallFilter") || start.contains("spi.kv.DeleteCheck")
+                        || start.contains("spi.kv.WriteCheck"));
                 hasFilter |= start.contains("io/tenon/spi/call/CallFilter");
             }
             // A filter whose class is missing may be a mandatory one.

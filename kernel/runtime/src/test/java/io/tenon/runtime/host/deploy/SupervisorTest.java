@@ -17,6 +17,7 @@ import io.tenon.runtime.plan.Installation;
 import io.tenon.runtime.plan.Inventory;
 import io.tenon.runtime.plan.Profiles;
 import io.tenon.spi.kv.DeleteCheck;
+import io.tenon.spi.kv.WriteCheck;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -419,6 +420,9 @@ class SupervisorTest extends BundleUpdaterFixture {
     private interface Check extends DeleteCheck {
     }
 
+    private interface Validator extends WriteCheck {
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"ownrs = self", "owners = somebody-else"})
     void protectionThatIsNoLongerTrustedHoldsClients(String settings) throws Exception {
@@ -432,9 +436,10 @@ class SupervisorTest extends BundleUpdaterFixture {
         assertEquals(List.of(), watch.lacks());
     }
 
-    @Test
-    void bannedProtectionHoldsClientsUntilItIsTouched() throws Exception {
-        Path jar = TestJars.write(folder.resolve("a.jar"), TestJars.bytes(TestJars.headers(NAME, "1.0.0"), Check.class));
+    @ParameterizedTest
+    @ValueSource(classes = {Check.class, Validator.class})
+    void bannedProtectionHoldsClientsUntilItIsTouched(Class<?> check) throws Exception {
+        Path jar = TestJars.write(folder.resolve("a.jar"), TestJars.bytes(TestJars.headers(NAME, "1.0.0"), check));
         Files.writeString(FailedJarsFile.in(temp.resolve("data")), BundleJar.digestOf(jar) + " its start does not end\n");
         restart("");
         assertEquals(1, watch.lacks().size());
