@@ -2,6 +2,7 @@ package io.tenon.api.cluster;
 
 import io.tenon.api.consensus.ConfState;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** Raft's configuration as the JSON that etcd keeps in bucket {@code meta}: lists without a member are left out. */
 public final class ConfStateJson {
@@ -26,13 +27,8 @@ public final class ConfStateJson {
     }
 
     private static void append(StringBuilder text, String name, List<Long> ids) {
-        if (ids.isEmpty()) {
-            return;
+        if (!ids.isEmpty()) {
+            text.append(ids.stream().map(Long::toUnsignedString).collect(Collectors.joining(",", "\"" + name + "\":[", "],")));
         }
-        text.append('"').append(name).append("\":[");
-        for (int i = 0; i < ids.size(); i++) {
-            text.append(i == 0 ? "" : ",").append(Long.toUnsignedString(ids.get(i)));
-        }
-        text.append("],");
     }
 }

@@ -2,6 +2,8 @@ package io.tenon.api.cluster;
 
 import io.tenon.api.text.JsonStrings;
 import java.util.List;
+import java.util.StringJoiner;
+import java.util.stream.Collectors;
 
 /**
  * A member as JSON, byte for byte as etcd writes it: in the context of configuration changes, in rows, in snapshots and between peers. Fields
@@ -22,15 +24,8 @@ public final class MemberJson {
 
     /** The whole member: its row, and the context of a change that adds or updates it. */
     public static String write(ClusterMember member) {
-        StringBuilder text = new StringBuilder("{\"id\":").append(Long.toUnsignedString(member.id()));
-        appendRaftAttributes(text.append(','), member);
-        if (!member.name().isEmpty()) {
-            appendText(text.append(",\"name\":"), member.name());
-        }
-        if (!member.clientUrls().isEmpty()) {
-            appendTexts(text.append(",\"clientURLs\":"), member.clientUrls());
-        }
-        return text.append('}').toString();
+        StringJoiner fields = object().add("\"id\":" + Long.toUnsignedString(member.id()));
+        return fields.merge(raftAttributes(member)).merge(attributes(member.name(), member.clientUrls())).toString();
     }
 
     /** The context of a change that makes a learner a voter. */
@@ -40,19 +35,12 @@ public final class MemberJson {
 
     /** The attributes that a member publishes, as in {@code /0/members/<id>/attributes}. */
     public static String writeAttributes(String name, List<String> clientUrls) {
-        StringBuilder text = new StringBuilder("{");
-        if (!name.isEmpty()) {
-            appendText(text.append("\"name\":"), name);
-        }
-        if (!clientUrls.isEmpty()) {
-            appendTexts(text.append(name.isEmpty() ? "" : ",").append("\"clientURLs\":"), clientUrls);
-        }
-        return text.append('}').toString();
+        return attributes(name, clientUrls).toString();
     }
 
     /** The attributes by which other members reach a member, as in {@code /0/members/<id>/raftAttributes}. */
     public static String writeRaftAttributes(ClusterMember member) {
-        return appendRaftAttributes(new StringBuilder("{"), member).append('}').toString();
+        return raftAttributes(member).toString();
     }
 
     /**
@@ -72,21 +60,21 @@ public final class MemberJson {
         return JsonStrings.GO.append(out, value);
     }
 
-    private static StringBuilder appendRaftAttributes(StringBuilder out, ClusterMember member) {
-        out.append("\"peerURLs\":");
-        if (member.peerUrls().isEmpty()) {
-            out.append("null");
-        } else {
-            appendTexts(out, member.peerUrls());
-        }
-        return member.learner() ? out.append(",\"isLearner\":true") : out;
+    private static StringJoiner object() {
+        return new StringJoiner(",", "{", "}");
     }
 
-    private static void appendTexts(StringBuilder out, List<String> values) {
-        out.append('[');
-        for (int i = 0; i < values.size(); i++) {
-            appendText(i == 0 ? out : out.append(','), values.get(i));
-        }
-        out.append(']');
+    private static StringJoiner raftAttributes(ClusterMember member) {
+        StringJoiner fields = object().add("\"peerURLs\":" + (member.peerUrls().isEmpty() ? "null" : array(member.peerUrls())));
+        return member.learner() ? fields.add("\"isLearner\":true") : fields;
+    }
+
+    private static StringJoiner attributes(String name, List<String> clientUrls) {
+        StringJoiner fields = name.isEmpty() ? object() : object().add("\"name\":" + JsonStrings.GO.quote(name));
+        return clientUrls.isEmpty() ? fields : fields.add("\"clientURLs\":" + array(clientUrls));
+    }
+
+    private static String array(List<String> values) {
+        return values.stream().map(JsonStrings.GO::quote).collect(Collectors.joining(",", "[", "]"));
     }
 }

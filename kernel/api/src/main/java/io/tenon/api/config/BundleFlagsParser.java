@@ -55,11 +55,8 @@ final class BundleFlagsParser {
                 addSetting(line.substring(0, equals).strip(), line.substring(equals + 1).strip(), number);
             }
         }
-        List<Declared> flags = new ArrayList<>();
-        for (Section each : sections.values()) {
-            flags.add(flag(each));
-        }
-        return new BundleFlags(bundle, List.copyOf(flags), Map.copyOf(settings), text);
+        List<Declared> flags = sections.values().stream().map(BundleFlagsParser::flag).toList();
+        return new BundleFlags(bundle, flags, Map.copyOf(settings), text);
     }
 
     private Section begin(String name, int line) {

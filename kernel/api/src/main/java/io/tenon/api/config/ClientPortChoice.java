@@ -37,7 +37,7 @@ public record ClientPortChoice(List<URI> all, List<URI> http, List<URI> metrics)
 
     private void check(Map<String, String> flags) {
         boolean certificate = !flags.getOrDefault("cert-file", "").isEmpty() || !flags.getOrDefault("key-file", "").isEmpty();
-        boolean selfMade = isTrue(flags.getOrDefault("auto-tls", "false"));
+        boolean selfMade = FlagKind.isOn(flags, "auto-tls");
         List.of(all, http, metrics).forEach(UrlList::checkBindable);
         http.stream().filter(all::contains).findFirst().ifPresent(url -> {
             throw BadFlagException.refused("cannot bind both --client-listen-urls and --client-listen-http-urls on the same url " + url);
@@ -50,14 +50,6 @@ public record ClientPortChoice(List<URI> all, List<URI> http, List<URI> metrics)
         });
         if (metrics.stream().anyMatch(ClientPortChoice::isEncrypted)) {
             throw BadFlagException.refused("client TLS key/cert (--cert-file, --key-file) must be provided for metrics secure url");
-        }
-    }
-
-    private static boolean isTrue(String value) {
-        try {
-            return FlagKind.bool(value);
-        } catch (Malformed e) {
-            return false;
         }
     }
 

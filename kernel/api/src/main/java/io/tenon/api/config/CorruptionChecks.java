@@ -17,10 +17,8 @@ public record CorruptionChecks(boolean initial, Duration period, Duration compac
 
     /** Reads {@link NodeConfig#flags()}; the choices are feature gates, too. */
     public static CorruptionChecks of(Map<String, String> flags) {
-        Map<String, Boolean> gates = FeatureGates.of(flags);
-        boolean compactions = isOn(flags, "compact-hash-check-enabled") || gates.getOrDefault(FeatureGates.COMPACT_HASH_CHECK, false);
-        return new CorruptionChecks(isOn(flags, "initial-corrupt-check") || gates.getOrDefault(FeatureGates.INITIAL_CORRUPT_CHECK, false),
-                duration(flags, PERIOD), compactions ? duration(flags, COMPACTION_PERIOD) : Duration.ZERO);
+        Duration compactionPeriod = FeatureGates.isOn(FeatureGates.COMPACT_HASH_CHECK, flags) ? duration(flags, COMPACTION_PERIOD) : Duration.ZERO;
+        return new CorruptionChecks(FeatureGates.isOn(FeatureGates.INITIAL_CORRUPT_CHECK, flags), duration(flags, PERIOD), compactionPeriod);
     }
 
     /** @throws BadFlagException in etcd's words; also when the check is off */
@@ -39,16 +37,8 @@ public record CorruptionChecks(boolean initial, Duration period, Duration compac
         return period.compareTo(MIN_PERIOD) < 0 ? MIN_PERIOD : period;
     }
 
-    private static boolean isOn(Map<String, String> flags, String name) {
-        return FlagKind.isOn(flags, FlagTable.EXPERIMENTAL + name);
-    }
-
     private static Duration duration(Map<String, String> flags, String name) {
         String text = flags.getOrDefault(name, flags.getOrDefault(FlagTable.EXPERIMENTAL + name, "0s"));
-        try {
-            return atLeastMinPeriod(GoDuration.parse(text));
-        } catch (FlagKind.Malformed checkedAlready) {
-            throw new IllegalStateException(name + " is no duration: " + text, checkedAlready);
-        }
+        return atLeastMinPeriod(GoDuration.ofChecked(text));
     }
 }

@@ -49,7 +49,13 @@ public record Flag(String name, FlagKind kind, String defaultValue, String help,
 
     /** What to use instead of a refused value; empty if there is no alternative. */
     public String wayOut() {
-        return WaysOut.of(name);
+        return switch (name) {
+            case "discovery", "discovery-proxy" ->
+                    "etcd 3.7 removed v2 discovery; use --discovery-endpoints with --discovery-token, --discovery-srv or --initial-cluster";
+            case "experimental-enable-v2v3" -> "the v2 API has data of its own (--enable-v2); \"tenon util migrate-v2\" copies it to v3";
+            case "proxy" -> "the v2 proxy ended with etcd 3.5; give clients the members' URLs, or put a TCP proxy before them";
+            default -> "";
+        };
     }
 
     /** The name that replaces an experimental one from etcd 3.6 on; empty text if this name is the newest. */

@@ -2,6 +2,7 @@ package io.tenon.api.config;
 
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -109,13 +110,10 @@ public enum FlagKind {
     }
 
     static boolean bool(String value) throws Malformed {
-        if (TRUE.contains(value)) {
-            return true;
+        if (!TRUE.contains(value) && !FALSE.contains(value)) {
+            throw new Malformed("parse error");
         }
-        if (FALSE.contains(value)) {
-            return false;
-        }
-        throw new Malformed("parse error");
+        return TRUE.contains(value);
     }
 
     /** A number of any of the numeric kinds; larger ones than {@link Long#MAX_VALUE} become that. */
@@ -157,7 +155,7 @@ public enum FlagKind {
             digits = digits.substring(Character.isDigit(digits.charAt(1)) || digits.charAt(1) == '_' ? 1 : 2);
         }
         digits = digits.replaceAll("(?<=[0-9a-fA-F])_(?=[0-9a-fA-F])", "");
-        if (digits.isEmpty() || !digits.chars().allMatch(FlagKind::isAsciiAlphanumeric)) {
+        if (digits.isEmpty() || !digits.chars().allMatch(HexFormat::isHexDigit)) {
             throw new Malformed("parse error");
         }
         try {
@@ -166,10 +164,6 @@ public enum FlagKind {
         } catch (NumberFormatException e) {
             throw new Malformed("parse error");
         }
-    }
-
-    private static boolean isAsciiAlphanumeric(int each) {
-        return each >= '0' && each <= '9' || each >= 'a' && each <= 'f' || each >= 'A' && each <= 'F';
     }
 
     /** Why a value cannot be read; the caller knows which flag it was for. */

@@ -10,15 +10,7 @@ import java.util.List;
 import java.util.Map;
 
 /** The flags as given, each readable in its notation, completed by the defaults of one etcd version. */
-final class FlagValues {
-
-    private final Map<String, Flag> table;
-    private final Map<String, String> given;
-
-    private FlagValues(Map<String, Flag> table, Map<String, String> given) {
-        this.table = table;
-        this.given = given;
-    }
+record FlagValues(Map<String, Flag> table, Map<String, String> given) {
 
     /** @throws BadFlagException if there is no such flag, or its value cannot be read, or asks for what is not there */
     static FlagValues read(Map<String, String> given, Compat compat) {

@@ -37,12 +37,8 @@ public record LogChoice(Level level, List<String> outputs, Format format, Option
     }
 
     private static Level level(String level) {
-        for (Level each : Level.values()) {
-            if (each.name().toLowerCase(Locale.ROOT).equals(level) || each.name().equals(level)) {
-                return each;
-            }
-        }
-        throw BadFlagException.refused("unrecognized level: \"" + level + "\"");
+        return Arrays.stream(Level.values()).filter(each -> each.name().toLowerCase(Locale.ROOT).equals(level) || each.name().equals(level)).findFirst()
+                .orElseThrow(() -> BadFlagException.refused("unrecognized level: \"" + level + "\""));
     }
 
     private static Format format(String format) {

@@ -27,18 +27,12 @@ public record SocketFile(Path path) {
         if (!"unix".equals(url.getScheme()) && !"unixs".equals(url.getScheme())) {
             return Optional.empty();
         }
-        String name = url.isOpaque() ? url.getSchemeSpecificPart() : authority(url) + Optional.ofNullable(url.getPath()).orElse("");
+        String name = url.isOpaque() ? url.getSchemeSpecificPart() : UrlAddress.hostAndPort(url) + Optional.ofNullable(url.getPath()).orElse("");
         try {
             return name.isEmpty() ? Optional.empty() : Optional.of(new SocketFile(Path.of(name)));
         } catch (InvalidPathException notInThisLocale) {
             return Optional.empty();
         }
-    }
-
-    /** Without a user, as etcd has it. */
-    private static String authority(URI url) {
-        String authority = Optional.ofNullable(url.getRawAuthority()).orElse("");
-        return authority.substring(authority.lastIndexOf('@') + 1);
     }
 
     public UnixDomainSocketAddress address() {

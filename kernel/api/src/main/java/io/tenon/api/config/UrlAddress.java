@@ -78,7 +78,7 @@ public record UrlAddress(String host, int port) {
     }
 
     /** The authority without a user. */
-    private static String hostAndPort(URI url) {
+    static String hostAndPort(URI url) {
         String authority = Optional.ofNullable(url.getRawAuthority()).orElse("");
         return authority.substring(authority.lastIndexOf('@') + 1);
     }

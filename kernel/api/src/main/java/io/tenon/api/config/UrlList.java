@@ -102,15 +102,10 @@ final class UrlList {
         return urls.stream().map(url -> name + "=" + url).collect(Collectors.joining(","));
     }
 
-    /** Without the brackets of IPv6; empty for a socket file. */
-    static String host(URI url) {
-        return UrlAddress.host(url);
-    }
-
     /** Refuses names other than localhost: what a name resolves to may change, and then another interface would be open. */
     static void checkBindable(List<URI> urls) {
         for (URI url : urls) {
-            String host = host(url);
+            String host = UrlAddress.host(url);
             boolean onNetwork = url.getScheme().startsWith("http");
             if (onNetwork && !host.equals("localhost") && !IPV4.matcher(host).matches() && !host.contains(":")) {
                 throw BadFlagException.refused("expected IP in URL for binding (" + url + ")");
@@ -120,7 +115,7 @@ final class UrlList {
 
     static void checkHasHost(String flag, List<URI> urls) {
         for (URI url : urls) {
-            if (url.getScheme().startsWith("http") && host(url).isEmpty()) {
+            if (url.getScheme().startsWith("http") && UrlAddress.host(url).isEmpty()) {
                 String all = urls.stream().map(URI::toString).collect(Collectors.joining(","));
                 throw BadFlagException.refused("--" + flag + " \"" + all + "\" must be \"host:port\" (unexpected empty host (" + url + "))");
             }

@@ -13,13 +13,7 @@ public record ManifestClause(List<String> paths, Map<String, String> attributes,
 
     /** All clauses of a header; none of an empty one. */
     public static List<ManifestClause> parse(String header) {
-        List<ManifestClause> clauses = new ArrayList<>();
-        for (String text : split(header, ',')) {
-            if (!text.isBlank()) {
-                clauses.add(clause(text));
-            }
-        }
-        return List.copyOf(clauses);
+        return split(header, ',').stream().filter(text -> !text.isBlank()).map(ManifestClause::clause).toList();
     }
 
     private static ManifestClause clause(String text) {

@@ -66,8 +66,8 @@ class FlagNotationTest {
     @Test
     void urlsAreSortedAndUnique() throws Malformed {
         assertEquals("[http://a:1, http://b:1]", UrlList.parse("http://b:1, http://a:1,http://b:1").toString());
-        assertEquals("::1", UrlList.host(UrlList.parse("http://[::1]:1").getFirst()));
-        assertEquals("my_host", UrlList.host(UrlList.parse("http://my_host:1").getFirst()));
+        assertEquals("::1", UrlAddress.host(UrlList.parse("http://[::1]:1").getFirst()));
+        assertEquals("my_host", UrlAddress.host(UrlList.parse("http://my_host:1").getFirst()));
         assertThrows(Malformed.class, () -> UrlList.parse("http://a:1,"));
         assertThrows(Malformed.class, () -> UrlList.parseCluster("a=http://a:1,b"));
     }

@@ -96,18 +96,14 @@ public final class CanonicalReader {
         byte[] name = bucket.bucketName().getBytes(StandardCharsets.UTF_8);
         byte[] head = ByteBuffer.allocate(2 + name.length).put(CanonicalWriter.BUCKET).put((byte) name.length).put(name).array();
         in.need(head.length + Integer.BYTES);
-        if (!Arrays.equals(in.copy(0, head.length), head)) {
-            throw new EngineCorruptException("bucket " + bucket.bucketName() + " is missing");
-        }
+        check(Arrays.equals(in.copy(0, head.length), head), "bucket " + bucket.bucketName() + " is missing");
         checkCrc(head.length);
         tally = BucketTally.EMPTY;
         lastKey = new byte[0];
         while (next() == CanonicalWriter.ROW) {
             readRow(bucket, rows);
         }
-        if (next() != CanonicalWriter.END_OF_BUCKET) {
-            throw new EngineCorruptException("a record of bucket " + bucket.bucketName() + " has type " + next());
-        }
+        check(next() == CanonicalWriter.END_OF_BUCKET, "a record of bucket " + bucket.bucketName() + " has type " + next());
         in.need(1 + TALLY_BYTES + Integer.BYTES);
         BucketTally recorded = BucketTally.of(in.copy(1, TALLY_BYTES));
         checkCrc(1 + TALLY_BYTES);
