@@ -28,12 +28,16 @@ public final class BundlePackages {
     /** @param ifMandatory further names, for which an optional or dynamic import does not count */
     static boolean importsAny(Bundle bundle, Set<String> names, Set<String> ifMandatory) {
         for (BundleRequirement need : bundle.adapt(BundleRevision.class).getDeclaredRequirements(PACKAGE)) {
-            String resolution = need.getDirectives().getOrDefault(Constants.RESOLUTION_DIRECTIVE, Constants.RESOLUTION_MANDATORY);
-            if (names.contains(nameOf(need)) || (resolution.equals(Constants.RESOLUTION_MANDATORY) && ifMandatory.contains(nameOf(need)))) {
+            if (names.contains(nameOf(need)) || (isMandatory(need) && ifMandatory.contains(nameOf(need)))) {
                 return true;
             }
         }
         return false;
+    }
+
+    /** False for an optional or dynamic import. */
+    public static boolean isMandatory(BundleRequirement need) {
+        return need.getDirectives().getOrDefault(Constants.RESOLUTION_DIRECTIVE, Constants.RESOLUTION_MANDATORY).equals(Constants.RESOLUTION_MANDATORY);
     }
 
     /** The framework writes an import as a filter that has the name in it. */

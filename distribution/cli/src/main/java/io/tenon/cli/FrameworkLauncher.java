@@ -48,7 +48,7 @@ import org.osgi.framework.startlevel.FrameworkStartLevel;
  * The framework with the image's bundles. Levels 1 to 4 are the node and must all start; level 5 are tools, which start after the
  * node has begun to serve, so that they cost it no start time. Owned by the main thread; {@link #stop} may come from the shutdown hook.
  */
-final class FrameworkLauncher {
+record FrameworkLauncher(Framework framework, ClassPathConnector connector, StopTimer stopTimer, StopWatchdog watchdog) {
 
     /** The service that exists while clients are served; by name, since bundles have their own class of that name. */
     private static final String SERVING = "io.tenon.api.ClientAddresses";
@@ -57,18 +57,6 @@ final class FrameworkLauncher {
     /** A node without a quorum serves late, and its operator needs the tools. */
     private static final Duration TOOLS_WAIT_MAX = Duration.ofSeconds(10);
     private static final long STOP_POLL_MILLIS = 50;
-
-    private final Framework framework;
-    private final ClassPathConnector connector;
-    private final StopTimer stopTimer;
-    private final StopWatchdog watchdog;
-
-    private FrameworkLauncher(Framework framework, ClassPathConnector connector, StopTimer stopTimer, StopWatchdog watchdog) {
-        this.watchdog = watchdog;
-        this.stopTimer = stopTimer;
-        this.framework = framework;
-        this.connector = connector;
-    }
 
     /**
      * Creates the framework without bundles.

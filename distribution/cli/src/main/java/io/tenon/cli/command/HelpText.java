@@ -45,19 +45,12 @@ final class HelpText {
         var text = new StringBuilder("Tenon ").append(build.version()).append(", etcd in Java as OSGi bundles.\n");
         List<Flag> flags = FlagTable.newestNames(Compat.V3_5);
         for (Group group : Group.values()) {
-            List<Flag> shown = flags.stream().filter(flag -> flag.group() == group && isShown(flag) && DeclaredFlags.owner(flag.name()).isEmpty())
-                    .toList();
-            if (!shown.isEmpty()) {
-                text.append('\n').append(group.title()).append(":\n");
-                shown.forEach(flag -> row(text, flag));
-            }
+            section(text, group.title(),
+                    flags.stream().filter(flag -> flag.group() == group && isShown(flag) && DeclaredFlags.owner(flag.name()).isEmpty()).toList());
         }
         for (BundleFlags declared : DeclaredFlags.bundles()) {
-            List<Flag> own = flags.stream().filter(flag -> DeclaredFlags.owner(flag.name()).filter(declared.bundle()::equals).isPresent()).toList();
-            if (!own.isEmpty()) {
-                text.append("\nBundle ").append(declared.bundle()).append(":\n");
-                own.forEach(flag -> row(text, flag));
-            }
+            section(text, "Bundle " + declared.bundle(),
+                    flags.stream().filter(flag -> DeclaredFlags.owner(flag.name()).filter(declared.bundle()::equals).isPresent()).toList());
         }
         refused(text, flags.stream().filter(flag -> flag.standing() == Standing.DEFAULT_ONLY).toList());
         text.append("""
@@ -69,6 +62,13 @@ final class HelpText {
                 The start script reads TENON_HEAP, TENON_JAVA_OPTS and JAVA_HOME; see the top of bin/tenon.
                 """);
         return text.toString();
+    }
+
+    private static void section(StringBuilder text, String title, List<Flag> flags) {
+        if (!flags.isEmpty()) {
+            text.append('\n').append(title).append(":\n");
+            flags.forEach(flag -> row(text, flag));
+        }
     }
 
     private static boolean isShown(Flag flag) {

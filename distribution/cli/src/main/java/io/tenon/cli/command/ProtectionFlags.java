@@ -7,7 +7,6 @@ import io.tenon.api.config.FlagKind;
 import io.tenon.api.config.FlagTable;
 import io.tenon.api.config.Flags;
 import io.tenon.cli.file.EditDistance;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -69,8 +68,7 @@ final class ProtectionFlags {
     private Optional<String> meantBy(String name) {
         String letters = letters(name);
         int tooMany = letters.length() < MIN_LETTERS_FOR_TWO_ERRORS ? 2 : 3;
-        return flags.keySet().stream().filter(known -> EditDistance.between(letters, known, tooMany) < tooMany)
-                .min(Comparator.comparingInt(known -> EditDistance.between(letters, known, tooMany))).map(flags::get).filter(ProtectionFlags::protects);
+        return EditDistance.nearest(letters, flags.keySet(), tooMany).map(flags::get).filter(ProtectionFlags::protects);
     }
 
     private static boolean protects(String name) {

@@ -121,14 +121,12 @@ public sealed interface StartupAction {
             Optional<String> file = configFile(line.flags(), environment);
             return file.isPresent() ? withFile(file.get(), line.flags(), environment, data)
                     : withEnvironment(line.flags(), environment, ProtectionCheck.variables(environment, EnvironmentFlags::setsNoFlag), data);
-        } catch (ConfigFileException e) {
+        } catch (ConfigFileException | BadFlagException e) {
             return refuse(e.getMessage());
         } catch (CompatException e) {
             return new Refuse(List.of(), new LogLine(Severity.FATAL, "cannot start").with("error", e.getMessage()));
         } catch (CommandLine.UsageException e) {
             return misuse(e.getMessage());
-        } catch (BadFlagException e) {
-            return refuse(e.getMessage());
         }
     }
 

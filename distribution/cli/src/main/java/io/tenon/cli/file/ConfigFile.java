@@ -127,7 +127,7 @@ public record ConfigFile(Map<String, String> flags, Map<String, Integer> lines, 
                 }
                 return;
             }
-            Optional<String> value = FileValue.of(new FileLocation(file, entry.line()), flag.get(), entry);
+            Optional<String> value = new FileValue(new FileLocation(file, entry.line()), flag.get(), entry.key()).read(entry.value());
             if (value.isPresent() && flags.put(flag.get().name(), value.get()) != null) {
                 notice(() -> line("key comes twice in the configuration file, the last one counts", entry));
             }
@@ -212,16 +212,8 @@ public record ConfigFile(Map<String, String> flags, Map<String, Integer> lines, 
         /** The key that is most similar to an unknown one; empty if none is. */
         Optional<FileKey> nearest(String name) {
             String word = name.strip().toLowerCase(Locale.ROOT).replace('_', '-');
-            int best = word.length() / 3 + 1;
-            Optional<FileKey> nearest = Optional.empty();
-            for (var each : meant.entrySet()) {
-                int distance = EditDistance.between(word, each.getKey(), best);
-                if (distance < best) {
-                    best = distance;
-                    nearest = Optional.of(each.getValue());
-                }
-            }
-            return nearest;
+            int tooMany = word.length() / 3 + 1;
+            return EditDistance.nearest(word, meant.keySet(), tooMany).map(meant::get);
         }
     }
 
@@ -229,7 +221,7 @@ public record ConfigFile(Map<String, String> flags, Map<String, Integer> lines, 
      * A value of the file in the notation of its flag. Etcd accepts exactly one type for each, such as a number of nanoseconds for a duration.
      * Other unambiguous forms ({@code 5s}, quotes around a number, {@code on}) work here too.
      */
-    private static final class FileValue {
+    private record FileValue(ConfigFileException.FileLocation place, Flag flag, String key) {
         private static final String ROTATION = "log-rotation-config-json";
         private static final String GATES = "feature-gates";
         /** For etcd these are texts without characters; others are not given then. */
@@ -237,22 +229,8 @@ public record ConfigFile(Map<String, String> flags, Map<String, Integer> lines, 
         /** A template has printed this for 1000000, or for a text such as 1e6: the original is unknown. */
         private static final String PRINTED_NUMBER = "-?[0-9](\\.[0-9]+)?e[-+][0-9]{2,}";
 
-        private final ConfigFileException.FileLocation place;
-        private final Flag flag;
-        private final String key;
-
-        private FileValue(ConfigFileException.FileLocation place, Flag flag, String key) {
-            this.place = place;
-            this.flag = flag;
-            this.key = key;
-        }
-
         /** @return empty for no value at all, which leaves the flag's default */
-        static Optional<String> of(ConfigFileException.FileLocation place, Flag flag, Entry entry) throws ConfigFileException {
-            return new FileValue(place, flag, entry.key()).read(entry.value());
-        }
-
-        private Optional<String> read(YamlNode value) throws ConfigFileException {
+        Optional<String> read(YamlNode value) throws ConfigFileException {
             Optional<String> text = switch (value) {
                 case Scalar scalar -> scalar.isNull() ? Optional.empty() : Optional.of(scalar(scalar));
                 case Sequence list -> list(list.items());

@@ -1,9 +1,19 @@
 package io.tenon.cli.file;
 
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
 /** Measures how far a misspelled name is from a known one. */
 public final class EditDistance {
 
     private EditDistance() {
+    }
+
+    /** The first of the most similar names; empty if each needs {@code tooMany} edits or more. */
+    public static Optional<String> nearest(String word, Collection<String> names, int tooMany) {
+        return names.stream().filter(name -> between(word, name, tooMany) < tooMany).min(Comparator.comparingInt(name -> between(word, name, tooMany)));
     }
 
     /** The Levenshtein distance; not counted beyond {@code enough}. */
@@ -11,10 +21,7 @@ public final class EditDistance {
         if (Math.abs(one.length() - other.length()) >= enough) {
             return enough;
         }
-        int[] row = new int[other.length() + 1];
-        for (int at = 0; at < row.length; at++) {
-            row[at] = at;
-        }
+        int[] row = IntStream.rangeClosed(0, other.length()).toArray();
         for (int line = 1; line <= one.length(); line++) {
             int diagonal = row[0];
             row[0] = line;

@@ -22,10 +22,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.jar.Attributes;
 import java.util.jar.JarFile;
-import java.util.jar.Manifest;
 import java.util.stream.Stream;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipFile;
 import org.osgi.framework.Constants;
 import org.osgi.framework.Version;
 
@@ -109,7 +106,7 @@ public final class InstalledFlags {
 
     private void addShipped(Path jar, Path home) throws IOException {
         String name = BundleName.ofFile(jar.getFileName().toString());
-        try (ZipFile file = new ZipFile(jar.toFile())) {
+        try (JarFile file = new JarFile(jar.toFile(), false)) {
             Optional<BundleFlags> own = file.getEntry(BundleFlags.RESOURCE) == null ? Optional.empty() : BundleFlags.read(nameOf(jar, headersOf(file)), file);
             own.ifPresent(flags -> jars.put(flags.bundle(), jar));
             own.ifPresent(flags -> present.add(flags.bundle()));
@@ -154,7 +151,7 @@ public final class InstalledFlags {
 
     /** A jar of the folder never keeps the node from starting: the node refuses it later, for the same reason. */
     private Optional<Deployed> readDeployed(Path jar, List<Deployed> earlier) {
-        try (ZipFile file = new ZipFile(jar.toFile())) {
+        try (JarFile file = new JarFile(jar.toFile(), false)) {
             Attributes headers = headersOf(file);
             Version version = Version.parseVersion(headers.getValue(Constants.BUNDLE_VERSION));
             String name = nameOf(jar, headers);
@@ -184,14 +181,8 @@ public final class InstalledFlags {
         }
     }
 
-    private static Attributes headersOf(ZipFile file) throws IOException {
-        ZipEntry manifest = file.getEntry(JarFile.MANIFEST_NAME);
-        if (manifest == null) {
-            return new Attributes();
-        }
-        try (InputStream content = file.getInputStream(manifest)) {
-            return new Manifest(content).getMainAttributes();
-        }
+    private static Attributes headersOf(JarFile file) throws IOException {
+        return file.getManifest() == null ? new Attributes() : file.getManifest().getMainAttributes();
     }
 
     private static String nameOf(Path jar, Attributes headers) {

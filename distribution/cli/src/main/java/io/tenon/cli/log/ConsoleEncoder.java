@@ -26,7 +26,7 @@ final class ConsoleEncoder extends LogEvent.Encoder {
         String level = String.format("%-5s", entry.level().toUpperCase(java.util.Locale.ROOT));
         var line = new StringBuilder(256).append(TIME.format(entry.time())).append(' ').append(in(COLOURS.get(entry.level()), level)).append(' ')
                 .append(printable(entry.text()));
-        entry.fields(new Pairs(line));
+        entry.fields().forEach(field -> line.append(' ').append(in(FAINT, field.name() + "=")).append(shown(field.value())));
         entry.stackTrace().ifPresent(trace -> line.append('\n').append(trace));
         return line.append('\n').toString().getBytes(StandardCharsets.UTF_8);
     }
@@ -42,24 +42,9 @@ final class ConsoleEncoder extends LogEvent.Encoder {
         return safe.toString();
     }
 
-    /** Writes {@code name=value}, with quotes where the end of the value would be unclear. */
-    private final class Pairs implements LogEvent.Fields {
-        private final StringBuilder line;
-
-        Pairs(StringBuilder line) {
-            this.line = line;
-        }
-
-        @Override
-        public Pairs text(String name, String value) {
-            boolean quoted = value.isEmpty() || value.indexOf(' ') >= 0 || value.indexOf('"') >= 0;
-            line.append(' ').append(in(FAINT, name + "=")).append(quoted ? '"' + printable(value.replace("\"", "\\\"")) + '"' : printable(value));
-            return this;
-        }
-
-        @Override
-        public Pairs plain(String name, String value) {
-            return text(name, value);
-        }
+    /** A value, with quotes where its end would be unclear. */
+    private static String shown(String value) {
+        boolean quoted = value.isEmpty() || value.indexOf(' ') >= 0 || value.indexOf('"') >= 0;
+        return quoted ? '"' + printable(value.replace("\"", "\\\"")) + '"' : printable(value);
     }
 }

@@ -2,6 +2,7 @@ package io.tenon.cli.log;
 
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import io.tenon.api.text.JsonStrings;
+import io.tenon.cli.log.LogEvent.MessageFields.Field;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -20,7 +21,7 @@ final class JsonEncoder extends LogEvent.Encoder {
     public byte[] encode(ILoggingEvent event) {
         LogEvent entry = new LogEvent(event);
         var line = line(entry.level(), entry.time(), event.getLoggerName()).text("caller", entry.caller()).text("msg", entry.text());
-        entry.fields(line);
+        entry.fields().forEach(line::field);
         entry.stackTrace().ifPresent(trace -> line.text("stacktrace", trace));
         return line.bytes();
     }
@@ -31,29 +32,27 @@ final class JsonEncoder extends LogEvent.Encoder {
     }
 
     /** Builds one JSON object on one line. */
-    static final class JsonLineBuilder implements LogEvent.Fields {
+    static final class JsonLineBuilder {
 
-        /** Short enough to be exact in every JSON reader; longer digits are ids, which must not change their type by chance. */
-        private static final Pattern NUMBER = Pattern.compile("-?(0|[1-9][0-9]{0,14})(\\.[0-9]{1,9})?");
+        /** A number is short enough to be exact in every JSON reader; longer digits are ids, which must not change their type by chance. */
+        private static final Pattern LITERAL = Pattern.compile("true|false|-?(0|[1-9][0-9]{0,14})(\\.[0-9]{1,9})?");
 
         private final StringBuilder line = new StringBuilder(256).append('{');
 
-        @Override
-        public JsonLineBuilder text(String name, String value) {
+        JsonLineBuilder text(String name, String value) {
             name(name);
             JsonStrings.LOG.append(line, value);
             return this;
         }
 
-        /** A number or a boolean if it looks like one. */
-        @Override
-        public JsonLineBuilder plain(String name, String value) {
-            if (value.equals("true") || value.equals("false") || NUMBER.matcher(value).matches()) {
-                name(name);
-                line.append(value);
-                return this;
+        /** A value without quotes is a number or a boolean if it looks like one. */
+        JsonLineBuilder field(Field field) {
+            if (field.quoted() || !LITERAL.matcher(field.value()).matches()) {
+                return text(field.name(), field.value());
             }
-            return text(name, value);
+            name(field.name());
+            line.append(field.value());
+            return this;
         }
 
         private void name(String name) {

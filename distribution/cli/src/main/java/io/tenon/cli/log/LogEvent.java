@@ -9,6 +9,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.slf4j.Marker;
 import org.slf4j.event.KeyValuePair;
 
@@ -28,41 +30,21 @@ final class LogEvent {
         message = MessageFields.split(event.getFormattedMessage());
     }
 
-    /** Takes the fields of a line. */
-    interface Fields {
-        Fields text(String name, String value);
-
-        /** A value that was not marked as text, and may be a number. */
-        Fields plain(String name, String value);
-    }
-
     /** The message without its fields. */
     String text() {
         return message.text();
     }
 
-    void fields(Fields line) {
-        boolean hasError = false;
-        for (var field : message.fields()) {
-            hasError |= field.name().equals("error");
-            if (field.quoted()) {
-                line.text(field.name(), field.value());
-            } else {
-                line.plain(field.name(), field.value());
-            }
-        }
+    List<MessageFields.Field> fields() {
+        var fields = new ArrayList<>(message.fields());
         for (KeyValuePair pair : event.getKeyValuePairs() == null ? List.<KeyValuePair>of() : event.getKeyValuePairs()) {
-            hasError |= pair.key.equals("error");
-            if (pair.value instanceof Number || pair.value instanceof Boolean) {
-                line.plain(pair.key, pair.value.toString());
-            } else {
-                line.text(pair.key, String.valueOf(pair.value));
-            }
+            fields.add(new MessageFields.Field(pair.key, String.valueOf(pair.value), !(pair.value instanceof Number || pair.value instanceof Boolean)));
         }
         IThrowableProxy thrown = event.getThrowableProxy();
-        if (thrown != null && !hasError) {
-            line.text("error", thrown.getMessage() == null ? thrown.getClassName() : thrown.getMessage());
+        if (thrown != null && fields.stream().noneMatch(field -> field.name().equals("error"))) {
+            fields.add(new MessageFields.Field("error", thrown.getMessage() == null ? thrown.getClassName() : thrown.getMessage(), true));
         }
+        return fields;
     }
 
     /** Empty for errors of clients. */
@@ -108,6 +90,10 @@ final class LogEvent {
      * brackets, or without a space.
      */
     record MessageFields(String text, List<Field> fields) {
+        private static final Pattern NAME = Pattern.compile("[A-Za-z][\\w.-]*+=");
+        /** The quantifiers are possessive, so that a long value needs no stack. */
+        private static final Pattern QUOTED = Pattern.compile("(?s)\"(?:[^\"\\\\]++|\\\\.)*+\"");
+        private static final Pattern ESCAPE = Pattern.compile("(?s)\\\\(.)");
 
         /** @param quoted it was in quotes, so it is text even if it looks like a number */
         record Field(String name, String value, boolean quoted) {
@@ -140,25 +126,16 @@ final class LogEvent {
 
         /** Where the pair that starts here ends, or -1 if none does. */
         private static int pairEnd(String message, int start) {
-            int at = start;
-            while (at < message.length() && isNamePart(message.charAt(at), at == start)) {
-                at++;
-            }
-            if (at == start || at >= message.length() || message.charAt(at) != '=') {
+            int value = matchEnd(NAME, message, start);
+            if (value < 0) {
                 return -1;
             }
-            int value = at + 1;
             int end = value >= message.length() ? value : switch (message.charAt(value)) {
-                case '"' -> quoteEnd(message, value);
+                case '"' -> matchEnd(QUOTED, message, value);
                 case '[' -> bracketEnd(message, value);
                 default -> wordEnd(message, value);
             };
             return end < 0 || end < message.length() && message.charAt(end) != ' ' ? -1 : end;
-        }
-
-        private static boolean isNamePart(char each, boolean first) {
-            return each >= 'a' && each <= 'z' || each >= 'A' && each <= 'Z'
-                    || !first && (each >= '0' && each <= '9' || each == '-' || each == '_' || each == '.');
         }
 
         private static int wordEnd(String message, int start) {
@@ -166,15 +143,9 @@ final class LogEvent {
             return end < 0 ? message.length() : end;
         }
 
-        private static int quoteEnd(String message, int start) {
-            for (int at = start + 1; at < message.length(); at++) {
-                if (message.charAt(at) == '\\') {
-                    at++;
-                } else if (message.charAt(at) == '"') {
-                    return at + 1;
-                }
-            }
-            return -1;
+        private static int matchEnd(Pattern pattern, String message, int start) {
+            Matcher match = pattern.matcher(message).region(start, message.length());
+            return match.lookingAt() ? match.end() : -1;
         }
 
         private static int bracketEnd(String message, int start) {
@@ -193,18 +164,8 @@ final class LogEvent {
             int equals = message.indexOf('=', start);
             String name = message.substring(start, equals);
             String value = message.substring(equals + 1, end);
-            return value.startsWith("\"") ? new Field(name, unquoted(value), true) : new Field(name, value, false);
-        }
-
-        private static String unquoted(String value) {
-            var plain = new StringBuilder(value.length());
-            for (int at = 1; at < value.length() - 1; at++) {
-                if (value.charAt(at) == '\\') {
-                    at++;
-                }
-                plain.append(value.charAt(at));
-            }
-            return plain.toString();
+            boolean quoted = value.startsWith("\"");
+            return new Field(name, quoted ? ESCAPE.matcher(value.substring(1, value.length() - 1)).replaceAll("$1") : value, quoted);
         }
     }
 

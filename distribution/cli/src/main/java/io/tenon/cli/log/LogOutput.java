@@ -118,14 +118,9 @@ final class LogOutput extends OutputStream {
         var all = new ByteArrayOutputStream();
         all.write('\n');
         all.writeBytes(JsonEncoder.line("warn", Instant.now(), LogOutput.class.getName()).text("msg", "log lines were lost")
-                .plain("lines", Long.toString(reported)).text("error", reason).bytes());
+                .field(new LogEvent.MessageFields.Field("lines", Long.toString(reported), false)).text("error", reason).bytes());
         all.writeBytes(line);
         return all.toByteArray();
-    }
-
-    @Override
-    public void flush() {
-        // Each line was written when its write returned, unless the output hangs.
     }
 
     @Override

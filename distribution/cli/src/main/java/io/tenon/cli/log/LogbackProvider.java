@@ -23,10 +23,6 @@ public final class LogbackProvider implements SLF4JServiceProvider {
     private final IMarkerFactory markers = new BasicMarkerFactory();
     private final LogbackMDCAdapter mdc = new LogbackMDCAdapter();
 
-    /** Called by slf4j alone. */
-    public LogbackProvider() {
-    }
-
     @Override
     public void initialize() {
         logback.setName("default");

@@ -185,12 +185,8 @@ public final class LoggingSetup {
 
     /** Sets the level of all loggers without one of their own. */
     static void level(LoggerContext logback, LogChoice.Level chosen) {
-        Level level = switch (chosen) {
-            case DEBUG -> Level.DEBUG;
-            case INFO -> Level.INFO;
-            case WARN -> Level.WARN;
-            case ERROR, PANIC, FATAL -> Level.ERROR;
-        };
+        // Logback has no levels above error.
+        Level level = Level.toLevel(chosen.name(), Level.ERROR);
         Logger root = logback.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
         root.setLevel(level);
         QUIET.forEach((name, quiet) -> logback.getLogger(name).setLevel(quiet.isGreaterOrEqual(level) ? quiet : level));

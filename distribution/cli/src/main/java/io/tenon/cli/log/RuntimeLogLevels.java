@@ -4,6 +4,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import io.tenon.api.config.LogChoice;
+import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -49,12 +50,7 @@ public final class RuntimeLogLevels implements BiFunction<String, String, Map<St
 
     /** Refuses levels above error: a running process would log nothing. */
     private static Optional<LogChoice.Level> chosen(String level) {
-        for (LogChoice.Level each : LogChoice.Level.values()) {
-            if (each.compareTo(LogChoice.Level.ERROR) <= 0 && each.name().equals(level.toUpperCase(Locale.ROOT))) {
-                return Optional.of(each);
-            }
-        }
-        return Optional.empty();
+        return EnumSet.range(LogChoice.Level.DEBUG, LogChoice.Level.ERROR).stream().filter(each -> each.name().equalsIgnoreCase(level)).findFirst();
     }
 
     private static Map<String, String> levels(LoggerContext logback) {

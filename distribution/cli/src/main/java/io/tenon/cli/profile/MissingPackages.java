@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.osgi.framework.Bundle;
-import org.osgi.framework.Constants;
 import org.osgi.framework.wiring.BundleRequirement;
 import org.osgi.framework.wiring.BundleRevision;
 
@@ -42,16 +41,11 @@ public final class MissingPackages {
     private static List<String> lacking(Bundle bundle, Set<String> exported) {
         List<String> missing = new ArrayList<>(0);
         for (BundleRequirement need : bundle.adapt(BundleRevision.class).getDeclaredRequirements(BundleRevision.PACKAGE_NAMESPACE)) {
-            if (isMandatory(need) && !exported.contains(BundlePackages.nameOf(need))) {
+            if (BundlePackages.isMandatory(need) && !exported.contains(BundlePackages.nameOf(need))) {
                 missing.add(BundlePackages.nameOf(need));
             }
         }
         return missing;
-    }
-
-    private static boolean isMandatory(BundleRequirement need) {
-        String resolution = need.getDirectives().get(Constants.RESOLUTION_DIRECTIVE);
-        return resolution == null || resolution.equals(Constants.RESOLUTION_MANDATORY);
     }
 
     /** The name of a bundle for operators. */

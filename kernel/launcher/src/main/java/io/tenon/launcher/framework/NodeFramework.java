@@ -20,23 +20,18 @@ import org.osgi.framework.connect.ModuleConnector;
 import org.osgi.framework.launch.Framework;
 import org.slf4j.LoggerFactory;
 
-/** Makes the framework of a node, for a server and for the host of embedded members. */
-public final class NodeFramework {
+/**
+ * Makes the framework of a node, for a server and for the host of embedded members.
+ *
+ * @param isEnding true once the process has been told to end
+ */
+public record NodeFramework(ModuleConnector connector, BooleanSupplier isEnding) {
     /** Levels up to this one are the node; those above are tools. */
     public static final int NODE_LEVEL = 4;
     public static final int TOOLS_LEVEL = 5;
     private static final List<String> EXPORTED = List.of("org.slf4j", "org.slf4j.event", "org.slf4j.helpers", "org.slf4j.spi");
     /** Jetty imports these for classes that a node never loads. The runtime of the packages does without their module, a quarter of its size. */
     private static final String UNUSED_BY_JETTY = "java.awt,javax.imageio";
-
-    private final ModuleConnector connector;
-    private final BooleanSupplier isEnding;
-
-    /** @param isEnding true once the process has been told to end */
-    public NodeFramework(ModuleConnector connector, BooleanSupplier isEnding) {
-        this.connector = connector;
-        this.isEnding = isEnding;
-    }
 
     /**
      * An initialized framework without bundles.
