@@ -10,16 +10,12 @@ import io.tenon.runtime.member.storage.StorageCoordinator;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Metrics of this member: its requests from proposal to answer, and its storage engine. */
-public final class NodeMetrics implements MetricSource {
-    private final StatusBoard status;
-    private final Supplier<Optional<NodeParts>> node;
-
-    /** @param node empty before the node has booted and after its end; called on any thread */
-    public NodeMetrics(StatusBoard status, Supplier<Optional<NodeParts>> node) {
-        this.status = status;
-        this.node = node;
-    }
+/**
+ * Metrics of this member: its requests from proposal to answer, and its storage engine.
+ *
+ * @param node empty before the node has booted and after its end; called on any thread
+ */
+public record NodeMetrics(StatusBoard status, Supplier<Optional<NodeParts>> node) implements MetricSource {
 
     @Override
     public void report(MetricSink sink) {

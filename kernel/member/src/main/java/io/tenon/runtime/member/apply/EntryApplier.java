@@ -38,7 +38,7 @@ final class EntryApplier {
     private static final Logger LOG = LoggerFactory.getLogger(EntryApplier.class);
 
     private final Dependencies parts;
-    private final EntryContext context;
+    private final EntryContext context = new EntryContext();
     private final Supplier<Optional<Consensus>> consensus;
     private final Consumer<Runnable> onLoop;
     private final Runnable onAnswer;
@@ -57,7 +57,6 @@ final class EntryApplier {
      */
     EntryApplier(Dependencies parts, Supplier<Optional<Consensus>> consensus, Consumer<Runnable> onLoop, Runnable onAnswer) {
         this.parts = parts;
-        context = new EntryContext(parts.storage, parts.machines, parts.headers);
         this.consensus = consensus;
         this.onLoop = onLoop;
         this.onAnswer = onAnswer;
@@ -246,19 +245,10 @@ final class EntryApplier {
     }
 
     /** The context of the entry that is being applied; one object, reused for each entry. */
-    private static final class EntryContext implements ApplyContext {
-        private final StorageCoordinator storage;
-        private final Ports ports;
-        private final LongFunction<ResponseHeader> headers;
+    private final class EntryContext implements ApplyContext {
         private LogMark mark = LogMark.ZERO;
         private boolean answered;
         private long nowNanos;
-
-        EntryContext(StorageCoordinator storage, Ports ports, LongFunction<ResponseHeader> headers) {
-            this.storage = storage;
-            this.ports = ports;
-            this.headers = headers;
-        }
 
         EntryContext at(LogMark entryMark, long entryNanos) {
             mark = entryMark;
@@ -279,22 +269,22 @@ final class EntryApplier {
 
         @Override
         public void put(Bucket bucket, byte[] key, byte[] value) {
-            storage.put(bucket, key, value);
+            parts.storage.put(bucket, key, value);
         }
 
         @Override
         public void delete(Bucket bucket, byte[] key) {
-            storage.delete(bucket, key);
+            parts.storage.delete(bucket, key);
         }
 
         @Override
         public Rows rows() {
-            return storage.rows();
+            return parts.storage.rows();
         }
 
         @Override
         public ResponseHeader header(long revision) {
-            return headers.apply(revision);
+            return parts.headers.apply(revision);
         }
 
         @Override
@@ -309,7 +299,7 @@ final class EntryApplier {
 
         @Override
         public Ports ports() {
-            return ports;
+            return parts.machines;
         }
     }
 }

@@ -6,7 +6,6 @@ import io.tenon.spi.transport.PeerCalls;
 import io.tenon.spi.transport.PeerRequest;
 import java.net.URI;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -79,18 +78,13 @@ final class BlockingPeerCalls {
             LOG.warn("no transport is deployed to ask other members path={}", path);
             return List.of();
         }
-        List<CompletableFuture<Optional<PeerAnswer>>> open = bases.stream().map(base -> ask(way.get(), base, path, limit)).toList();
+        List<CompletableFuture<Optional<Response>>> open = bases.stream().map(base -> ask(way.get(), base, path, limit)).toList();
         CompletableFuture.anyOf(givenUp, CompletableFuture.allOf(open.toArray(CompletableFuture[]::new))).join();
-        List<Response> answers = new ArrayList<>();
-        for (int at = 0; at < bases.size(); at++) {
-            URI base = bases.get(at);
-            open.get(at).getNow(Optional.empty()).ifPresent(answer -> answers.add(new Response(base, answer)));
-        }
-        return answers;
+        return open.stream().flatMap(call -> call.getNow(Optional.empty()).stream()).toList();
     }
 
-    private CompletableFuture<Optional<PeerAnswer>> ask(PeerCalls calls, URI base, String path, Duration limit) {
-        CompletableFuture<Optional<PeerAnswer>> result = new CompletableFuture<>();
+    private CompletableFuture<Optional<Response>> ask(PeerCalls calls, URI base, String path, Duration limit) {
+        CompletableFuture<Optional<Response>> result = new CompletableFuture<>();
         failures.remove(base);
         calls.call(base, PeerRequest.get(path), limit, Reply.of(answer -> {
             if (answer.status() != OK) {
@@ -98,7 +92,7 @@ final class BlockingPeerCalls {
                         answer.body().toStringUtf8().strip());
                 failures.put(base, "GET " + base + path + ": status " + answer.status());
             }
-            result.complete(Optional.of(answer).filter(given -> given.status() == OK));
+            result.complete(answer.status() == OK ? Optional.of(new Response(base, answer)) : Optional.empty());
         }, refusal -> {
             LOG.info("peer does not answer address={} path={} reason=\"{}\"", base, path, refusal.text());
             failures.put(base, refusal.text());

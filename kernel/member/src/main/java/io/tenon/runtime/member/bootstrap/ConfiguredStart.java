@@ -4,34 +4,43 @@ import io.tenon.api.cluster.ClusterMember;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.status.Lack;
 import io.tenon.runtime.member.Node;
+import io.tenon.spi.discovery.ClusterDiscovery;
 import io.tenon.spi.log.LogBeginning;
 import io.tenon.spi.log.LogIdentity;
 import io.tenon.spi.log.LogStore;
 import io.tenon.spi.transport.PeerCalls;
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** The start of a member whose flags name the members of a new cluster, or of the cluster that it joins. The other kinds end with its steps. */
+/**
+ * The start of a member whose flags name the members of a new cluster, or of the cluster that it joins. With a {@link ClusterDiscovery}, the member first
+ * learns these flags from that. A {@link ManagedStart} ends with the same steps.
+ */
 final class ConfiguredStart implements StartKind {
     private static final long PEERS_AWAITED_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final Supplier<NodeConfig> config;
+    private final Optional<DiscoveryTask> discovery;
     private final Host host;
     private final FirstStart firstStart;
     private OptionalLong peersAwaitedSinceNanos = OptionalLong.empty();
 
-    /** @param config called when the start begins, because the members may have to be discovered first */
-    ConfiguredStart(Supplier<NodeConfig> config, Host host) {
-        this.config = config;
+    ConfiguredStart(NodeConfig given, Optional<DiscoveryTask> discovery, Host host) {
+        config = () -> discovery.map(DiscoveryTask::config).orElse(given);
+        this.discovery = discovery;
         this.host = host;
         firstStart = new FirstStart(config, () -> host.providers().first(PeerCalls.class), host.peerAddresses());
     }
 
     @Override
-    public Optional<Supplier<Lack>> awaited(Node node, LogStore log) {
+    public Optional<Supplier<Lack>> awaited(Node node, LogStore log) throws IOException, StartRefusedException {
+        if (discovery.isPresent() && node.isNew(log) && discovery.get().awaits(host.providers().first(ClusterDiscovery.class))) {
+            return Optional.of(() -> StartKind.lack("the members of the cluster, which discovery looks for"));
+        }
         return awaitsPeers() ? Optional.of(() -> StartKind.lack("a transport to ask other members")) : Optional.empty();
     }
 
@@ -66,12 +75,17 @@ final class ConfiguredStart implements StartKind {
     }
 
     @Override
+    public void left(ClusterDiscovery provider) {
+        discovery.ifPresent(task -> task.left(provider));
+    }
+
+    @Override
     public void giveUp() {
         firstStart.giveUp();
     }
 
     @Override
     public void close() {
-        // This kind has no search that outlasts a call.
+        discovery.ifPresent(DiscoveryTask::close);
     }
 }

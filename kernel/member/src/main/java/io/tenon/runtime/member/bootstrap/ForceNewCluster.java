@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,17 +32,9 @@ import org.slf4j.LoggerFactory;
  * members are dropped. Then the log gets the removal of every other member, committed. If the member is between two configurations, it
  * enters the newer one first.
  */
-public final class ForceNewCluster {
+public record ForceNewCluster(NodeConfig config, LogSession log) {
     private static final Logger LOG = LoggerFactory.getLogger(ForceNewCluster.class);
     private static final long PAGE_BYTES = 1 << 20;
-
-    private final NodeConfig config;
-    private final LogSession log;
-
-    public ForceNewCluster(NodeConfig config, LogSession log) {
-        this.config = config;
-        this.log = log;
-    }
 
     /** True when the flag is given. */
     public static boolean isAskedFor(NodeConfig config) {
@@ -73,22 +66,18 @@ public final class ForceNewCluster {
             LOG.info("this member is alone already, --force-new-cluster has nothing to do");
             return before;
         }
-        LOG.warn("making a cluster of this member alone member={} removed={} after-index={} committed-index={}", hex(self()),
-                members.all.stream().filter(id -> id != self()).map(ForceNewCluster::hex).toList(), log.lastIndex(), before.commit());
+        LOG.warn("making a cluster of this member alone member={} removed={} after-index={} committed-index={}", Long.toHexString(self()),
+                members.all.stream().filter(id -> id != self()).map(Long::toHexString).toList(), log.lastIndex(), before.commit());
         HardState after = new HardState(before.term(), before.vote(), log.lastIndex() + entries.size());
         entries.addAll(0, withoutChanges(before.commit() + 1));
         append(entries, after);
         return after;
     }
 
-    private interface Reading {
-        void entry(Entry entry);
-    }
-
-    private void read(long first, long last, Reading reading) throws LogException {
+    private void read(long first, long last, Consumer<Entry> reader) throws LogException {
         for (long next = first; next <= last; ) {
             List<Entry> page = log.read(next, last + 1, PAGE_BYTES);
-            page.forEach(reading::entry);
+            page.forEach(reader);
             next = page.getLast().index() + 1;
         }
     }
@@ -143,10 +132,6 @@ public final class ForceNewCluster {
             throw new LogException("the log does not take the first append after it was opened");
         }
         durable.join();
-    }
-
-    private static String hex(long id) {
-        return Long.toHexString(id);
     }
 
     /** The members of the cluster after the last committed entry. */

@@ -20,17 +20,9 @@ import org.slf4j.LoggerFactory;
  * A member that was added to a running cluster: the others know its id. Its log begins without entries; until the log names the members, its
  * transport uses those that it found.
  */
-final class JoiningMember {
+record JoiningMember(NodeConfig config, BlockingPeerCalls peerCalls) {
     private static final Logger LOG = LoggerFactory.getLogger(JoiningMember.class);
     private static final Duration LIMIT = Duration.ofSeconds(10);
-
-    private final NodeConfig config;
-    private final BlockingPeerCalls peerCalls;
-
-    JoiningMember(NodeConfig config, BlockingPeerCalls peerCalls) {
-        this.config = config;
-        this.peerCalls = peerCalls;
-    }
 
     /**
      * The start data of a joining member.

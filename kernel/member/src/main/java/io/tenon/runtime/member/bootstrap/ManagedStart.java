@@ -4,7 +4,6 @@ import io.tenon.api.cluster.ClusterMember;
 import io.tenon.api.cluster.NodeIdentity;
 import io.tenon.api.config.ManagingBundle;
 import io.tenon.api.config.NodeConfig;
-import io.tenon.api.consensus.Consensus;
 import io.tenon.api.status.Lack;
 import io.tenon.runtime.member.Node;
 import io.tenon.runtime.member.folder.ApplicantDisk;
@@ -41,7 +40,7 @@ final class ManagedStart implements StartKind {
     ManagedStart(NodeConfig config, ManagingBundle bundle, Host host) {
         reason = "the bundle " + bundle.name() + " has not decided yet";
         this.host = host;
-        configured = new ConfiguredStart(() -> config, host);
+        configured = new ConfiguredStart(config, Optional.empty(), host);
         disk = new ApplicantDisk(DataDirectory.of(config));
         // The data may be a copy, or rolled back. The bundle admits the peers when it has asked them (ADR 69).
         host.peerAddresses().hint(List.of(), Set.of());

@@ -16,15 +16,9 @@ import java.util.stream.Collectors;
  * The messages of a member whose data directory or flags do not fit its membership, each with the commands that repair it. Where etcd has a text
  * for the same event, the message contains it, because scripts search the log for it.
  */
-public final class MembershipAdvice {
+public record MembershipAdvice(NodeConfig config) {
     /** etcd's text. */
     static final String REMOVED = "the member has been permanently removed from the cluster";
-
-    private final NodeConfig config;
-
-    public MembershipAdvice(NodeConfig config) {
-        this.config = config;
-    }
 
     /** The member has no log, and the cluster knows that it has run. */
     String dataLost(ClusterMember self) {

@@ -22,14 +22,8 @@ import java.util.TreeSet;
  * The first entries of a new cluster: one configuration change per member, in term 1, committed; as etcd writes them. Members with the same
  * flags make the same entries, so they need not ask one another.
  */
-public final class NewCluster implements Bootstrap {
+public record NewCluster(NodeConfig config) implements Bootstrap {
     private static final long FIRST_TERM = 1;
-
-    private final NodeConfig config;
-
-    public NewCluster(NodeConfig config) {
-        this.config = config;
-    }
 
     /** Members by id, ascending as unsigned numbers. */
     public List<ClusterMember> members() {

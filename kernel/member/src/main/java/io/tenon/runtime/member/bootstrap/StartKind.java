@@ -19,7 +19,7 @@ import java.util.function.Supplier;
  * The way in which a member without a log finds its cluster: by its flags, by discovery, or by the decision of a bundle. A member with a log restarts
  * from that log, whatever the kind. Used by the lifecycle thread.
  */
-public sealed interface StartKind extends Bootstrap, AutoCloseable permits ConfiguredStart, DiscoveredStart, ManagedStart {
+public sealed interface StartKind extends Bootstrap, AutoCloseable permits ConfiguredStart, ManagedStart {
 
     /**
      * What a start needs of the host.
@@ -38,7 +38,7 @@ public sealed interface StartKind extends Bootstrap, AutoCloseable permits Confi
             return new ManagedStart(config, managing.get(), host);
         }
         DiscoveryTask discovery = new DiscoveryTask(config, host.thread()::execute, host.again());
-        return discovery.isAskedFor() ? new DiscoveredStart(discovery, host) : new ConfiguredStart(() -> config, host);
+        return new ConfiguredStart(config, Optional.of(discovery).filter(DiscoveryTask::isAskedFor), host);
     }
 
     /** A part that the start needs and no bundle provides. */

@@ -45,22 +45,16 @@ public final class CurrentLog implements LogSession {
         session = Optional.empty();
         boolean interrupted = false;
         while (users > 0) {
-            interrupted |= !awaitChange();
+            try {
+                wait();
+            } catch (InterruptedException postponed) {
+                interrupted = true;
+            }
         }
         if (interrupted) {
             Thread.currentThread().interrupt();
         }
         return taken;
-    }
-
-    @SuppressWarnings("WaitNotInLoop") // The caller loops.
-    private boolean awaitChange() {
-        try {
-            wait();
-            return true;
-        } catch (InterruptedException interrupted) {
-            return false;
-        }
     }
 
     /** Sets the reopened session of the same log. */

@@ -66,7 +66,7 @@ public final class MoveLeaderCalls {
         if (waiting.isEmpty()) {
             return;
         }
-        long leader = status().map(ConsensusStatus::leader).orElse(0L);
+        long leader = consensus.get().map(Consensus::status).map(ConsensusStatus::leader).orElse(0L);
         waiting.removeIf(transfer -> isOver(transfer, leader, nowNanos));
     }
 
@@ -85,9 +85,5 @@ public final class MoveLeaderCalls {
     public void end() {
         waiting.forEach(transfer -> transfer.reply.refuse(Refusals.SERVER_STOPPED));
         waiting.clear();
-    }
-
-    private Optional<ConsensusStatus> status() {
-        return consensus.get().map(Consensus::status);
     }
 }

@@ -14,20 +14,13 @@ import io.tenon.wire.etcdserverpb.InternalRaftRequest;
 import java.util.Optional;
 import java.util.function.LongFunction;
 
-/** Keeps entries away from members of etcd that cannot apply them (ADR 53). Thread-safe. */
-public final class PeerCompatibility {
+/**
+ * Keeps entries away from members of etcd that cannot apply them (ADR 53). Thread-safe.
+ *
+ * @param versions the last known version of a member
+ */
+public record PeerCompatibility(long self, PeerBook book, LongFunction<Optional<PeerVersion>> versions) {
     private static final int TAG_TYPE_BITS = 3;
-
-    private final long self;
-    private final PeerBook book;
-    private final LongFunction<Optional<PeerVersion>> versions;
-
-    /** @param versions the last known version of a member */
-    public PeerCompatibility(long self, PeerBook book, LongFunction<Optional<PeerVersion>> versions) {
-        this.self = self;
-        this.book = book;
-        this.versions = versions;
-    }
 
     /** Refuses a request that a member could not apply, before it is logged. */
     public Optional<Refusal> check(RequestKind kind, InternalRaftRequest request) {

@@ -9,18 +9,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** Runs tasks on the apply loop and waits until they are done. Used by the lifecycle thread, never by a loop. */
-final class ApplyLoopCalls {
+record ApplyLoopCalls(NodeParts parts, WaitStrategy waits) {
     private static final Duration LONGEST = Duration.ofSeconds(600);
     /** Enough to read 100 GB from a disk with 5 MB a second. */
     private static final Duration WHOLE_STORE_TIMEOUT = Duration.ofHours(6);
-
-    private final NodeParts parts;
-    private final WaitStrategy waits;
-
-    ApplyLoopCalls(NodeParts parts, WaitStrategy waits) {
-        this.parts = parts;
-        this.waits = waits;
-    }
 
     void run(Runnable work) {
         CompletableFuture<Void> done = new CompletableFuture<>();

@@ -84,14 +84,7 @@ public final class MemberSeats {
     }
 
     /** The seat of the port that reports changes to watchers. Changes that they miss while it is empty are read from the history later. */
-    private static final class EventSeat implements Seat<EventPort> {
-        private final NodeParts parts;
-        private final DeployedProviders deployed;
-
-        EventSeat(NodeParts parts, DeployedProviders deployed) {
-            this.parts = parts;
-            this.deployed = deployed;
-        }
+    private record EventSeat(NodeParts parts, DeployedProviders deployed) implements Seat<EventPort> {
 
         @Override
         public Class<EventPort> contract() {

@@ -4,11 +4,9 @@ import io.tenon.api.maintenance.DatabaseSnapshot;
 import io.tenon.runtime.member.storage.StorageTimes;
 import io.tenon.spi.storage.EngineView;
 import io.tenon.spi.storage.export.DatabaseForm;
-import io.tenon.spi.storage.export.ExportSource;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.util.Optional;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 
 /** Snapshots that clients take. Thread-safe. */
@@ -18,7 +16,7 @@ public final class ClientSnapshots {
 
     private final EtcdDatabaseFiles databaseFiles;
     private final Consumer<String> onCorruption;
-    private final AtomicInteger open = new AtomicInteger();
+    private final Semaphore places = new Semaphore(MOST_OPEN);
     private final StorageTimes times;
 
     ClientSnapshots(EtcdDatabaseFiles databaseFiles, StorageTimes times, Consumer<String> onCorruption) {
@@ -29,7 +27,7 @@ public final class ClientSnapshots {
 
     /** Number of open snapshots. */
     public int open() {
-        return open.get();
+        return MOST_OPEN - places.availablePermits();
     }
 
     /** False while the bundle for etcd's database file is away. */
@@ -39,60 +37,42 @@ public final class ClientSnapshots {
 
     /** Reserves a place; false if all are taken. {@link #cancel} or the snapshot's close releases it. */
     public boolean reserve() {
-        if (open.incrementAndGet() <= MOST_OPEN) {
-            return true;
-        }
-        open.decrementAndGet();
-        return false;
+        return places.tryAcquire();
     }
 
     /** Releases a reserved place. */
     public void cancel() {
-        open.decrementAndGet();
+        places.release();
     }
 
     /** @param view the state to write, on a reserved place; closed with the snapshot */
     public DatabaseSnapshot of(EngineView view) {
-        return new Taken(new ViewReader(view, onCorruption));
+        return new Taken(new ViewReader(view, databaseFiles, onCorruption));
     }
 
     private final class Taken implements DatabaseSnapshot {
         private final ViewReader reader;
-        private Optional<DatabaseForm.DatabaseFile> file = Optional.empty();
-        private boolean closed;
 
         Taken(ViewReader reader) {
             this.reader = reader;
         }
 
-        private DatabaseForm.DatabaseFile file() throws IOException {
-            if (file.isEmpty()) {
-                DatabaseForm form = databaseFiles.form();
-                reader.read(view -> file = Optional.of(form.file(ExportSource.of(view))));
-            }
-            return file.get();
-        }
-
         @Override
         public long sizeBytes() throws IOException {
-            return file().sizeBytes();
+            return reader.database().sizeBytes();
         }
 
         @Override
         public void writeTo(OutputStream stream) throws IOException {
-            DatabaseForm.DatabaseFile whole = file();
+            DatabaseForm.DatabaseFile whole = reader.database();
             long startNanos = System.nanoTime();
             reader.read(view -> whole.writeTo(stream));
             times.snapshots().record(System.nanoTime() - startNanos);
         }
 
         @Override
-        public synchronized void close() {
-            if (!closed) {
-                closed = true;
-                reader.close();
-                cancel();
-            }
+        public void close() {
+            reader.close(ClientSnapshots.this::cancel);
         }
     }
 }

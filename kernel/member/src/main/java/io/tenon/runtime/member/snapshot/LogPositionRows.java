@@ -19,10 +19,6 @@ final class LogPositionRows {
         return bucket == Bucket.META && (Arrays.equals(key, INDEX) || Arrays.equals(key, TERM));
     }
 
-    static byte[] value(long number) {
-        return ByteBuffer.allocate(Long.BYTES).putLong(number).array();
-    }
-
     /** Rows and message must have the same log position: entries between two positions would be lost or applied twice. */
     static void require(LogMark found, LogMark announced) {
         if (!found.equals(announced)) {

@@ -6,11 +6,6 @@ import io.tenon.api.consensus.LogMark;
 import io.tenon.api.consensus.Message;
 import io.tenon.api.consensus.MessageType;
 import io.tenon.api.consensus.Snapshot;
-import io.tenon.api.loop.LoopHost;
-import io.tenon.runtime.member.apply.ApplyLoop;
-import io.tenon.runtime.member.apply.StateMachines;
-import io.tenon.runtime.member.consensus.CurrentConsensus;
-import io.tenon.runtime.member.peer.MessageRouter;
 import io.tenon.runtime.member.storage.EngineGenerations;
 import io.tenon.runtime.member.storage.Manifest;
 import io.tenon.spi.storage.EngineCorruptException;
@@ -33,27 +28,15 @@ import org.slf4j.LoggerFactory;
 final class SnapshotInbox implements PeerInbox {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotInbox.class);
 
-    private final LoopHost host;
-    private final ApplyLoop applyLoop;
-    private final EngineGenerations generations;
-    private final StateMachines machines;
-    private final CurrentConsensus consensus;
-    private final MessageRouter router;
-    private final EtcdDatabaseFiles databaseFiles;
+    private final Snapshots.Dependencies parts;
     /** Held from the first byte of a snapshot until it is installed or discarded. */
     private final EngineGenerations.GenerationLock lock;
     /** Owned by the apply loop. */
     private Optional<ReceivedSnapshot> received = Optional.empty();
 
     SnapshotInbox(Snapshots.Dependencies parts) {
-        generations = parts.generations();
-        lock = generations.lock();
-        host = parts.host();
-        applyLoop = parts.applyLoop();
-        consensus = parts.consensus();
-        router = parts.messageRouter();
-        databaseFiles = parts.databaseFiles();
-        machines = parts.machines();
+        this.parts = parts;
+        lock = parts.generations().lock();
     }
 
     /** A snapshot without its state is dropped: if the log named it, it could not be installed, and the node could not start again. */
@@ -64,12 +47,12 @@ final class SnapshotInbox implements PeerInbox {
                     message.snapshot().index());
             return false;
         }
-        return router.admits(message.from()) && consensus.get().map(now -> now.receive(message)).orElse(false);
+        return parts.messageRouter().admits(message.from()) && parts.consensus().get().map(now -> now.receive(message)).orElse(false);
     }
 
     @Override
     public void unreachable(long member) {
-        consensus.get().ifPresent(now -> now.peerUnreachable(member));
+        parts.consensus().get().ifPresent(now -> now.peerUnreachable(member));
     }
 
     @Override
@@ -80,14 +63,14 @@ final class SnapshotInbox implements PeerInbox {
     /** The file is saved before it is read, because its root page may be anywhere in it. */
     @Override
     public void receiveDatabase(Message message, InputStream database) throws IOException {
-        DatabaseForm form = databaseFiles.form();
+        DatabaseForm form = parts.databaseFiles().form();
         receive(message, () -> {
-            Path file = databaseFiles.save(message.snapshot().index(), database, meter());
+            Path file = parts.databaseFiles().save(message.snapshot().index(), database, meter());
             try {
                 Snapshot snapshot = form.snapshotOf(file, message);
                 return take(snapshot, new IncomingDatabase(form, file, (found, members) -> confState(found, snapshot), snapshot.data().toStringUtf8()));
             } finally {
-                databaseFiles.discard(file);
+                parts.databaseFiles().discard(file);
             }
         });
     }
@@ -102,7 +85,7 @@ final class SnapshotInbox implements PeerInbox {
     }
 
     private ReceptionMeter meter() {
-        return new ReceptionMeter(() -> generations.directory().freeBytes(), databaseFiles::importing);
+        return new ReceptionMeter(() -> parts.generations().directory().freeBytes(), parts.databaseFiles()::importing);
     }
 
     /** Receives a state. */
@@ -111,7 +94,8 @@ final class SnapshotInbox implements PeerInbox {
     }
 
     private void receive(Message message, Taking taking) throws IOException {
-        Consensus to = consensus.get().filter(_ -> router.admits(message.from())).orElseThrow(() -> new IOException("no node runs yet"));
+        Consensus to = parts.consensus().get().filter(_ -> parts.messageRouter().admits(message.from()))
+                .orElseThrow(() -> new IOException("no node runs yet"));
         Snapshot snapshot = message.snapshot();
         if (message.type() != MessageType.SNAPSHOT || snapshot.isEmpty()) {
             throw new IOException("a message of type " + message.type() + " at " + snapshot.index() + " is not a snapshot");
@@ -139,15 +123,15 @@ final class SnapshotInbox implements PeerInbox {
         Optional<EngineGenerations.Opened> opened = Optional.empty();
         boolean whole = false;
         try {
-            opened = Optional.of(generations.begin());
-            MachineArrivals arrivals = new MachineArrivals(machines.inPlace());
+            opened = Optional.of(parts.generations().begin());
+            MachineArrivals arrivals = new MachineArrivals(parts.machines().inPlace());
             ReceptionMeter meter = meter();
             new StoreImport(opened.get().session(), (bucket, key, value) -> {
                 meter.add((long) key.length + value.length);
                 arrivals.row(bucket, key, value);
             }).read(state);
             arrivals.complete();
-            if (!generations.isCurrent(opened.get())) {
+            if (!parts.generations().isCurrent(opened.get())) {
                 throw new EngineException("the storage engine's bundle left meanwhile");
             }
             whole = true;
@@ -158,19 +142,19 @@ final class SnapshotInbox implements PeerInbox {
             throw new IOException("snapshot at " + snapshot.index() + " arrived incomplete: " + damage.getMessage(), damage);
         } finally {
             if (!whole) {
-                opened.ifPresent(one -> generations.discard(one.manifest(), Optional.of(one.session())));
+                opened.ifPresent(one -> parts.generations().discard(one.manifest(), Optional.of(one.session())));
             }
         }
     }
 
     private void hand(ReceivedSnapshot state, Message message, Consensus to) throws IOException {
-        applyLoop.mustRun(() -> keep(state));
+        parts.applyLoop().mustRun(() -> keep(state));
         if (!to.receive(message)) {
-            applyLoop.mustRun(() -> throwAway(state));
+            parts.applyLoop().mustRun(() -> throwAway(state));
             throw new IOException("too many messages wait for consensus");
         }
         // Consensus announces an accepted snapshot before it calls this back.
-        to.afterReceived(() -> applyLoop.mustRun(() -> {
+        to.afterReceived(() -> parts.applyLoop().mustRun(() -> {
             if (!state.isWanted()) {
                 LOG.info("consensus refused a received snapshot snapshot-index={}", state.mark().index());
                 throwAway(state);
@@ -180,9 +164,9 @@ final class SnapshotInbox implements PeerInbox {
 
     private void keep(ReceivedSnapshot state) {
         received = Optional.of(state);
-        if (!generations.isCurrent(state.opened())) {
+        if (!parts.generations().isCurrent(state.opened())) {
             // The engine's bundle has just stopped, and its seat did not know this session.
-            state.takeSession().ifPresent(session -> host.runBlocking("snapshot-close", () -> close(session)));
+            state.takeSession().ifPresent(session -> parts.host().runBlocking("snapshot-close", () -> close(session)));
         }
     }
 
@@ -201,8 +185,8 @@ final class SnapshotInbox implements PeerInbox {
         }
         received = Optional.empty();
         Optional<EngineSession> session = state.takeSession();
-        host.runBlocking("snapshot-discard", () -> {
-            generations.discard(state.manifest(), session);
+        parts.host().runBlocking("snapshot-discard", () -> {
+            parts.generations().discard(state.manifest(), session);
             lock.release();
         });
     }

@@ -2,7 +2,6 @@ package io.tenon.runtime.member.snapshot;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.consensus.ConfState;
-import io.tenon.api.consensus.Consensus;
 import io.tenon.api.consensus.Entry;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.api.consensus.Message;
@@ -26,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -162,7 +160,7 @@ public final class SnapshotSender {
             view.close();
             throw new IllegalStateException("the engine shows " + view.applied() + " to send, applied was " + mark);
         }
-        OutgoingView outgoing = new OutgoingView(message, new ViewReader(view, parts.onFailure()), parts.databaseFiles(),
+        OutgoingView outgoing = new OutgoingView(message, new ViewReader(view, parts.databaseFiles(), parts.onFailure()),
                 outcome -> arrived(message, transfer, outcome));
         Optional<PeerTransport> transport = parts.messageRouter().reaching(message.to());
         if (transport.isEmpty()) {
@@ -218,30 +216,13 @@ public final class SnapshotSender {
         return transfers.stream().mapToLong(transfer -> transfer.keptIndex).min().orElse(Long.MAX_VALUE);
     }
 
-    /** An engine's view that is sent to a member as a snapshot. */
-    static final class OutgoingView implements OutgoingSnapshot {
+    /**
+     * An engine's view that is sent to a member as a snapshot.
+     *
+     * @param reader reads the state at the message's log position
+     */
+    record OutgoingView(Message message, ViewReader reader, Consumer<SnapshotOutcome> onEnd) implements OutgoingSnapshot {
         private static final long UNKNOWN = 0;
-
-        private final Message message;
-        private final ViewReader reader;
-        private final EtcdDatabaseFiles databaseFiles;
-        private final Consumer<SnapshotOutcome> onEnd;
-        private final AtomicBoolean ended = new AtomicBoolean();
-        /** Only used by the sending thread. */
-        private Optional<DatabaseForm.DatabaseFile> database = Optional.empty();
-
-        /** @param reader reads the state at the message's log position */
-        OutgoingView(Message message, ViewReader reader, EtcdDatabaseFiles databaseFiles, Consumer<SnapshotOutcome> onEnd) {
-            this.message = message;
-            this.reader = reader;
-            this.databaseFiles = databaseFiles;
-            this.onEnd = onEnd;
-        }
-
-        @Override
-        public Message message() {
-            return message;
-        }
 
         @Override
         public long sizeBytes() {
@@ -255,24 +236,18 @@ public final class SnapshotSender {
 
         @Override
         public void prepareDatabase() throws IOException {
-            DatabaseForm form = databaseFiles.form();
-            reader.read(view -> database = Optional.of(form.file(ExportSource.of(view))));
+            reader.database();
         }
 
         @Override
         public void writeDatabaseTo(OutputStream stream) throws IOException {
-            if (database.isEmpty()) {
-                prepareDatabase();
-            }
-            reader.read(view -> database.orElseThrow().writeTo(stream));
+            DatabaseForm.DatabaseFile database = reader.database();
+            reader.read(_ -> database.writeTo(stream));
         }
 
         @Override
         public void ended(SnapshotOutcome outcome) {
-            if (ended.compareAndSet(false, true)) {
-                reader.close();
-                onEnd.accept(outcome);
-            }
+            reader.close(() -> onEnd.accept(outcome));
         }
     }
 }

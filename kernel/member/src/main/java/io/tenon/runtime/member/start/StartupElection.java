@@ -24,12 +24,10 @@ public final class StartupElection {
         if (consensus.isEmpty() || !parts.machines().complete()) {
             return;
         }
-        boolean decided = consensus.get().status().leader() != 0;
-        if (!decided && !isMajorityConnected()) {
-            return;
-        }
-        over = true;
-        if (!decided) {
+        if (consensus.get().status().leader() != 0) {
+            over = true;
+        } else if (isMajorityConnected()) {
+            over = true;
             consensus.get().votersConnected();
         }
     }

@@ -50,9 +50,9 @@ class OutgoingViewTest {
     private SnapshotSender.OutgoingView snapshot() {
         EtcdDatabaseFiles databaseFiles = EtcdDatabaseFiles.none();
         databaseFiles.form(Optional.of(new Noting()));
-        return new SnapshotSender.OutgoingView(Message.of(MessageType.SNAPSHOT, 2, 1, 3), new ViewReader(new FakeEngineSession(), message -> {
+        return new SnapshotSender.OutgoingView(Message.of(MessageType.SNAPSHOT, 2, 1, 3), new ViewReader(new FakeEngineSession(), databaseFiles, message -> {
             throw new AssertionError(message);
-        }), databaseFiles, outcome -> done.add(outcome.name()));
+        }), outcome -> done.add(outcome.name()));
     }
 
     @Test
