@@ -18,21 +18,9 @@ import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
 
 /** Tells the supervisor of deployments what a running member lacks, and hands leadership over for it. */
-final class LifecycleHealth implements NodeHealth {
+record LifecycleHealth(Lifecycle lifecycle, ProviderTracker providerTracker, Lifecycle.Services services, NodeConfig config) implements NodeHealth {
     /** One to notice the loss, one to campaign, one for a split vote. */
     private static final int ELECTIONS_UNTIL_LEADER = 3;
-
-    private final Lifecycle lifecycle;
-    private final ProviderTracker providerTracker;
-    private final Lifecycle.Services services;
-    private final NodeConfig config;
-
-    LifecycleHealth(Lifecycle lifecycle, ProviderTracker providerTracker, Lifecycle.Services services, NodeConfig config) {
-        this.lifecycle = lifecycle;
-        this.providerTracker = providerTracker;
-        this.services = services;
-        this.config = config;
-    }
 
     private Set<String> complaints(NodeState now) {
         Set<String> complaints = new TreeSet<>();

@@ -11,17 +11,10 @@ import org.osgi.framework.BundleException;
  * Starts bundles with a time limit. The limit is for a start that hangs, not for a slow machine: time counts only a tenth while the starting thread is
  * runnable, or may wait for a thread that the busy machine delays. Starts are not persistent: the plan decides what the next start of the node runs.
  */
-final class BundleStarter {
+record BundleStarter(Duration limit, DeployClock clock) {
     /** A version that ran before has no alternative but a restart, so waiting costs nothing. */
     private static final Duration KNOWN_VERSION_TIMEOUT = Duration.ofMinutes(1);
     private static final long SAMPLE_NANOS = Duration.ofMillis(10).toNanos();
-    private final Duration limit;
-    private final DeployClock clock;
-
-    BundleStarter(Duration limit, DeployClock clock) {
-        this.limit = limit;
-        this.clock = clock;
-    }
 
     /** A start that hangs and ignores the interrupt: the framework then refuses every change of the bundle. */
     static final class StuckException extends BundleException {

@@ -38,19 +38,13 @@ import org.osgi.framework.wiring.BundleWiring;
 import org.osgi.framework.wiring.FrameworkWiring;
 
 /** The framework's bundles, for deployment. */
-final class FrameworkBundles {
+record FrameworkBundles(BundleContext bundles) {
     /** Begins the reason why a running node cannot make a change. */
     static final String PINNED = "needs a restart: ";
     /** Location of bundles that the image does not have. */
     private static final String LOCATION_PREFIX = "tenon-deploy:";
     private static final String REFERENCE = "reference:";
     private static final Pattern SERVICE_TYPE = Pattern.compile("\\(objectClass=([\\w.$]+)\\)");
-
-    private final BundleContext bundles;
-
-    FrameworkBundles(BundleContext bundles) {
-        this.bundles = bundles;
-    }
 
     Optional<Bundle> find(String symbolicName) {
         return Stream.of(bundles.getBundles())

@@ -19,14 +19,9 @@ import org.osgi.framework.ServiceReference;
  * <p>Of each wait for the node, only a short part counts against a time limit. So the limit does not run while the node hands state over or restores it,
  * which takes long on a slow machine. On a busy machine, time counts only a tenth, unless a service of the version cannot be created.
  */
-final class SelfCheck {
+record SelfCheck(ComponentCheck components, NodeHealth health, TrialVersions trialVersions, DeployClock clock, Duration limit) {
     private static final Set<String> DECIDE_WHO_LEADS = Set.of(ConsensusProvider.class.getName(), LogStore.class.getName());
     private static final long MAX_ROUND_NANOS = Duration.ofMillis(100).toNanos();
-    private final ComponentCheck components;
-    private final NodeHealth health;
-    private final TrialVersions trialVersions;
-    private final DeployClock clock;
-    private final Duration limit;
 
     /**
      * Problems from before the change.
@@ -35,14 +30,6 @@ final class SelfCheck {
      */
     record Before(Set<String> lameComponents, Optional<Set<String>> complaints) {
         static final Before STARTING = new Before(Set.of(), Optional.empty());
-    }
-
-    SelfCheck(ComponentCheck components, NodeHealth health, TrialVersions trialVersions, DeployClock clock, Duration limit) {
-        this.components = components;
-        this.health = health;
-        this.trialVersions = trialVersions;
-        this.clock = clock;
-        this.limit = limit;
     }
 
     /** @param bundle that is to be replaced */
