@@ -33,4 +33,22 @@ public interface EngineSwaps {
 
     /** The running swap, or else the last one since the node was started. */
     Optional<SwapProgress> progress();
+
+    /** The store that is kept after a swap to an engine that Tenon does not ship; empty if there is none. Blocks on the disk. */
+    Optional<PreviousStore> previous();
+
+    /**
+     * Returns to the {@link #previous} store, without reading the engine that serves. Blocks while that store is checked. The decision is durable on return.
+     * The member then restarts, and applies the writes since the swap from its log.
+     *
+     * @throws SwapRefusedException there is no such store, it is damaged, or its engine does not run
+     */
+    void revert() throws SwapRefusedException;
+
+    /**
+     * Removes the {@link #previous} store. Blocks while all rows of the engine that serves are checked.
+     *
+     * @throws SwapRefusedException there is no such store, or the check has failed
+     */
+    void accept() throws SwapRefusedException, InterruptedException;
 }

@@ -2,11 +2,11 @@ package io.tenon.api.swap;
 
 /** Phases of a swap, in order; the last two replace the remaining ones. */
 public enum SwapPhase {
-    /** Checks that the engine is deployed, its folder can be created and the disk has enough space. */
+    /** Checks that the engine is deployed, its folder can be created and the disk has enough space. An added engine is probed. */
     CHECKING,
     /** Rows of the serving engine, as they were at the beginning, are copied to the new one. */
     COPYING,
-    /** The whole copy is read back and compared. */
+    /** The copy is closed, opened again, read back and compared. */
     VERIFYING,
     /** The new engine gets the writes that were made meanwhile. */
     CATCHING_UP,

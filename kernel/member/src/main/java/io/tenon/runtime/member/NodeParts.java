@@ -8,14 +8,12 @@ import io.tenon.api.config.NodeConfig;
 import io.tenon.api.config.SlowWarnings;
 import io.tenon.api.consensus.Consensus;
 import io.tenon.api.consensus.ConsensusStatus;
-import io.tenon.api.consensus.Entry;
-import io.tenon.api.consensus.Message;
-import io.tenon.api.consensus.Snapshot;
 import io.tenon.api.loop.LoopHost;
 import io.tenon.runtime.member.apply.ApplyLoop;
 import io.tenon.runtime.member.apply.StateMachines;
 import io.tenon.runtime.member.consensus.CurrentConsensus;
 import io.tenon.runtime.member.consensus.CurrentLog;
+import io.tenon.runtime.member.folder.DataDirectory;
 import io.tenon.runtime.member.peer.MessageRouter;
 import io.tenon.runtime.member.peer.PeerAddresses;
 import io.tenon.runtime.member.peer.PeerCompatibility;
@@ -35,6 +33,7 @@ import io.tenon.spi.storage.EngineSession;
 import io.tenon.wire.etcdserverpb.AlarmRequest;
 import io.tenon.wire.etcdserverpb.AlarmType;
 import io.tenon.wire.etcdserverpb.InternalRaftRequest;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -60,6 +59,7 @@ public final class NodeParts {
     private final LoopHost host;
     private final Consumer<String> onFailure;
     private final CurrentLog log;
+    private final Path logFolder;
     private final EngineGenerations generations;
     private final StateMachines machines = new StateMachines();
     private final ResponseHeaders headers;
@@ -82,12 +82,14 @@ public final class NodeParts {
         long heapBytes = Runtime.getRuntime().maxMemory();
         long requestTimeoutNanos = config.timing().requestTimeout().toNanos();
         NodeConfig.Storage options = config.storage();
+        logFolder = DataDirectory.of(config).wal();
         storage = new StorageCoordinator(host, new StorageCoordinator.BatchLimits(options.batchInterval().toNanos(), options.batchLimit(), BATCH_BYTES,
-                environment.maxUnsavedBytes()), this::runOnApplyLoop,
+                environment.maxUnsavedBytes()), work -> applyLoop().mustRun(work),
                 new ChangeBuffer(identity, changeFeedBytes(config, heapBytes), environment.wallMillis()));
         damage = new DamageRecorder(environment.engines(), environment.wallMillis(), onFailure);
         storage.onDamage(damage::recordAndStop);
-        messageRouter = new MessageRouter(this::sendSnapshot, this::sendSnapshotInstead, this::peerUnreachable, environment.peerAddresses()::admits);
+        messageRouter = new MessageRouter(message -> snapshots().send(message), (append, entry) -> snapshots().sendInstead(append, entry),
+                member -> snapshots().inbox().unreachable(member), environment.peerAddresses()::admits);
         PeerCompatibility peers = new PeerCompatibility(identity.memberId(), environment.peerAddresses(), messageRouter::version);
         // The rows count against the quota, not the space that the engine will reuse. A learner raises no alarm, which would stop the cluster.
         QuotaGate quota = new QuotaGate(options.quotaBytes(), () -> storage.size().uncompressed().inUseBytes(),
@@ -95,13 +97,13 @@ public final class NodeParts {
         pipeline = new ProposalPipeline(new RequestCodec(config.compat()), new RequestIds(identity.memberId(), environment.wallMillis().getAsLong()),
                 new ProposalPipeline.Bounds(config.limits().maxRequestBytes(), requestTimeoutNanos, ProposalPipeline.Bounds.MOST_WAITING,
                         heapBytes / PROPOSALS_SHARE_OF_HEAP, SlowWarnings.of(config.flags()).apply()),
-                new ProposalPipeline.Environment(ProposalPipeline.ProposalCheck.unlessBehind(this::entriesBehind,
+                new ProposalPipeline.Environment(ProposalPipeline.ProposalCheck.unlessBehind(() -> applyLoop().entriesBehind(),
                         (kind, request) -> peers.check(kind, request).or(() -> quota.check(kind, request))),
                         new TimeoutCause(config.timing().election().toNanos(), this::consensusStatus, this::members, this::connectedForNanos),
-                        host::nowNanos, this::wakeApplyLoop));
+                        host::nowNanos, () -> applyLoop().wake()));
         PeerAddresses peerAddresses = environment.peerAddresses();
         applyLoop = new ApplyLoop(machines, storage, pipeline, new ApplyLoop.Environment(session.applied(), requestTimeoutNanos, host, headers::of,
-                members -> peerAddresses.applied(members.members(), members.removed()), this::installSnapshot));
+                members -> peerAddresses.applied(members.members(), members.removed()), snapshot -> snapshots().install(snapshot)));
         applyLoop.onTick(_ -> quota.look());
         applyLoop.onTick(storage.changes()::tick);
         storage.attach(session);
@@ -123,34 +125,6 @@ public final class NodeParts {
             }
             return asked.bytes() > 0 ? Math.min(asked.bytes(), heapBytes / 2) : Math.min(heapBytes / TAIL_SHARE_OF_HEAP, MAX_TAIL_BYTES);
         }).orElse(0L);
-    }
-
-    private void runOnApplyLoop(Runnable work) {
-        applyLoop.mustRun(work);
-    }
-
-    private void wakeApplyLoop() {
-        applyLoop.wake();
-    }
-
-    private long entriesBehind() {
-        return applyLoop.entriesBehind();
-    }
-
-    private void sendSnapshot(Message message) {
-        snapshots.send(message);
-    }
-
-    private void sendSnapshotInstead(Message append, Entry entry) {
-        snapshots.sendInstead(append, entry);
-    }
-
-    private void peerUnreachable(long member) {
-        snapshots.inbox().unreachable(member);
-    }
-
-    private void installSnapshot(Snapshot snapshot) {
-        snapshots.install(snapshot);
     }
 
     private Optional<ConsensusStatus> consensusStatus() {
@@ -188,6 +162,10 @@ public final class NodeParts {
 
     public LoopHost host() {
         return host;
+    }
+
+    public Path logFolder() {
+        return logFolder;
     }
 
     public CurrentLog log() {

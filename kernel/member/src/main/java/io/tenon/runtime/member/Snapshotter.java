@@ -50,9 +50,20 @@ final class Snapshotter {
                 cutLog(snapshot);
             }
         };
-        node.storage().flush(applied, nowNanos, new StorageCoordinator.Outcome<>(
-                durable -> node.host().runBlocking("snapshot", () -> save(snapshot, durable, onSaved)),
-                () -> node.applyLoop().mustRun(() -> running = false)));
+        node.storage().flush(applied, nowNanos, new StorageCoordinator.Outcome<>(durable -> {
+            // A start reads the log from its newest snapshot on, which the previous store of a trial needs. A trial begins on this thread, the engine's.
+            if (node.generations().previous().isPresent()) {
+                node.applyLoop().mustRun(() -> skipped(applied, bytes));
+            } else {
+                node.host().runBlocking("snapshot", () -> save(snapshot, durable, onSaved));
+            }
+        }, () -> node.applyLoop().mustRun(() -> running = false)));
+    }
+
+    private void skipped(LogMark applied, long bytes) {
+        trigger.saved(bytes);
+        trigger.cut(applied.index());
+        running = false;
     }
 
     private void save(Snapshot snapshot, LogMark durable, Runnable onSaved) {

@@ -138,7 +138,7 @@ final class Lifecycle implements ProviderTracker.Listener {
         startChecks = new StartChecks(config, () -> providerTracker.withBundleNames(StartCheck.class), progress, shutdown::fail);
         readiness = new Readiness(thread, this::mayServe, services.slots().cluster()::clusterVersion, this::isEnding);
         versions = new VersionsFile(config, services.slots().cluster(), thread);
-        engineSwaps = new EngineSwapService(thread, () -> providerTracker.all(StorageEngine.class), this::handOver);
+        engineSwaps = new EngineSwapService(thread, () -> providerTracker.all(StorageEngine.class), this::handOver, shutdown::restart);
         registries = registries();
         state = new NodeState.Waiting(new Seats(registries));
     }

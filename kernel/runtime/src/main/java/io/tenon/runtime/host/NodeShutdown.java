@@ -4,9 +4,13 @@ import io.tenon.api.NodeControl;
 import io.tenon.api.cluster.MemberIds;
 import io.tenon.api.config.ManagingBundle;
 import io.tenon.api.config.NodeConfig;
+import io.tenon.api.status.BundleFaults;
+import io.tenon.runtime.host.deploy.Supervisor;
 import io.tenon.runtime.member.bootstrap.MembershipAdvice;
 import io.tenon.runtime.member.bootstrap.StartRefusedException;
 import io.tenon.spi.state.NewerClusterException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
@@ -50,7 +54,7 @@ final class NodeShutdown implements NodeControl {
     void loopFailed(String loop, Throwable failure) {
         if (!outgrown(failure)) {
             LOG.error("loop failed loop={}", loop, failure);
-            fail(loop + ": " + failure.getMessage());
+            fail(loop + ": " + failure.getMessage() + BundleFaults.report(failure));
         }
     }
 
@@ -98,6 +102,14 @@ final class NodeShutdown implements NodeControl {
             LOG.warn("the node stops for good reason=\"{}\"", advice.removed(message));
             Thread.ofPlatform().name("tenon-finish").start(this::stopFramework);
         }
+    }
+
+    /** Stops orderly, after a second in which the shell can answer. Where the process cannot restart itself, the exit code asks a service manager to. */
+    void restart() {
+        LOG.warn("the node restarts with its previous store");
+        System.setProperty(Supervisor.AGAIN_PROPERTY, "false");
+        System.setProperty(EXIT_CODE_PROPERTY, "1");
+        CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS).execute(this::stopFramework);
     }
 
     /** True after a fatal error: nothing new is started, and state in memory may be half changed. */

@@ -101,6 +101,7 @@ final class SnapshotInstaller {
         close(old);
         generations.inUse(state.opened().by(), session);
         before.ifPresent(manifest -> generations.discard(manifest, Optional.empty()));
+        generations.removePrevious();
         // Only now: a swap that started earlier could put its database where this has just removed one.
         parts.applyLoop().mustRun(() -> whenIdle(inbox::replaced));
     }

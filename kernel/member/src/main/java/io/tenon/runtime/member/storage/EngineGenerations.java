@@ -10,6 +10,7 @@ import io.tenon.spi.storage.EngineCorruptException;
 import io.tenon.spi.storage.EngineException;
 import io.tenon.spi.storage.EngineOptions;
 import io.tenon.spi.storage.EngineSession;
+import io.tenon.spi.storage.EngineView;
 import io.tenon.spi.storage.OlderFormatWriter;
 import io.tenon.spi.storage.StorageEngine;
 import io.tenon.spi.storage.WholeStoreFlusher;
@@ -39,6 +40,9 @@ public final class EngineGenerations {
     private volatile Optional<StorageEngine> engine = Optional.empty();
     private volatile String engineId = "";
     private final GenerationLock lock = new GenerationLock();
+    private volatile Optional<Manifest.Previous> previous = Optional.empty();
+    /** The last generation of a swap. Its number is not used again, because a call of an engine that hangs may still write to its folder. */
+    private long swapGeneration;
 
     public EngineGenerations(EngineDirectory directory, EngineOptions options) {
         this.directory = directory;
@@ -89,7 +93,12 @@ public final class EngineGenerations {
         return present().open(directory.folder(manifest), options);
     }
 
-    /** As {@link #open}, for the generation that MANIFEST names. */
+    /** Opens a store of any engine with the node's options. */
+    public EngineSession open(StorageEngine with, Path folder) throws EngineException {
+        return with.open(folder, options);
+    }
+
+    /** As {@link #open(Manifest)}, for the generation that MANIFEST names. */
     public EngineSession openInUse(Manifest manifest) throws EngineException {
         Optional<Path> database = directory.etcdDatabase();
         return database.isPresent() ? present().openInUse(directory.folder(manifest), database.get(), options) : open(manifest);
@@ -135,12 +144,54 @@ public final class EngineGenerations {
     public void retire(Manifest before, EngineSession old, Opened now) {
         orWarn("closed", directory.folder(before), old::close);
         inUse(now.by, now.session);
-        discard(before, Optional.empty());
+        if (!now.manifest.keeps(before)) {
+            discard(before, Optional.empty());
+        }
+        if (now.manifest.previous().isEmpty()) {
+            removePrevious();
+        }
     }
 
-    /** Whether there is a generation older than MANIFEST's. */
+    /** The store that is kept during the trial of an engine. No Raft snapshot may be saved while there is one. Thread-safe. */
+    public Optional<Manifest.Previous> previous() {
+        return previous;
+    }
+
+    /** Ends a trial, if there is one. MANIFEST no longer names the previous store. */
+    public void removePrevious() {
+        previous.ifPresent(kept -> {
+            previous = Optional.empty();
+            LOG.info("the trial of the engine has ended, and the previous store is removed folder={}", directory.folder(kept.store()));
+            discard(kept.store(), Optional.empty());
+        });
+    }
+
+    /**
+     * Checks the whole previous store, and names it in MANIFEST. The next start applies the log to it, and removes the other store.
+     *
+     * @param with          the engine of the previous store
+     * @param snapshotIndex of the log's newest snapshot, from which a start reads the log
+     * @throws IOException as {@link EngineDirectory#replaceManifest}
+     */
+    public void revert(StorageEngine with, long snapshotIndex) throws IOException {
+        Manifest store = directory.manifest().flatMap(this::existingPrevious).orElseThrow(() -> new IOException("no previous store is kept")).store();
+        try (EngineSession session = open(with, directory.folder(store)); EngineView view = session.view()) {
+            if (view.applied().index() < snapshotIndex) {
+                throw new IOException("the previous store ends at entry " + view.applied().index() + ", but the log has a snapshot at " + snapshotIndex);
+            }
+            RowCursor.checkAll(view);
+        }
+        directory.replaceManifest(store);
+    }
+
+    /** A release that knows no trials removes the folder, and leaves MANIFEST as it is. */
+    private Optional<Manifest.Previous> existingPrevious(Manifest current) {
+        return current.previous().filter(kept -> directory.exists(directory.folder(kept.store())));
+    }
+
+    /** Whether there is a generation older than MANIFEST's that was to be removed. */
     public boolean hasReplaced(Manifest current) throws IOException {
-        return named().stream().anyMatch(other -> other.generation() < current.generation());
+        return named().stream().anyMatch(other -> other.generation() < current.generation() && !current.keeps(other));
     }
 
     /** Opens a generation later, with the engine that is there now. */
@@ -177,11 +228,12 @@ public final class EngineGenerations {
     }
 
     private synchronized Opened begin(StorageEngine with, int formatVersion) throws IOException {
-        long newest = directory.manifest().map(Manifest::generation).orElse(0L);
+        long newest = Math.max(swapGeneration, directory.manifest().map(Manifest::generation).orElse(0L));
         for (Path folder : directory.folders()) {
             newest = Math.max(newest, parse(folder).map(Manifest::generation).orElse(0L));
         }
         Manifest next = new Manifest(with.id(), formatVersion, newest + 1);
+        swapGeneration = engine.orElse(with) == with ? swapGeneration : next.generation();
         directory.create(directory.folder(next));
         boolean open = false;
         try {
@@ -205,6 +257,7 @@ public final class EngineGenerations {
      */
     public void serveFrom(Manifest next, StorageEngine with) throws IOException {
         directory.replaceManifest(next);
+        previous = next.previous().or(() -> previous);
         engine(Optional.of(with));
     }
 
@@ -290,10 +343,11 @@ public final class EngineGenerations {
         }
     }
 
-    /** Removes every generation but MANIFEST's. Called only when log and engine are consistent, so that no other is needed. */
+    /** Removes every generation that MANIFEST does not name. Called only when log and engine are consistent, so that no other is needed. */
     public void removeLeftovers(Manifest current) throws IOException {
+        previous = existingPrevious(current);
         for (Manifest other : named()) {
-            if (other.generation() != current.generation() || !other.engine().equals(current.engine())) {
+            if (!current.keeps(other)) {
                 LOG.info("removing an old engine folder folder={}", directory.folder(other));
                 discard(other, Optional.empty());
             }

@@ -27,7 +27,7 @@ public final class ImportBatch implements SealedBatch {
     }
 
     /** An absent value deletes the row. */
-    void change(Bucket bucket, byte[] key, Optional<byte[]> value) {
+    public void change(Bucket bucket, byte[] key, Optional<byte[]> value) {
         rows.add(new Row(bucket, key, value));
         sizeBytes += key.length + (value.isPresent() ? value.get().length : 0);
     }

@@ -16,10 +16,28 @@ import java.util.zip.CRC32C;
  * change. Format: {@code docs/formats/manifest.md}.
  *
  * @param generation grows with each engine the node had
+ * @param previous   the store that is kept during the trial of this engine
  */
-public record Manifest(String engine, int formatVersion, long generation) {
+public record Manifest(String engine, int formatVersion, long generation, Optional<Previous> previous) {
     public static final String FILE = "MANIFEST";
     private static final String FIRST_LINE = "tenon manifest 1";
+
+    /** @param maxLogBytes the size of the log's folder at which the trial ends */
+    public record Previous(Manifest store, long maxLogBytes) {
+    }
+
+    public Manifest(String engine, int formatVersion, long generation) {
+        this(engine, formatVersion, generation, Optional.empty());
+    }
+
+    public Manifest withPrevious(Optional<Previous> kept) {
+        return new Manifest(engine, formatVersion, generation, kept);
+    }
+
+    /** True for the folder of this store, and for that of the previous one. */
+    boolean keeps(Manifest other) {
+        return (generation == other.generation && engine.equals(other.engine)) || previous.filter(kept -> kept.store.keeps(other)).isPresent();
+    }
 
     /** The folder of the engine's files below the manifest's. */
     public Path folder(Path directory) {
@@ -45,10 +63,19 @@ public record Manifest(String engine, int formatVersion, long generation) {
         Map<String, String> fields = new LinkedHashMap<>();
         text.lines().skip(1).forEach(line -> fields.put(line.substring(0, line.indexOf('=')), line.substring(line.indexOf('=') + 1)));
         try {
-            return new Manifest(fields.get("engine"), Integer.parseInt(fields.get("format")), Long.parseLong(fields.get("generation")));
+            return store(fields, "").withPrevious(Optional.ofNullable(fields.get("max-log-bytes"))
+                    .map(limit -> new Previous(store(fields, "previous-"), Long.parseLong(limit))));
         } catch (NumberFormatException bad) {
             throw new IOException(file + " has a number that cannot be read: " + bad.getMessage(), bad);
         }
+    }
+
+    private static Manifest store(Map<String, String> fields, String prefix) {
+        return new Manifest(fields.get(prefix + "engine"), Integer.parseInt(fields.get(prefix + "format")), Long.parseLong(fields.get(prefix + "generation")));
+    }
+
+    private String lines(String prefix) {
+        return prefix + "engine=" + engine + "\n" + prefix + "format=" + formatVersion + "\n" + prefix + "generation=" + generation + "\n";
     }
 
     /**
@@ -57,7 +84,7 @@ public record Manifest(String engine, int formatVersion, long generation) {
      * @throws ManifestUndecidedException the disk may show this one or the one before; any other failure leaves the one before
      */
     public void write(Path directory) throws IOException {
-        String body = FIRST_LINE + "\nengine=" + engine + "\nformat=" + formatVersion + "\ngeneration=" + generation + "\n";
+        String body = FIRST_LINE + "\n" + lines("") + previous.map(kept -> kept.store.lines("previous-") + "max-log-bytes=" + kept.maxLogBytes + "\n").orElse("");
         byte[] bytes = (body + "crc32c=" + crc(body) + "\n").getBytes(StandardCharsets.ISO_8859_1);
         Path next = DurableFiles.writeReplacement(directory.resolve(FILE), bytes);
         try {

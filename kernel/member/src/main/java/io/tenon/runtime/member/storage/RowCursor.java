@@ -46,6 +46,13 @@ public final class RowCursor {
         return new RowCursor(view, view::scanStored);
     }
 
+    /** @throws EngineCorruptException a row in the engine's files is damaged, missing or added */
+    public static void checkAll(EngineView view) {
+        for (RowCursor rows = ofFiles(view); !rows.isAtEnd();) {
+            rows.step((_, _, _) -> true);
+        }
+    }
+
     /** Takes a row. */
     @FunctionalInterface
     public interface Sink {

@@ -9,6 +9,7 @@ import io.tenon.api.swap.SwapPlan;
 import io.tenon.api.swap.SwapProgress;
 import io.tenon.api.swap.SwapProgress.Amount;
 import io.tenon.runtime.member.NodeParts;
+import io.tenon.runtime.member.storage.EngineDirectory;
 import io.tenon.runtime.member.storage.Manifest;
 import io.tenon.runtime.member.storage.ManifestUndecidedException;
 import io.tenon.runtime.member.storage.RowCursor;
@@ -32,9 +33,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One swap of the storage engine, in bounded steps on a thread that may block. Its phases follow one another as its methods do: copy, verify, catch up,
- * switch, drain. Until MANIFEST is renamed, a failure leaves the serving engine as it is; afterwards the new one serves. If it is unknown whether the
- * rename is on the disk, the node stops, and both stores are kept.
+ * One swap of the storage engine, in bounded steps on a thread that may block. Its phases follow one another as its methods do: probe, copy, verify,
+ * catch up, switch, drain. Until MANIFEST is renamed, a failure leaves the serving engine as it is; afterwards the new one serves. If it is unknown whether
+ * the rename is on the disk, the node stops, and both stores are kept.
  */
 final class EngineSwap implements Loop, SessionReplacement {
 
@@ -53,6 +54,7 @@ final class EngineSwap implements Loop, SessionReplacement {
     private final SwapPlan plan;
     private final SwapTarget target;
     private final Manifest before;
+    private final EngineTrial trial;
     private final Throttle throttle;
     private final long beganNanos;
     private final Inbox<Runnable> inbox = new Inbox<>(INBOX_CAPACITY);
@@ -61,7 +63,7 @@ final class EngineSwap implements Loop, SessionReplacement {
     private final CompletableFuture<Void> viewed = new CompletableFuture<>();
     /** The engine has begun to switch, or the swap was cancelled before: the engine may first have minutes of other work. */
     private final AtomicBoolean decided = new AtomicBoolean();
-    private SwapPhase phase = SwapPhase.COPYING;
+    private SwapPhase phase;
     /** The rows that are read: those of the serving engine while they are copied, then those of the copy. */
     private Optional<Source> source = Optional.empty();
     private Amount copied = Amount.NONE;
@@ -84,8 +86,10 @@ final class EngineSwap implements Loop, SessionReplacement {
     }
 
     /** @param before the generation that serves */
-    EngineSwap(NodeParts node, SwapPlan plan, SwapTarget target, Manifest before) {
-        this.node = node;
+    EngineSwap(EngineTrial trial, SwapPlan plan, SwapTarget target, Manifest before) {
+        this.trial = trial;
+        node = trial.node();
+        phase = target.guard().isPresent() ? SwapPhase.CHECKING : SwapPhase.COPYING;
         this.plan = plan;
         this.target = target;
         this.before = before;
@@ -120,14 +124,18 @@ final class EngineSwap implements Loop, SessionReplacement {
             end(SwapPhase.CANCELLED, cancelled.get());
             return 1;
         }
+        // The switch has set its own limit, on the engine's thread.
+        target.guard().filter(_ -> phase != SwapPhase.SWITCHING)
+                .ifPresent(guard -> guard.limit(phase == SwapPhase.CHECKING ? EngineGuard.SHORT_TIMEOUT : EngineGuard.STEP_TIMEOUT));
         try {
             return done + switch (phase) {
+                case CHECKING -> probe();
                 case COPYING -> copy(nowNanos);
                 case VERIFYING -> verify(nowNanos);
                 case CATCHING_UP -> catchUp();
                 case SERVING -> drain(nowNanos);
                 // The engine's loop runs the switch after its earlier tasks.
-                case SWITCHING, CHECKING, CANCELLED, FAILED -> 0;
+                case SWITCHING, CANCELLED, FAILED -> 0;
             };
         } catch (IOException | RuntimeException failure) {
             fail(failure);
@@ -152,9 +160,9 @@ final class EngineSwap implements Loop, SessionReplacement {
         }
         return switch (phase) {
             case COPYING, VERIFYING -> source.isPresent() ? throttle.nextAtNanos() : NEVER;
-            case CATCHING_UP -> node.host().nowNanos();
+            case CHECKING, CATCHING_UP -> node.host().nowNanos();
             case SERVING -> node.host().nowNanos() + DRAIN_POLL_NANOS;
-            case SWITCHING, CHECKING, CANCELLED, FAILED -> NEVER;
+            case SWITCHING, CANCELLED, FAILED -> NEVER;
         };
     }
 
@@ -173,6 +181,12 @@ final class EngineSwap implements Loop, SessionReplacement {
         total = new Amount(RowCursor.count(view), node.storage().size().uncompressed().inUseBytes());
         LOG.info("swap copies from={} to={} generation={} applied-index={} rows={}", before.engine(), plan.engine(), target.manifest().generation(),
                 view.applied().index(), total.rows());
+    }
+
+    private int probe() throws IOException {
+        target.probe();
+        phase = SwapPhase.COPYING;
+        return 1;
     }
 
     /** Copies rows of the serving engine's view, without a log position until all are there. */
@@ -246,8 +260,9 @@ final class EngineSwap implements Loop, SessionReplacement {
     }
 
     private void closeSource() {
-        source.ifPresent(open -> open.view.close());
+        Optional<Source> open = source;
         source = Optional.empty();
+        open.ifPresent(one -> one.view.close());
     }
 
     /** Commits to the new engine what was written to the serving one since the copy. When little is left, the engine's loop switches. */
@@ -271,6 +286,7 @@ final class EngineSwap implements Loop, SessionReplacement {
         if (!decided.compareAndSet(false, true)) {
             return Optional.empty();
         }
+        target.guard().ifPresent(guard -> guard.limit(EngineGuard.SHORT_TIMEOUT));
         try {
             while (target.catchUp(Long.MAX_VALUE) > 0) {
                 LOG.debug("caught up");
@@ -281,7 +297,7 @@ final class EngineSwap implements Loop, SessionReplacement {
                 inbox.offer(() -> end(SwapPhase.CANCELLED, cancelled.get()));
                 return Optional.empty();
             }
-            node.generations().serveFrom(target.manifest(), target.engine());
+            replaceManifest(serving.session());
         } catch (ManifestUndecidedException unknown) {
             // Both stores are complete now, and the next start uses the one that MANIFEST names. So nothing more may be applied: it would be
             // in only one of them.
@@ -297,6 +313,24 @@ final class EngineSwap implements Loop, SessionReplacement {
         switched = true;
         old = Optional.of(serving);
         return Optional.of(target.session());
+    }
+
+    private void replaceManifest(EngineSession serving) throws IOException {
+        if (target.guard().isEmpty()) {
+            target.serve(Optional.empty());
+            return;
+        }
+        EngineDirectory directory = node.generations().directory();
+        try {
+            // A store that is etcd's database file moves back to its folder, because the placeholder will replace it. A start moves it out again.
+            serving.inUse(directory.folder(before).resolve("db"));
+            target.serve(Optional.of(trial.begin(before)));
+        } catch (IOException failure) {
+            if (!(failure instanceof ManifestUndecidedException) && directory.etcdDatabase().isPresent()) {
+                serving.inUse(directory.etcdDatabase().get());
+            }
+            throw failure;
+        }
     }
 
     /** Only readers that already have a view still use the old session. Called on the apply loop. */
@@ -322,7 +356,7 @@ final class EngineSwap implements Loop, SessionReplacement {
         }
     }
 
-    /** The new engine serves. Lets readers of the old one finish, and removes it. */
+    /** The new engine serves. Lets readers of the old one finish, and removes it unless a trial keeps it. */
     private int drain(long nowNanos) {
         SessionReplacement.ServingSession replaced = old.orElseThrow();
         if (replaced.views().open() > 0 && cancelled.isEmpty() && nowNanos - drainUntilNanos < 0) {
@@ -336,11 +370,17 @@ final class EngineSwap implements Loop, SessionReplacement {
 
     /** After the switch a failure with the old engine does not matter: the new one has all data. */
     private void fail(Exception failure) {
-        end(switched ? SwapPhase.SERVING : SwapPhase.FAILED, failure.getMessage() == null ? failure.toString() : failure.getMessage());
+        end(switched ? SwapPhase.SERVING : cancelled.isPresent() ? SwapPhase.CANCELLED : SwapPhase.FAILED,
+                failure.getMessage() == null ? failure.toString() : failure.getMessage());
     }
 
     private void end(SwapPhase last, String text) {
-        closeSource();
+        target.guard().ifPresent(EngineGuard::cancel);
+        try {
+            closeSource();
+        } catch (RuntimeException failure) {
+            LOG.warn("cannot close the view of a swap", failure);
+        }
         if (last != SwapPhase.SERVING) {
             node.applyLoop().mustRun(node.storage()::unspool);
             target.discard();
@@ -388,6 +428,7 @@ final class EngineSwap implements Loop, SessionReplacement {
     void cancel(String why) {
         boolean first = cancelled.isEmpty();
         cancelled = Optional.of(why);
+        target.guard().ifPresent(EngineGuard::cancel);
         if (first) {
             // Wakes the loop. Only once, so that repeated calls cannot fill the inbox.
             inbox.offer(() -> { });

@@ -1,6 +1,7 @@
 package io.tenon.runtime.member.swap;
 
 import io.tenon.api.swap.EngineSwaps;
+import io.tenon.api.swap.PreviousStore;
 import io.tenon.api.swap.SwapCheck;
 import io.tenon.api.swap.SwapPlan;
 import io.tenon.api.swap.SwapProgress;
@@ -10,6 +11,7 @@ import io.tenon.runtime.member.NodeParts;
 import io.tenon.spi.storage.StorageEngine;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
@@ -24,18 +26,24 @@ public final class EngineSwapService implements EngineSwaps {
     private final LifecycleExecutor thread;
     private final Supplier<List<StorageEngine>> deployed;
     private final Runnable handOver;
+    private final Runnable restart;
     private volatile Optional<SwapRunner> runner = Optional.empty();
 
-    /** @param handOver hands over leadership if this member leads; blocks for a moment, on the lifecycle thread */
-    public EngineSwapService(LifecycleExecutor thread, Supplier<List<StorageEngine>> deployed, Runnable handOver) {
+    /**
+     * @param handOver hands over leadership if this member leads; blocks for a moment, on the lifecycle thread
+     * @param restart  begins an orderly restart of the process
+     */
+    public EngineSwapService(LifecycleExecutor thread, Supplier<List<StorageEngine>> deployed, Runnable handOver, Runnable restart) {
         this.thread = thread;
         this.deployed = deployed;
         this.handOver = handOver;
+        this.restart = restart;
     }
 
     /** Called on the lifecycle thread. */
     public void started(NodeParts parts) {
         runner = Optional.of(new SwapRunner(parts));
+        parts.applyLoop().onTick(runner.orElseThrow().trial()::tick);
     }
 
     /** The bundle of an engine stops; no swap uses it when this returns. Called on the lifecycle thread. */
@@ -68,7 +76,8 @@ public final class EngineSwapService implements EngineSwaps {
             if (plan.handOver()) {
                 handOver.run();
             }
-            return now.begin(target, plan);
+            boolean isShipped = target.getClass().getPackageName().equals("io.tenon.storage." + plan.engine());
+            return isShipped ? now.begin(target, plan) : now.beginTrial(target, plan, System::nanoTime);
         });
     }
 
@@ -80,6 +89,33 @@ public final class EngineSwapService implements EngineSwaps {
     @Override
     public Optional<SwapProgress> progress() {
         return runner.flatMap(SwapRunner::progress);
+    }
+
+    @Override
+    public Optional<PreviousStore> previous() {
+        return runner.flatMap(now -> now.trial().status());
+    }
+
+    /** Runs on the caller's thread, because the lifecycle thread may be waiting for the faulty engine. */
+    @Override
+    public void revert() throws SwapRefusedException {
+        runner().trial().revert(target(SwapPlan.to(requirePrevious().engine())));
+        restart.run();
+    }
+
+    @Override
+    public void accept() throws SwapRefusedException, InterruptedException {
+        requirePrevious();
+        var outcome = new ArrayBlockingQueue<Optional<String>>(1);
+        runner().trial().accept(outcome::add);
+        Optional<String> refusal = outcome.take();
+        if (refusal.isPresent()) {
+            throw new SwapRefusedException(refusal.get());
+        }
+    }
+
+    private PreviousStore requirePrevious() throws SwapRefusedException {
+        return runner().trial().status().orElseThrow(() -> new SwapRefusedException("no previous store is kept, because no engine is on trial"));
     }
 
     private SwapRunner runner() throws SwapRefusedException {

@@ -18,6 +18,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
 
 /** The swaps of a booted node, one at a time. They begin on one thread; any thread may call the other methods. */
 public final class SwapRunner {
@@ -30,12 +31,18 @@ public final class SwapRunner {
     private static final long END_SECONDS = 60;
 
     private final NodeParts node;
+    private final EngineTrial trial;
     /** A swap that has ended is dropped: it would keep both sessions, their caches and the class loaders of their bundles. */
     private final AtomicReference<Optional<EngineSwap>> running = new AtomicReference<>(Optional.empty());
     private volatile Optional<SwapProgress> lastResult = Optional.empty();
 
     public SwapRunner(NodeParts node) {
         this.node = node;
+        trial = new EngineTrial(node);
+    }
+
+    public EngineTrial trial() {
+        return trial;
     }
 
     /** @throws SwapRefusedException it cannot begin; the message says what the operator can do */
@@ -89,8 +96,21 @@ public final class SwapRunner {
         return Math.clamp(freeBytes / 4, LEAST_SPOOL_BYTES, Math.max(USUAL_SPOOL_BYTES, storeBytes));
     }
 
-    /** Called after {@link #check}. */
+    /** Begins a swap to an engine that Tenon ships. Called after {@link #check}. */
     public SwapProgress begin(StorageEngine target, SwapPlan plan) throws SwapRefusedException {
+        return open(target, plan, Optional.empty());
+    }
+
+    /**
+     * As {@link #begin(StorageEngine, SwapPlan)}, for an added engine: it is probed, its calls have time limits, and the present store is kept.
+     *
+     * @param clockNanos measures these limits
+     */
+    public SwapProgress beginTrial(StorageEngine target, SwapPlan plan, LongSupplier clockNanos) throws SwapRefusedException {
+        return open(target, plan, Optional.of(new EngineGuard(plan.engine(), clockNanos)));
+    }
+
+    private SwapProgress open(StorageEngine target, SwapPlan plan, Optional<EngineGuard> guard) throws SwapRefusedException {
         if (!node.generations().lock().take(() -> end("a snapshot from the leader arrives"))) {
             throw new SwapRefusedException("another swap is under way, or a snapshot from the leader is being received");
         }
@@ -98,7 +118,7 @@ public final class SwapRunner {
         try {
             Manifest before = node.generations().directory().manifest().orElseThrow();
             long spoolBytes = maxSpoolBytes(node.storage().size().uncompressed().inUseBytes(), freeBytes());
-            swap = Optional.of(new EngineSwap(node, plan, SwapTarget.open(node.generations(), target, spoolBytes), before));
+            swap = Optional.of(new EngineSwap(trial, plan, new SwapTarget(node.generations(), target, guard, spoolBytes), before));
         } catch (IOException | RuntimeException failure) {
             throw new SwapRefusedException("engine " + target.id() + " cannot open an empty store: " + failure.getMessage());
         } finally {

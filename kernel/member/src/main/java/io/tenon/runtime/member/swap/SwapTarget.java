@@ -31,35 +31,47 @@ final class SwapTarget {
     static final long RESERVE_BYTES = 128L << 20;
 
     private final EngineGenerations generations;
-    private final EngineGenerations.Opened opened;
+    private final StorageEngine engine;
+    /** Present for an added engine. All calls before the switch then go through it. */
+    private final Optional<EngineGuard> guard;
     private final Manifest spoolPlace;
     private final Spool spool;
+    private EngineGenerations.Opened opened;
     private ImportBatch batch = new ImportBatch();
 
-    private SwapTarget(EngineGenerations generations, EngineGenerations.Opened opened, Manifest spoolPlace, Spool spool) {
+    /** Makes both folders, or none if that fails. */
+    SwapTarget(EngineGenerations generations, StorageEngine engine, Optional<EngineGuard> guard, long maxSpoolBytes) throws IOException {
         this.generations = generations;
-        this.opened = opened;
-        this.spoolPlace = spoolPlace;
-        this.spool = spool;
+        this.engine = engine;
+        this.guard = guard;
+        opened = generations.begin(guard.map(calls -> calls.guarded(StorageEngine.class, engine)).orElse(engine));
+        spoolPlace = new Manifest(SPOOL, 0, opened.manifest().generation());
+        try {
+            generations.directory().create(generations.directory().folder(spoolPlace));
+            spool = Spool.in(generations.directory().folder(spoolPlace), maxSpoolBytes);
+        } catch (IOException | RuntimeException failure) {
+            generations.discard(spoolPlace, Optional.empty());
+            generations.discard(opened.manifest(), Optional.of(opened.session()));
+            throw failure;
+        }
     }
 
-    /** Makes both folders, or none if that fails. */
-    static SwapTarget open(EngineGenerations generations, StorageEngine engine, long mostSpoolBytes) throws IOException {
-        EngineGenerations.Opened opened = generations.begin(engine);
-        Manifest spoolPlace = new Manifest(SPOOL, 0, opened.manifest().generation());
-        boolean done = false;
-        try {
-            Path folder = generations.directory().folder(spoolPlace);
-            generations.directory().create(folder);
-            SwapTarget swapTarget = new SwapTarget(generations, opened, spoolPlace, Spool.in(folder, mostSpoolBytes));
-            done = true;
-            return swapTarget;
-        } finally {
-            if (!done) {
-                generations.discard(spoolPlace, Optional.empty());
-                generations.discard(opened.manifest(), Optional.of(opened.session()));
-            }
-        }
+    /** Thread-safe. */
+    Optional<EngineGuard> guard() {
+        return guard;
+    }
+
+    /** The scratch store is removed with the spool. */
+    void probe() throws IOException {
+        Path scratch = generations.directory().folder(spoolPlace).resolve("probe");
+        generations.directory().create(scratch);
+        new EngineProbe().run(() -> generations.open(opened.by(), scratch));
+    }
+
+    /** Names the store in MANIFEST, as {@link EngineGenerations#serveFrom}. Its calls are no longer guarded afterwards. */
+    void serve(Optional<Manifest.Previous> previous) throws IOException {
+        generations.serveFrom(manifest().withPrevious(previous), engine);
+        opened = new EngineGenerations.Opened(manifest().withPrevious(previous), EngineGuard.unguarded(session()), engine);
     }
 
     /** @throws EngineException the disk is nearly full, and the node needs the rest, or the spool has failed */
@@ -80,7 +92,7 @@ final class SwapTarget {
     }
 
     StorageEngine engine() {
-        return opened.by();
+        return engine;
     }
 
     EngineSession session() {
@@ -104,11 +116,13 @@ final class SwapTarget {
         }
     }
 
-    /** The copy is complete: sets the store's log position, and makes everything durable. */
+    /** The copy is complete: sets the store's log position, makes everything durable, and opens the store again as a start would. */
     void finishCopy(LogMark mark) throws EngineException {
         commitRows();
         session().commit(batch, mark);
         session().flush();
+        session().close();
+        opened = new EngineGenerations.Opened(manifest(), generations.open(opened.by(), generations.directory().folder(manifest())), opened.by());
     }
 
     /** Commits what was written to the serving engine since the copy, as far as the spool has it. @return bytes */
@@ -159,7 +173,7 @@ final class SwapTarget {
     void keep() {
         try (EngineSession _ = session()) {
             spool.close();
-        } catch (IOException failure) {
+        } catch (IOException | RuntimeException failure) {
             LOG.warn("cannot close the new store of a swap error=\"{}\"", failure.getMessage());
         }
     }

@@ -72,4 +72,22 @@ class ManifestTest {
         Files.writeString(directory.resolve("MANIFEST.tmp"), "tenon man");
         assertEquals(Optional.of(manifest), Manifest.read(directory));
     }
+
+    @Test
+    void trialHasItsDocumentedLines() throws IOException {
+        Manifest manifest = new Manifest("sqlite", 1, 2, Optional.of(new Manifest.Previous(new Manifest("mvstore", 2, 1), 1_201_741_824)));
+        manifest.write(directory);
+        assertEquals("""
+                tenon manifest 1
+                engine=sqlite
+                format=1
+                generation=2
+                previous-engine=mvstore
+                previous-format=2
+                previous-generation=1
+                max-log-bytes=1201741824
+                crc32c=9f7bc6a2
+                """, Files.readString(directory.resolve("MANIFEST")));
+        assertEquals(Optional.of(manifest), Manifest.read(directory));
+    }
 }

@@ -1,0 +1,146 @@
+package io.tenon.runtime.member.swap;
+
+import io.tenon.api.swap.PreviousStore;
+import io.tenon.api.swap.SwapRefusedException;
+import io.tenon.runtime.member.NodeParts;
+import io.tenon.runtime.member.storage.EngineGenerations;
+import io.tenon.runtime.member.storage.Manifest;
+import io.tenon.runtime.member.storage.ManifestUndecidedException;
+import io.tenon.runtime.member.storage.RowCursor;
+import io.tenon.runtime.member.storage.StorageCoordinator;
+import io.tenon.spi.storage.EngineView;
+import io.tenon.spi.storage.StorageEngine;
+import io.tenon.spi.storage.session.DiskSpace;
+import java.io.File;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The time after a swap to an added engine in which the member can return to its previous store (ADR 88). The member saves no Raft snapshot meanwhile, so
+ * that store and the log are those of a member that crashed at the switch. Thread-safe.
+ */
+public final class EngineTrial {
+    /** Counted from the switch or the last start. A clock that jumps, or a member that was down for days, must not end a trial. */
+    public static final Duration MAX_DURATION = Duration.ofHours(24);
+    /** A start reads all of it, and a revert applies it. */
+    private static final long MAX_LOG_GROWTH_BYTES = 1L << 30;
+    private static final long CHECK_INTERVAL_NANOS = Duration.ofSeconds(10).toNanos();
+    private static final Logger LOG = LoggerFactory.getLogger(EngineTrial.class);
+
+    private final NodeParts node;
+    private final EngineGenerations generations;
+    private final AtomicBoolean accepting = new AtomicBoolean();
+    private volatile long beganNanos;
+    /** Owned by the apply loop. */
+    private long checkedNanos;
+
+    EngineTrial(NodeParts node) {
+        this.node = node;
+        generations = node.generations();
+        beganNanos = node.host().nowNanos();
+        checkedNanos = beganNanos;
+    }
+
+    NodeParts node() {
+        return node;
+    }
+
+    /** Returns the store to keep at a switch. A second added engine gets the trial of the first, whose own store has not proved itself. */
+    Manifest.Previous begin(Manifest serving) throws IOException {
+        beganNanos = node.host().nowNanos();
+        return generations.previous().orElse(new Manifest.Previous(serving.withPrevious(Optional.empty()),
+                logBytes() + Math.min(MAX_LOG_GROWTH_BYTES, DiskSpace.of(node.logFolder()).usableBytes() / 2)));
+    }
+
+    private long logBytes() {
+        return Stream.ofNullable(node.logFolder().toFile().listFiles()).flatMap(Stream::of).mapToLong(File::length).sum();
+    }
+
+    /** Empty without a trial. Blocks on the disk. */
+    public Optional<PreviousStore> status() {
+        return generations.previous().map(kept -> new PreviousStore(kept.store().engine(), generations.directory().folder(kept.store()),
+                Duration.ofNanos(Math.max(0, MAX_DURATION.toNanos() - (node.host().nowNanos() - beganNanos))), Math.max(0, kept.maxLogBytes() - logBytes())));
+    }
+
+    /** Ends the trial at its limits. Called on the apply loop. */
+    public void tick(long nowNanos) {
+        if (generations.previous().isPresent() && nowNanos - checkedNanos >= CHECK_INTERVAL_NANOS) {
+            checkedNanos = nowNanos;
+            node.host().runBlocking("engine-trial", () -> status().filter(now -> now.timeLeft().isZero() || now.logBytesLeft() == 0)
+                    .ifPresent(_ -> accept(refusal -> LOG.warn("the trial of the engine has reached its limit outcome=\"{}\"", refusal.orElse("accepted")))));
+        }
+    }
+
+    /**
+     * Removes the previous store, once the new engine has saved all writes and has returned all its rows intact. So an engine that hangs keeps its trial.
+     *
+     * @param onDone gets the reason if the store stays, on any thread
+     */
+    public void accept(Consumer<Optional<String>> onDone) {
+        Runnable refuse = () -> onDone.accept(Optional.of("the storage engine is busy or away; try again later"));
+        node.applyLoop().mustRun(() -> {
+            // The second condition keeps repeated attempts from filling the queue of an engine that hangs.
+            if (!node.storage().takesCalls() || !accepting.compareAndSet(false, true)) {
+                refuse.run();
+                return;
+            }
+            node.storage().viewAt(node.applyLoop().applied(), node.host().nowNanos(), new StorageCoordinator.Outcome<>(
+                    view -> node.host().runBlocking("engine-trial", () -> onDone.accept(checkAndRemove(view))), () -> {
+                        accepting.set(false);
+                        refuse.run();
+                    }));
+        });
+    }
+
+    private Optional<String> checkAndRemove(EngineView view) {
+        try (view) {
+            Optional<Manifest> checked = generations.directory().manifest();
+            RowCursor.checkAll(view);
+            lock();
+            try {
+                Manifest now = generations.directory().manifest().filter(checked.orElseThrow()::equals)
+                        .orElseThrow(() -> new IOException("the store was replaced meanwhile")).withPrevious(Optional.empty());
+                generations.directory().replaceManifest(now);
+                generations.removePrevious();
+                return Optional.empty();
+            } finally {
+                generations.lock().release();
+            }
+        } catch (IOException | SwapRefusedException | RuntimeException failure) {
+            return Optional.of("the previous store stays: " + failure.getMessage());
+        } finally {
+            accepting.set(false);
+        }
+    }
+
+    private void lock() throws SwapRefusedException {
+        if (!generations.lock().take()) {
+            throw new SwapRefusedException("a swap or a revert is under way, or a snapshot from the leader is being received; try again later. "
+                    + "If the engine hangs, stop the member and run \"tenon util revert\"");
+        }
+    }
+
+    /**
+     * Makes the next start use the previous store. The caller then has to stop the member: the lock stays taken, and no snapshot is saved any more.
+     *
+     * @param engine of the previous store
+     */
+    public void revert(StorageEngine engine) throws SwapRefusedException {
+        lock();
+        try {
+            generations.revert(engine, node.log().recovery().snapshot().index());
+        } catch (ManifestUndecidedException unknown) {
+            node.fail(unknown.getMessage());
+            throw new SwapRefusedException(unknown.getMessage());
+        } catch (IOException | RuntimeException failure) {
+            generations.lock().release();
+            throw new SwapRefusedException("nothing was changed: " + failure.getMessage());
+        }
+    }
+}
