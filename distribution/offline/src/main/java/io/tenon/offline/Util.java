@@ -17,6 +17,7 @@ import io.tenon.offline.convert.ConvertCommand;
 import io.tenon.offline.convert.DefragCommand;
 import io.tenon.offline.convert.MigrateCommand;
 import io.tenon.offline.convert.MigrateV2Command;
+import io.tenon.offline.convert.RevertCommand;
 import io.tenon.offline.recover.RecoverCommand;
 import io.tenon.offline.rescue.CheckCommand;
 import io.tenon.offline.rescue.RescueCommand;
@@ -50,7 +51,7 @@ import picocli.CommandLine.Spec;
         resourceBundle = "tenon-version", version = "tenon util ${bundle:tenon.version}",
         synopsisSubcommandLabel = "COMMAND", subcommands = {RecoverCommand.class, SnapshotCommand.class, HashKvCommand.class, DefragCommand.class,
         MigrateCommand.class, ConvertCommand.class, MigrateV2Command.class, BackupCommand.class, RescueCommand.class,
-        CheckCommand.class, KeptChoicesCommand.class, Util.VersionCommand.class, CompletionCommand.class, Util.HelpCommand.class},
+        CheckCommand.class, RevertCommand.class, KeptChoicesCommand.class, Util.VersionCommand.class, CompletionCommand.class, Util.HelpCommand.class},
         description = "Works on snapshots, on continuous backups, and on data directories of stopped members of Tenon or etcd.")
 public final class Util extends CommandGroup {
     private static final int WIDTH = 100;

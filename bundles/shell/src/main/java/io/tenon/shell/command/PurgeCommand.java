@@ -7,6 +7,7 @@ import io.tenon.api.history.KeyRecovery;
 import io.tenon.api.history.PurgeRequest;
 import io.tenon.api.history.PurgeResult;
 import io.tenon.api.history.RestoreRequest.Mode;
+import io.tenon.api.swap.EngineSwaps;
 import io.tenon.shell.text.Cell;
 import io.tenon.shell.text.Report;
 import java.util.List;
@@ -31,11 +32,13 @@ public final class PurgeCommand extends Command {
             "Each member has a bin of its own."), "purge /any/key");
 
     private final KeyRecovery recovery;
+    private final EngineSwaps swaps;
 
     @Activate
-    public PurgeCommand(@Reference(target = Slot.TARGET) KeyRecovery recovery) {
+    public PurgeCommand(@Reference(target = Slot.TARGET) KeyRecovery recovery, @Reference(target = Slot.TARGET) EngineSwaps swaps) {
         super(HELP, PREFIX, DELETION, RestoreRun.YES);
         this.recovery = recovery;
+        this.swaps = swaps;
     }
 
     @Override
@@ -43,7 +46,7 @@ public final class PurgeCommand extends Command {
         Mode mode = arguments.flag(RestoreRun.YES) ? Mode.WRITE : Mode.DRY_RUN;
         PurgeResult result = recovery.purge(new PurgeRequest(target(arguments), mode));
         String answer = arguments.answer(report(result, mode));
-        if (mode == Mode.WRITE && result.notCompacted() > 0) {
+        if (mode == Mode.WRITE && (result.notCompacted() > 0 || swaps.previous().isPresent())) {
             throw new IllegalStateException(answer); // a script must not take the values for removed
         }
         return answer;
@@ -79,6 +82,8 @@ public final class PurgeCommand extends Command {
             report.remark("values that are not compacted stay, and the next compaction saves them in the bin; purge again after:  etcdctl compact --physical "
                     + result.compactRevision());
         }
+        swaps.previous().ifPresent(store -> report.forPrograms("previousFolder", Cell.of(store.folder().toString()))
+                .remark("the previous store in " + store.folder() + " and the log since the swap keep these values; purge again after 'storage accept'"));
         if (recovery.hasBackup()) {
             report.remark("the continuous backup keeps these values, and 'history' and 'undelete' read them there");
         }

@@ -17,6 +17,7 @@ import io.tenon.api.status.NodeStatus;
 import io.tenon.api.status.StatusBoard;
 import io.tenon.api.status.StorageStatus;
 import io.tenon.api.swap.EngineSwaps;
+import io.tenon.api.swap.PreviousStore;
 import io.tenon.api.swap.SwapCheck;
 import io.tenon.api.swap.SwapPhase;
 import io.tenon.api.swap.SwapPlan;
@@ -29,6 +30,7 @@ import io.tenon.spi.state.RowComparison.Agreement;
 import io.tenon.wire.etcdserverpb.RangeRequest;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -46,6 +48,8 @@ public final class StorageCommand extends Command {
             "    --rate SIZE   most rows copied in a second, in MiB or with a unit (default 32)",
             "    --hand-over   first transfers leadership to another member",
             "storage cancel                   cancels a swap; the old engine stays",
+            "storage revert                   returns from an added engine to the previous store; the member restarts",
+            "storage accept                   checks the added engine's rows, and removes the previous store",
             "storage verify [--rate SIZE]     reads every row while the node serves; checks checksums, digests and the index",
             "    --rate SIZE   most rows read in a second, in MiB or with a unit (default 64); Ctrl-C ends it"),
             "storage swap rocksdb --dry-run");
@@ -76,7 +80,7 @@ public final class StorageCommand extends Command {
     @Override
     public List<String> candidates(List<String> before) {
         if (before.isEmpty()) {
-            return List.of("swap", "verify", "cancel", JSON);
+            return List.of("swap", "verify", "cancel", "revert", "accept", JSON);
         }
         return switch (before.getFirst()) {
             case "swap" -> swapSubcommand.candidates(before);
@@ -92,12 +96,35 @@ public final class StorageCommand extends Command {
             case "" -> arguments.end().answer(overview());
             case "swap" -> swapSubcommand.run(arguments);
             case "verify" -> verifySubcommand.run(arguments);
-            case "cancel" -> {
-                String outcome = swaps.cancel() ? "cancelled" : "there is no swap to cancel";
-                yield arguments.end().wantsJson() ? arguments.answer(new Report().fact("outcome", Cell.of(outcome))) : outcome;
+            case "cancel" -> answer(arguments.end(), swaps.cancel() ? "cancelled" : "there is no swap to cancel");
+            case "revert" -> revert(arguments.end());
+            case "accept" -> {
+                arguments.end();
+                swaps.previous().ifPresent(_ -> arguments.progress("checking all rows of the engine"));
+                swaps.accept();
+                yield answer(arguments, "the previous store is removed; the log shrinks at the next Raft snapshot");
             }
             default -> throw arguments.complaint("does not know " + form);
         };
+    }
+
+    private static String answer(CommandArguments arguments, String outcome) {
+        return arguments.wantsJson() ? arguments.answer(new Report().fact("outcome", Cell.of(outcome))) : outcome;
+    }
+
+    private String revert(CommandArguments arguments) throws SwapRefusedException {
+        Optional<String> engine = swaps.previous().map(PreviousStore::engine);
+        if (engine.isPresent() && !swaps.engines().contains(engine.get())) {
+            throw new SwapRefusedException("the engine " + engine.get() + " of the previous store does not run; start its bundle first");
+        }
+        engine.ifPresent(id -> arguments.progress("checking the previous store of " + id));
+        swaps.revert();
+        return answer(arguments, "the member restarts with its previous store, and applies the writes since the swap from its log");
+    }
+
+    private static Cell previous(PreviousStore store) {
+        return Cell.of(store.engine()).reads(store.engine() + ", kept for " + Math.ceilDiv(store.timeLeft().toSeconds(), 3600) + " h or "
+                + AmountFormat.bytes(store.logBytesLeft()) + " of log; 'storage revert' returns to it, and 'storage accept' removes it");
     }
 
     private Report overview() throws InterruptedException {
@@ -115,6 +142,10 @@ public final class StorageCommand extends Command {
                         + " deleted keys")));
         report.fact("deployed", Cell.list(swaps.engines()));
         swaps.progress().ifPresent(swap -> swap(report, swap));
+        swaps.previous().ifPresent(store -> report.fact("previous", previous(store))
+                .forPrograms("previousFolder", Cell.of(store.folder().toString()))
+                .forPrograms("trialSecondsLeft", Cell.number(store.timeLeft().toSeconds()))
+                .forPrograms("trialLogBytesLeft", Cell.number(store.logBytesLeft())));
         return report;
     }
 
@@ -174,6 +205,8 @@ public final class StorageCommand extends Command {
                 SwapProgress now = swaps.progress().orElseThrow(() -> new IllegalStateException("the node was stopped meanwhile"));
                 String line = line(now);
                 if (!now.phase().isUnderWay()) {
+                    swaps.previous().filter(_ -> now.phase() == SwapPhase.SERVING && !arguments.wantsJson()).ifPresent(store ->
+                            arguments.progress("the store of " + store.engine() + " is kept for 'storage revert'; 'storage' shows for how long"));
                     return outcome(now, arguments);
                 }
                 if (!line.equals(shown)) {
