@@ -116,7 +116,8 @@ final class AuthGate implements Gate {
                 checkUser(call);
             }
             if (!asksForLeases(pendingCheck.demand)) {
-                judge(new PermissionChecks(seen, AuthGate::noKeys, PermissionTree.Order.of(compat)), pendingCheck.demand, call.caller());
+                // Only the apply loop knows the other keys of a put's lease. It checks them when the entry is applied.
+                judge(new PermissionChecks(seen, _ -> List.of(), PermissionTree.Order.of(compat)), pendingCheck.demand, call.caller());
                 checkRevision(seen, pendingCheck.demand, call.caller());
             }
         } catch (RefusedException no) {
@@ -147,10 +148,6 @@ final class AuthGate implements Gate {
 
     private static boolean asksForLeases(Demand demand) {
         return demand instanceof Demand.KeysOfLease || demand instanceof Demand.KeysOfLeases;
-    }
-
-    private static List<ByteString> noKeys(long lease) {
-        throw new IllegalStateException("keys of lease " + lease + " are asked for outside the apply loop");
     }
 
     private static void judge(PermissionChecks permissionChecks, Demand demand, RequestHeader who) {

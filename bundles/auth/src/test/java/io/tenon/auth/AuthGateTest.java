@@ -161,6 +161,14 @@ class AuthGateTest {
     }
 
     @Test
+    void transactionWithALeasedPutIsAdmittedByItsKey() {
+        grantBob();
+        TxnRequest.Builder txn = TxnRequest.newBuilder();
+        txn.addSuccessBuilder().getRequestPutBuilder().setKey(bytes("k")).setLease(7);
+        admitted(node, new Demand.Transaction(txn.build(), Demand.Freshness.LOCAL), token("bob"));
+    }
+
+    @Test
     void readOnlyTransactionChecksRangesAndCompares() {
         grantBob();
         String token = token("bob");

@@ -43,7 +43,7 @@ public sealed interface Demand {
     record Range(ByteString key, ByteString rangeEnd, Freshness freshness) implements Demand {
     }
 
-    /** To run all operations of both branches of a transaction. */
+    /** To run all operations of both branches of a transaction. The other keys of a put's lease are checked only when the entry is applied. */
     record Transaction(TxnRequest request, Freshness freshness) implements Demand {
     }
 
