@@ -8,6 +8,8 @@ import io.tenon.api.Refusals;
 import io.tenon.api.RefusedException;
 import io.tenon.api.Reply;
 import io.tenon.api.StatusCode;
+import io.tenon.api.auth.Demand;
+import io.tenon.api.auth.Gate;
 import io.tenon.api.config.Compat;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.kv.KeyValues;
@@ -15,6 +17,7 @@ import io.tenon.api.kv.RangePages;
 import io.tenon.api.kv.RangeResult;
 import io.tenon.api.proposal.Precondition;
 import io.tenon.api.proposal.Proposals;
+import io.tenon.mvcc.BundleChecks.Bound;
 import io.tenon.mvcc.read.LongRead;
 import io.tenon.mvcc.read.MvccView;
 import io.tenon.mvcc.read.PartialResponse;
@@ -25,6 +28,7 @@ import io.tenon.mvcc.read.Reads;
 import io.tenon.mvcc.read.RowPieces;
 import io.tenon.mvcc.read.Span;
 import io.tenon.spi.kv.DeleteCheck;
+import io.tenon.spi.kv.WriteCheck;
 import io.tenon.wire.etcdserverpb.CompactionRequest;
 import io.tenon.wire.etcdserverpb.CompactionResponse;
 import io.tenon.wire.etcdserverpb.DeleteRangeRequest;
@@ -58,13 +62,15 @@ abstract class KeyValueService implements KeyValues {
     private static final Refusal HANDED_OVER = Refusal.of(StatusCode.UNAVAILABLE, "etcdserver: the keyspace was handed over");
     final Reads reads;
     final MvccCounts counts;
-    final DeleteChecks deleteChecks = new DeleteChecks();
+    final BundleChecks<DeleteCheck> deleteChecks = new BundleChecks<>("deletes");
+    final BundleChecks<WriteCheck> writeChecks = new BundleChecks<>("writes");
     final CompactionHashes hashes = new CompactionHashes(List.of());
     private final Proposals proposals;
     private final KeyValues successor;
     private final LongRead.Tools longReads;
     private final Compat compat;
     private final RequestChecks checks;
+    private final CheckCalls checkCalls = new CheckCalls();
 
     /** @param successor the slot of this service, which answers after the keyspace was handed over */
     KeyValueService(Proposals proposals, KeyValues successor, LongRead.Tools longReads, NodeConfig config) {
@@ -82,6 +88,9 @@ abstract class KeyValueService implements KeyValues {
 
     /** True if it is certain that the user of a transaction has the permissions for it. Called on the apply loop. */
     abstract boolean isPermitted(InternalRaftRequest txn);
+
+    /** Empty outside of a framework, where no other bundle checks writes. */
+    abstract Optional<Gate> gate();
 
     /** Answers a physical compaction, which is applied, when its rows are removed. Called on the apply loop. */
     abstract void answerWhenRemoved(Compaction.Waiter waiter);
@@ -188,6 +197,54 @@ abstract class KeyValueService implements KeyValues {
         if (isRefused(() -> checks.check(request), reply)) {
             return;
         }
+        if (writeChecks.isEmpty()) {
+            proposePut(request, context, reply);
+        } else {
+            check(new Write(txnOf(RequestOp.newBuilder().setRequestPut(request)), context, reply, () -> successor.put(request, context, reply)),
+                    () -> proposePut(request, context, reply));
+        }
+    }
+
+    /**
+     * A request on its way through the checks of writes.
+     *
+     * @param elsewhere begins the call again at the slot
+     */
+    private record Write(TxnRequest txn, CallContext context, Reply<?> reply, Runnable elsewhere) {
+    }
+
+    private static TxnRequest txnOf(RequestOp.Builder operation) {
+        return TxnRequest.newBuilder().addSuccess(operation).build();
+    }
+
+    /**
+     * Runs the proposal if every {@link WriteCheck} agrees. The permissions come first, although the entry is checked for them again: neither the text nor the
+     * time of an answer may tell a client without them what a check would say.
+     */
+    private void check(Write write, Runnable proposal) {
+        Optional<Gate> closed = gate().filter(gate -> !gate.isOpen());
+        if (closed.isEmpty()) {
+            checkPermitted(write, proposal);
+            return;
+        }
+        // The node's owner has a user but no credentials. The gate takes a certified name only from a call without a token.
+        CallContext caller = write.context.hasUser() ? write.context.certified(write.context.caller().getUsername()) : write.context;
+        closed.get().admit(new Demand.Transaction(write.txn, Demand.Freshness.LINEARIZABLE), caller,
+                write.reply.step(_ -> runAtHome(write.context, write.reply, () -> checkPermitted(write, proposal))));
+    }
+
+    private void checkPermitted(Write write, Runnable proposal) {
+        Optional<List<Bound<WriteCheck>>> all = writeChecks.all();
+        if (reads.retired()) {
+            write.elsewhere.run();
+        } else if (all.isEmpty()) {
+            writeChecks.await(write.reply, () -> runAtHome(write.context, write.reply, write.elsewhere));
+        } else {
+            checkCalls.refusal(all.get(), write.txn, write.context).ifPresentOrElse(write.reply::refuse, proposal);
+        }
+    }
+
+    private void proposePut(PutRequest request, CallContext context, Reply<PutResponse> reply) {
         InternalRaftRequest entry = context.entry().setPut(request).build();
         if (request.getPrevKv()) {
             proposals.propose(entry, new AppliedReply<>(this, reply));
@@ -198,8 +255,20 @@ abstract class KeyValueService implements KeyValues {
 
     @Override
     public void deleteRange(DeleteRangeRequest request, CallContext context, Reply<DeleteRangeResponse> reply) {
+        if (isRefused(() -> checks.check(request), reply)) {
+            return;
+        }
         Runnable elsewhere = () -> successor.deleteRange(request, context, reply);
-        if (!isRefused(() -> checks.check(request), reply) && mayDelete(request, context, reply::refuse, () -> awaitChecks(context, reply, elsewhere))) {
+        if (writeChecks.isEmpty()) {
+            proposeDelete(request, context, reply, elsewhere);
+        } else {
+            check(new Write(txnOf(RequestOp.newBuilder().setRequestDeleteRange(request)), context, reply, elsewhere),
+                    () -> proposeDelete(request, context, reply, elsewhere));
+        }
+    }
+
+    private void proposeDelete(DeleteRangeRequest request, CallContext context, Reply<DeleteRangeResponse> reply, Runnable elsewhere) {
+        if (mayDelete(request, context, reply::refuse, () -> awaitChecks(context, reply, elsewhere))) {
             propose(context.entry().setDeleteRange(request).build(), deletePrecondition(request, context), reply, elsewhere);
         }
     }
@@ -223,7 +292,7 @@ abstract class KeyValueService implements KeyValues {
 
     /** Keys may have been added since the first attempt. */
     private Precondition deletePrecondition(MessageLite request, CallContext context) {
-        return deleteChecks.all().filter(List::isEmpty).isPresent() ? Precondition.NONE : (holds, refuse) -> {
+        return deleteChecks.isEmpty() ? Precondition.NONE : (holds, refuse) -> {
             if (mayDelete(request, context, refuse, () -> refuse.accept(HANDED_OVER))) {
                 holds.run();
             }
@@ -231,28 +300,31 @@ abstract class KeyValueService implements KeyValues {
     }
 
     private void awaitChecks(CallContext context, Reply<?> reply, Runnable retry) {
-        deleteChecks.await(reply, () -> {
-            try {
-                context.home().execute(retry);
-            } catch (RejectedExecutionException connectionCloses) {
-                reply.refuse(Refusals.SERVER_STOPPED);
-            }
-        });
+        deleteChecks.await(reply, () -> runAtHome(context, reply, retry));
+    }
+
+    private static void runAtHome(CallContext context, Reply<?> reply, Runnable task) {
+        try {
+            context.home().execute(task);
+        } catch (RejectedExecutionException connectionCloses) {
+            reply.refuse(Refusals.SERVER_STOPPED);
+        }
     }
 
     /** If this is false, the check that refuses answers, or {@code onUpdate} has run because this bundle or that of a check is being updated. */
     private boolean mayDelete(MessageLite request, CallContext context, Consumer<Refusal> refuse, Runnable onUpdate) {
-        Optional<List<DeleteCheck>> all = deleteChecks.all();
+        Optional<List<Bound<DeleteCheck>>> all = deleteChecks.all();
         if (all.isEmpty()) {
             onUpdate.run();
             return false;
         }
-        List<DeleteCheck> now = all.get();
+        List<Bound<DeleteCheck>> now = all.get();
         if (now.isEmpty()) {
             return true;
         }
         MvccView view = reads.newest();
-        return now.stream().allMatch(check -> check.admits(request, (key, rangeEnd) -> view.count(Span.of(key, rangeEnd), view.revision()), context, refuse));
+        return now.stream().allMatch(bound -> checkCalls.guarded(bound)
+                .admits(request, (key, rangeEnd) -> view.count(Span.of(key, rangeEnd), view.revision()), context, refuse));
     }
 
     @Override
@@ -264,8 +336,14 @@ abstract class KeyValueService implements KeyValues {
         if (RequestChecks.isReadOnly(request)) {
             read(new ReadMode(!RequestChecks.isSerializable(request), isShort(request)), context,
                     new Reads.Request<>(view -> readTxn(request, view), new DeferredReply<>(reply), elsewhere));
-            return;
+        } else if (writeChecks.isEmpty()) {
+            proposeTxn(request, context, reply, elsewhere);
+        } else {
+            check(new Write(request, context, reply, elsewhere), () -> proposeTxn(request, context, reply, elsewhere));
         }
+    }
+
+    private void proposeTxn(TxnRequest request, CallContext context, Reply<TxnResponse> reply, Runnable elsewhere) {
         if (!mayDelete(request, context, reply::refuse, () -> awaitChecks(context, reply, elsewhere))) {
             return;
         }

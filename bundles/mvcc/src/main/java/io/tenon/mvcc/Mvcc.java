@@ -5,8 +5,10 @@ import io.tenon.api.NodeControl;
 import io.tenon.api.Reply;
 import io.tenon.api.Slot;
 import io.tenon.api.answer.AnswerMemory;
+import io.tenon.api.auth.Gate;
 import io.tenon.api.config.LiveFlags;
 import io.tenon.api.config.NodeConfig;
+import io.tenon.api.deploy.BundleName;
 import io.tenon.api.deploy.Replacements;
 import io.tenon.api.kv.KeyValues;
 import io.tenon.api.loop.ExpiryClock;
@@ -24,6 +26,7 @@ import io.tenon.mvcc.read.Reads;
 import io.tenon.mvcc.read.StoredKeyValue;
 import io.tenon.spi.history.HistoryKeeper;
 import io.tenon.spi.kv.DeleteCheck;
+import io.tenon.spi.kv.WriteCheck;
 import io.tenon.spi.state.ApplyContext;
 import io.tenon.spi.state.Arrival;
 import io.tenon.spi.state.Expiring;
@@ -63,6 +66,7 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
     private final WorkerPool workers;
     private final NodeConfig config;
     private final Replacements replacements;
+    private final Optional<Gate> gate;
     private final AutoCompaction autoCompaction;
     private final HistoryKeepers historyKeepers;
     /** Replaced and changed by the apply loop alone; other threads read its revision. */
@@ -76,7 +80,7 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
 
     /** Outside of a framework, with the real clock. */
     public Mvcc(Proposals proposals, WorkerPool workers, AnswerMemory memory, KeyValues successor, NodeControl node, NodeConfig config) {
-        this(proposals, workers, memory, successor, node, config, Optional.empty(), Optional.empty(), _ -> false);
+        this(proposals, workers, memory, successor, node, config, Optional.empty(), Optional.empty(), _ -> false, Optional.empty());
     }
 
     /**
@@ -87,11 +91,13 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
     public Mvcc(@Reference(target = Slot.TARGET) Proposals proposals, @Reference(target = Slot.TARGET) WorkerPool workers,
                 @Reference(target = Slot.TARGET) AnswerMemory memory, @Reference(target = Slot.TARGET) KeyValues successor,
                 @Reference(target = Slot.TARGET) NodeControl node, @Reference NodeConfig config, @Reference Optional<ExpiryClock> clock,
-                @Reference(target = Slot.TARGET) Optional<LiveFlags> live, @Reference(target = Slot.TARGET) Replacements replacements) {
+                @Reference(target = Slot.TARGET) Optional<LiveFlags> live, @Reference(target = Slot.TARGET) Replacements replacements,
+                @Reference(target = Slot.TARGET) Optional<Gate> gate) {
         super(proposals, successor, new LongRead.Tools(new Reads(workers, node::fail), memory), config);
         this.workers = workers;
         this.config = config;
         this.replacements = replacements;
+        this.gate = gate;
         historyKeepers = new HistoryKeepers(config.dataDirectory().resolve(HistoryKeeper.FOLDER), proposals);
         NodeConfig.Compaction retention = live.flatMap(flags -> flags.changed(RetentionFlag.NAME)).map(value -> RetentionFlag.parse(config, value))
                 .orElse(config.compaction());
@@ -111,8 +117,29 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
         }
     }
 
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    void bindWriteCheck(WriteCheck check, ServiceReference<WriteCheck> service) {
+        writeChecks.add(check, new CheckProvider(service.getBundle(), replacements));
+    }
+
+    void unbindWriteCheck(WriteCheck check, ServiceReference<WriteCheck> service) {
+        if (!reads.retired()) {
+            writeChecks.remove(check, new CheckProvider(service.getBundle(), replacements));
+        }
+    }
+
+    @Override
+    Optional<Gate> gate() {
+        return gate;
+    }
+
     /** @param bundle null if the service is already unregistered */
-    private record CheckProvider(Bundle bundle, Replacements replacements) implements DeleteChecks.Provider {
+    private record CheckProvider(Bundle bundle, Replacements replacements) implements BundleChecks.Provider {
+        @Override
+        public String name() {
+            return bundle == null ? "unknown" : BundleName.of(bundle.getHeaders("")::get, bundle.getLocation()).text();
+        }
+
         @Override
         public boolean isBeingReplaced() {
             return bundle != null && replacements.isBeingReplaced(bundle.getBundleId());
@@ -254,12 +281,14 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
         compaction.published(view);
         reads.publish(view);
         deleteChecks.onViewPublished();
+        writeChecks.onViewPublished();
     }
 
     @Override
     public void tick(ApplyContext context, long nowNanos) {
         reads.retryParked();
         deleteChecks.tick(nowNanos);
+        writeChecks.tick(nowNanos);
         compaction.published(reads.newest());
         historyKeepers.tick(nowNanos, keyspace.revision(), () -> isLearner(context));
         compaction.tick(context, nowNanos);
@@ -300,6 +329,7 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
         phase = Phase.HANDED_OVER;
         reads.retire();
         deleteChecks.refuseWaiting();
+        writeChecks.refuseWaiting();
         return Optional.of(MvccHandover.of(keyspace, hashes, compaction).handover(id()));
     }
 
@@ -359,6 +389,7 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
     @Override
     public void report(MetricSink sink) {
         sink.gauge("tenon_delete_check_waiting", "Requests that wait for the update of a bundle that checks deletes.", deleteChecks.waitingCount());
+        sink.gauge("tenon_write_check_waiting", "Requests that wait for the update of a bundle that checks writes.", writeChecks.waitingCount());
         counts.report(sink, reads.newest());
     }
 

@@ -36,9 +36,14 @@ class DeleteCheckTest {
 
     private final FakeProvider bundle = new FakeProvider();
 
-    private static final class FakeProvider implements DeleteChecks.Provider {
+    static final class FakeProvider implements BundleChecks.Provider {
         boolean replaced;
         boolean stopped;
+
+        @Override
+        public String name() {
+            return "fake";
+        }
 
         @Override
         public boolean isBeingReplaced() {
@@ -78,6 +83,28 @@ class DeleteCheckTest {
         node.txn(TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestRange(RangeRequest.newBuilder().setKey(ALL.getKey()))).build()).answer();
         assertEquals(4, keys());
         assertEquals(List.of(), counts);
+    }
+
+    @Test
+    void checkThatThrowsRefusesTheDelete() {
+        node.mvcc.deleteChecks.remove(check, bundle);
+        node.mvcc.deleteChecks.add((_, _, _, _) -> {
+            throw new NoClassDefFoundError("missing");
+        }, bundle);
+        assertEquals(CheckCalls.FAILED, node.delete(ALL).refusal());
+        assertEquals(3, keys());
+    }
+
+    @Test
+    void onlyTheFirstAnswerOfACheckCounts() {
+        node.mvcc.deleteChecks.remove(check, bundle);
+        node.mvcc.deleteChecks.add((_, _, _, refuse) -> {
+            refuse.accept(REFUSAL);
+            refuse.accept(Refusals.COMPACTED);
+            return true;
+        }, bundle);
+        assertEquals(REFUSAL, node.delete(ALL).refusal());
+        assertEquals(3, keys());
     }
 
     @Test
@@ -170,13 +197,13 @@ class DeleteCheckTest {
         bundle.stopped = true;
         node.state.tick(MvccNode.TICK_NANOS);
         node.state.tick(FilterChain.SUCCESSOR_TIMEOUT.toNanos());
-        assertEquals(DeleteChecks.ABSENT, reply.refusal());
+        assertEquals(node.mvcc.deleteChecks.absent, reply.refusal());
     }
 
     @Test
     void waitingRequestsAreLimited() {
         beginUpdate(check);
-        for (int i = 0; i < DeleteChecks.MAX_WAITING_REQUESTS; i++) {
+        for (int i = 0; i < BundleChecks.MAX_WAITING_REQUESTS; i++) {
             node.delete(ALL);
         }
         assertEquals(Refusals.TOO_MANY_REQUESTS, node.delete(ALL).refusal());

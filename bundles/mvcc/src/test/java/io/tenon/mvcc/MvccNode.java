@@ -3,6 +3,7 @@ package io.tenon.mvcc;
 import com.google.protobuf.ByteString;
 import io.tenon.api.CallContext;
 import io.tenon.api.Reply;
+import io.tenon.api.auth.Gate;
 import io.tenon.api.config.Flags;
 import io.tenon.api.kv.KeyValues;
 import io.tenon.api.kv.RangeResult;
@@ -32,6 +33,7 @@ import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
@@ -49,9 +51,14 @@ final class MvccNode {
     final StateNode state;
 
     MvccNode(MemoryTables tables, Map<String, String> flags) {
+        this(tables, flags, Optional.empty());
+    }
+
+    MvccNode(MemoryTables tables, Map<String, String> flags, Optional<Gate> gate) {
         KeyValues slot = (KeyValues) Proxy.newProxyInstance(KeyValues.class.getClassLoader(), new Class<?>[] {KeyValues.class},
                 (self, method, arguments) -> method.invoke(successor.get(), arguments));
-        mvcc = new Mvcc(proposals, workers, memory, slot, FailingNodeControl.INSTANCE, Flags.parse(new HashMap<>(flags)));
+        mvcc = new Mvcc(proposals, workers, memory, slot, FailingNodeControl.INSTANCE, Flags.parse(new HashMap<>(flags)), Optional.empty(), Optional.empty(),
+                _ -> false, gate);
         past = new MvccHistory(mvcc);
         state = StateNode.prepare(tables, mvcc);
         proposals.connect(state);

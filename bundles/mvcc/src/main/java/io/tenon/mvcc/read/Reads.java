@@ -9,6 +9,7 @@ import io.tenon.api.StatusCode;
 import io.tenon.api.loop.Inbox;
 import io.tenon.api.loop.ShortReads;
 import io.tenon.api.loop.WorkerPool;
+import io.tenon.api.status.BundleFaults;
 import io.tenon.mvcc.index.IndexView;
 import io.tenon.spi.state.Rows;
 import io.tenon.spi.storage.Bucket;
@@ -243,10 +244,10 @@ public final class Reads {
             attempt.refuse(Refusals.CORRUPT_CLUSTER);
             onCorruption.accept(e.getMessage());
             return;
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | LinkageError | StackOverflowError e) {
             // A bug, or a lost row: the caller must still get an answer.
             LOG.error("a read failed", e);
-            attempt.refuse(Refusal.unknown("etcdserver: read failed: " + e.getMessage()));
+            attempt.refuse(Refusal.unknown("etcdserver: read failed: " + e.getMessage() + BundleFaults.report(e)));
             return;
         }
         attempt.request.reply.onWork(System.nanoTime() - begunNanos);

@@ -18,7 +18,7 @@ import org.osgi.annotation.versioning.ProviderType;
 public interface DeleteCheck {
 
     /**
-     * Checks one request. Thread-safe; called on the thread of the call, and never blocks.
+     * Checks one request. Thread-safe; called on the thread of the call, and never blocks. If it throws, the request is refused. Only its first answer counts.
      *
      * @param request a {@code DeleteRangeRequest}, or a {@code TxnRequest} that writes; its form is valid
      * @param keys    the present keys, during this call only

@@ -5,7 +5,6 @@ import io.tenon.api.Refusals;
 import io.tenon.api.Reply;
 import io.tenon.api.StatusCode;
 import io.tenon.spi.call.FilterChain;
-import io.tenon.spi.kv.DeleteCheck;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -15,14 +14,16 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * The {@link DeleteCheck}s of other bundles, and the requests that wait while one of these bundles is updated. Thread-safe. A request takes the lock only
- * during an update, and no request is answered under it.
+ * The checks of one kind that other bundles provide, and the requests that wait while one of these bundles is updated. Thread-safe. A request takes the lock
+ * only during an update, and no request is answered under it.
+ *
+ * @param <C> the contract of the checks
  */
-final class DeleteChecks {
+final class BundleChecks<C> {
     static final int MAX_WAITING_REQUESTS = 65_536;
-    static final Refusal ABSENT = Refusal.of(StatusCode.UNAVAILABLE, "etcdserver: a check of deletes has not come back from its update");
 
-    private final List<DeleteCheck> present = new ArrayList<>();
+    final Refusal absent;
+    private final List<Bound<C>> present = new ArrayList<>();
     /** One element for each check that an update has removed. */
     private final List<Provider> awaited = new ArrayList<>();
     private final List<Waiter> waiting = new ArrayList<>();
@@ -30,7 +31,7 @@ final class DeleteChecks {
     private OptionalLong awaitedSinceNanos = OptionalLong.empty();
     /** False until the keyspace has published its first view. Calls arrive before that when mvcc itself is updated, and a check would count no keys. */
     private volatile boolean hasKeys;
-    private volatile Optional<List<DeleteCheck>> all = Optional.of(List.of());
+    private volatile Optional<List<Bound<C>>> all = Optional.of(List.of());
 
     /** The bundle of a check. Equal for all its versions. */
     interface Provider {
@@ -38,27 +39,44 @@ final class DeleteChecks {
 
         /** True if it is installed and does not run. After an update, this means that the rollback has failed too. */
         boolean isStopped();
+
+        /** As the log and the shell call it. */
+        String name();
+    }
+
+    record Bound<C>(C check, Provider provider) {
     }
 
     private record Waiter(Reply<?> reply, Runnable retry) {
     }
 
+    /** @param subject the checked requests, for messages */
+    BundleChecks(String subject) {
+        absent = Refusal.of(StatusCode.UNAVAILABLE, "etcdserver: a check of " + subject + " has not come back from its update");
+    }
+
+    /** True if no check is present or awaited. Allocates nothing. */
+    boolean isEmpty() {
+        Optional<List<Bound<C>>> now = all;
+        return now.isPresent() && now.get().isEmpty();
+    }
+
     /** The checks that a request has to pass, which are mostly none. Empty while requests have to wait. */
-    Optional<List<DeleteCheck>> all() {
+    Optional<List<Bound<C>>> all() {
         return all;
     }
 
-    void add(DeleteCheck check, Provider provider) {
+    void add(C check, Provider provider) {
         synchronized (this) {
-            present.add(check);
+            present.add(new Bound<>(check, provider));
             awaited.remove(provider);
             publish();
         }
         retryIfComplete();
     }
 
-    synchronized void remove(DeleteCheck check, Provider provider) {
-        if (present.remove(check) && provider.isBeingReplaced()) {
+    synchronized void remove(C check, Provider provider) {
+        if (present.removeIf(bound -> bound.check == check) && provider.isBeingReplaced()) {
             awaited.add(provider);
         }
         publish();
@@ -112,7 +130,7 @@ final class DeleteChecks {
     }
 
     void refuseWaiting() {
-        take(_ -> true).forEach(waiter -> waiter.reply.refuse(ABSENT));
+        take(_ -> true).forEach(waiter -> waiter.reply.refuse(absent));
     }
 
     synchronized int waitingCount() {
