@@ -60,8 +60,8 @@ public final class ConvertCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         Compat version = StoredVersion.parse("--to", target);
-        StorageEngine keeper = Engines.of(engine);
         MemberFolder folder = new MemberFolder(directory, walDirectory);
+        StorageEngine keeper = Engines.of(engine, folder);
         Compat cluster = convert(new Conversion(folder, version), keeper);
         PrintWriter out = command.commandLine().getOut();
         out.println(directory + ": " + "is for " + (keeper.keepsEtcdDatabase() ? "etcd " + target + " and " : "") + "Tenon now (cluster version "
@@ -108,7 +108,13 @@ public final class ConvertCommand implements Callable<Integer> {
          */
         Compat run(StorageEngine engine) throws IOException {
             Optional<Manifest> manifest = MemberStore.manifest(folder);
-            StorageEngine current = manifest.isPresent() ? Engines.of(manifest.get().engine()) : engine;
+            if (manifest.flatMap(Manifest::previous).isPresent()) {
+                throw new CommandException("the storage engine is on trial; first run \"tenon util revert\" and start the member, or run \"storage accept\"");
+            }
+            if (!Engines.isShippedId(engine.id()) && manifest.filter(now -> now.engine().equals(engine.id())).isEmpty()) {
+                throw new CommandException("use \"storage swap " + engine.id() + "\" in tenon shell, which probes an added engine and keeps a way back");
+            }
+            StorageEngine current = manifest.isPresent() ? Engines.of(manifest.get().engine(), folder) : engine;
             try (OfflineLog log = OfflineLog.open(folder.log()); OfflineStore member = MemberStore.takeOver(folder, log, current)) {
                 requireReadable(log, member.session().applied());
                 if (!current.id().equals(engine.id())) {

@@ -1,19 +1,17 @@
 package io.tenon.offline.rescue;
 
+import static io.tenon.offline.rescue.EngineFolders.engineOf;
+
 import io.tenon.api.config.DatabasePlaceholder;
 import io.tenon.bolt.DamagedBoltFile;
 import io.tenon.bolt.Meta;
 import io.tenon.offline.command.ProgressLine;
 import io.tenon.offline.snapshot.SnapshotFile;
-import io.tenon.offline.store.Engines;
 import io.tenon.offline.store.MemberFolder;
 import io.tenon.offline.store.StoreCopy;
 import io.tenon.runtime.member.storage.LogFingerprint;
-import io.tenon.runtime.member.storage.Manifest;
 import io.tenon.spi.command.CommandException;
 import io.tenon.spi.storage.Bucket;
-import io.tenon.spi.storage.EngineCorruptException;
-import io.tenon.spi.storage.EngineException;
 import io.tenon.spi.storage.EngineSession;
 import io.tenon.storage.bolt.file.Companion;
 import io.tenon.storage.bolt.file.DatabaseLock;
@@ -31,8 +29,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -40,12 +36,12 @@ import java.util.stream.Stream;
  * thread.
  */
 final class DamagedStores implements Closeable {
-    private static final Pattern GENERATION = Pattern.compile("([0-9]{1,18})-([a-z0-9]+)");
     /** Old states of a file whose metas are lost. */
     private static final int MOST_ROOTS = 3;
 
     private final MemberFolder folder;
     private final Path scratch;
+    private final EngineFolders engines;
     private final List<Closeable> open = new ArrayList<>();
     private final List<Found> found = new ArrayList<>();
     private final List<String> unusable = new ArrayList<>();
@@ -146,6 +142,7 @@ final class DamagedStores implements Closeable {
         this.folder = folder;
         this.scratch = scratch;
         this.log = log;
+        engines = new EngineFolders(folder, unusable::add);
     }
 
     /**
@@ -154,7 +151,7 @@ final class DamagedStores implements Closeable {
      * @param snapshots files, and folders of which the newest such snapshot is read
      */
     void readAll(List<Path> snapshots, ProgressLine progress) throws IOException {
-        List<Path> generations = generations();
+        List<Path> generations = engines.list();
         for (Path generation : generations) {
             if (!engineOf(generation).equals("bolt")) {
                 read(() -> engine(generation));
@@ -186,6 +183,9 @@ final class DamagedStores implements Closeable {
                     break;
                 }
             }
+        }
+        if (choices().noneMatch(Choice::isComplete)) {
+            engines.requireCurrentStoreRead();
         }
     }
 
@@ -236,7 +236,7 @@ final class DamagedStores implements Closeable {
             return false;
         }
         // After a start of Tenon, an own file without checksums is one that Go etcd has continued.
-        boolean replaced = database.name().equals(nameOf(folder.database())) && !generations().isEmpty();
+        boolean replaced = database.name().equals(nameOf(folder.database())) && !engines.list().isEmpty();
         if (replaced || log.entry(place).filter(entry -> entry.term() != findings.term()).isPresent()) {
             findings.lost("unknown, because the log does not confirm that " + database.name() + " is this member's own file");
         }
@@ -400,7 +400,8 @@ final class DamagedStores implements Closeable {
     /** The stores that were read or tried in vain, a line each. */
     List<String> notUsed(List<DamagedStore> used) {
         return Stream.concat(found.stream().filter(store -> !used.contains(store.store) && store.findings.rows() > 0)
-                .map(store -> store.store.name() + ": " + store.findings.summary()), Stream.concat(unusable.stream(), refusedSnapshots.stream())).toList();
+                .map(store -> store.store.name() + ": " + store.findings.summary()),
+                Stream.of(unusable, unread(), refusedSnapshots).flatMap(List::stream)).toList();
     }
 
     /** The member's own stores that are damaged and were passed over, a line each. */
@@ -410,56 +411,9 @@ final class DamagedStores implements Closeable {
                 .map(store -> store.store.name() + ", which lacks " + store.findings.losses().getFirst()));
     }
 
-    /** The folders of engines: first that of MANIFEST, then the newer ones. */
-    private List<Path> generations() throws IOException {
-        if (!Files.isDirectory(folder.engines())) {
-            return List.of();
-        }
-        Optional<Manifest> manifest = Optional.empty();
-        try {
-            manifest = Manifest.read(folder.engines());
-        } catch (IOException damaged) {
-            unusable.add(damaged.getMessage());
-        }
-        if (manifest.isPresent()) {
-            requireKnownFormat(manifest.get());
-        }
-        Optional<Path> first = manifest.map(named -> named.folder(folder.engines()));
-        try (Stream<Path> children = Files.list(folder.engines())) {
-            return children.filter(child -> Files.isDirectory(child) && GENERATION.matcher(child.getFileName().toString()).matches())
-                    .sorted(Comparator.comparingLong((Path child) -> first.equals(Optional.of(child)) ? Long.MAX_VALUE : numberOf(child)).reversed()).toList();
-        }
-    }
-
-    /** An intact store of a later release would look destroyed, and older data would be rescued in its place. */
-    private static void requireKnownFormat(Manifest manifest) throws CommandException {
-        int known;
-        try {
-            known = StoreCopy.engine(manifest.engine()).formatVersion();
-        } catch (CommandException unknownEngine) {
-            // The attempt to open its folder reports this.
-            return;
-        }
-        if (manifest.formatVersion() > known) {
-            throw new CommandException("the store has format " + manifest.formatVersion() + " of engine " + manifest.engine() + ", and this version "
-                    + "reads up to " + known + "; use the version of Tenon that wrote it");
-        }
-    }
-
-    private static Matcher parts(Path generation) {
-        Matcher name = GENERATION.matcher(generation.getFileName().toString());
-        if (!name.matches()) {
-            throw new IllegalArgumentException(generation.toString());
-        }
-        return name;
-    }
-
-    private static long numberOf(Path generation) {
-        return Long.parseLong(parts(generation).group(1));
-    }
-
-    private static String engineOf(Path generation) {
-        return parts(generation).group(2);
+    /** The stores whose engine is missing or has failed, a line each. */
+    List<String> unread() {
+        return engines.unread();
     }
 
     private String nameOf(Path path) {
@@ -467,23 +421,17 @@ final class DamagedStores implements Closeable {
     }
 
     private List<DamagedStore> engine(Path generation) throws IOException {
-        Path copy = scratch.resolve(generation.getFileName());
-        StoreCopy.generation(generation, copy);
-        try {
-            EngineSession session = StoreCopy.engine(engineOf(generation)).open(copy, Engines.OPTIONS);
-            open.add(session::close);
-            // A snapshot from the leader has no place in the log before it is complete.
-            return session.applied().index() == 0 ? List.of() : List.of(new DamagedStore.Engine(nameOf(generation), session));
-        } catch (EngineException | EngineCorruptException | CommandException damaged) {
-            unusable.add(nameOf(generation) + " cannot be opened: " + DamagedStore.reasonOf(damaged).replace(copy.toString(), generation.toString()));
-            return List.of();
-        }
+        Optional<EngineSession> opened = engines.open(generation, scratch.resolve(generation.getFileName()));
+        opened.ifPresent(session -> open.add(session::close));
+        // A snapshot from the leader has no place in the log before it is complete.
+        return opened.stream().filter(session -> session.applied().index() != 0)
+                .<DamagedStore>map(session -> new DamagedStore.Engine(nameOf(generation), session)).toList();
     }
 
     /** Databases of etcd: that in use, snapshots from a leader, the one from before a change to Tenon. */
     private List<Path> databases(List<Path> generations) throws IOException {
         List<Path> files = new ArrayList<>(List.of(folder.database()));
-        generations.forEach(generation -> files.add(generation.resolve("db")));
+        generations.stream().filter(generation -> engineOf(generation).equals("bolt")).forEach(generation -> files.add(generation.resolve("db")));
         if (Files.isDirectory(folder.snap())) {
             try (Stream<Path> others = Files.list(folder.snap())) {
                 others.filter(file -> file.toString().endsWith(".snap.db")).sorted(Comparator.reverseOrder()).forEach(files::add);

@@ -19,6 +19,7 @@ import io.tenon.cluster.VersionRestart;
 import io.tenon.lease.LeaseMachine;
 import io.tenon.mvcc.Mvcc;
 import io.tenon.offline.store.Engines;
+import io.tenon.offline.store.MemberFolder;
 import io.tenon.raft.driver.RaftProvider;
 import io.tenon.runtime.host.slot.Slots;
 import io.tenon.runtime.member.Node;
@@ -81,8 +82,9 @@ final class OfflineMember implements NodeControl, AutoCloseable {
         databaseFiles.form(Optional.of(new EtcdDatabase()));
         Node node = new Node(config, new Node.Environment(threads, new LocalEngineDirectory(data), System::currentTimeMillis, () -> 0, new NewCluster(config),
                 peers, databaseFiles, this::fail));
+        MemberFolder folder = new MemberFolder(config.dataDirectory(), Optional.empty());
         // With PreVote, a member that reaches no majority keeps its term.
-        node.start(new Node.Providers(log, Engines.of(node.engineId()), new RaftProvider(), machines(config, proposals, peers),
+        node.start(new Node.Providers(log, Engines.of(node.engineId(), folder), new RaftProvider(), machines(config, proposals, peers),
                 Set.of(ElectionRule.POLL_BEFORE_CAMPAIGN)), made -> {
             parts = Optional.of(made);
             proposals.node(parts);

@@ -108,7 +108,7 @@ public record RescuedMember(Optional<State> state, long lastKnownIndex, List<Str
         }
         log.forEach(base.rest().first(), last, members::apply);
         Integrity integrity = base.findings().losses().isEmpty() ? Integrity.INTACT : used.size() > 1 ? Integrity.FILLED : Integrity.HOLES;
-        List<String> notes = new ArrayList<>();
+        List<String> notes = new ArrayList<>(stores.unread());
         // The member's own stores have relative names.
         if (Path.of(base.store().name()).isAbsolute()) {
             notes.add("its log continues " + base.store().name());

@@ -178,8 +178,8 @@ public final class SnapshotCommand extends CommandGroup {
         @Option(names = "--mark-compacted", description = "Mark the latest revision as compacted. Only with --bump-revision.")
         private boolean marksCompacted;
 
-        @Option(names = "--engine", paramLabel = "ENGINE", description = "Storage engine to fill now: bolt, mvstore, rocksdb or memory. Without it, "
-                + "etcd 3.5 and Tenon can both start on the directory; Tenon then converts it to its own --tenon-storage-engine.")
+        @Option(names = "--engine", paramLabel = "ENGINE", description = "Storage engine to fill now: bolt, mvstore, rocksdb, memory or a deployed one. "
+                + "Without it, etcd 3.5 and Tenon can both start on the directory; Tenon then converts it to its own --tenon-storage-engine.")
         private Optional<String> engine;
 
         @Option(names = "--tenon-compat", paramLabel = "X.Y", defaultValue = "${env:TENON_ETCD_VERSION:-}",

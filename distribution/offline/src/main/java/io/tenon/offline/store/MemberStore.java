@@ -46,10 +46,10 @@ public final class MemberStore implements AutoCloseable {
      */
     public static MemberStore open(MemberFolder folder) throws IOException {
         Optional<Manifest> manifest = manifest(folder);
-        StorageEngine engine = StoreCopy.engine(manifest.map(Manifest::engine).orElse("bolt"));
+        StorageEngine engine = StoreCopy.engine(manifest.map(Manifest::engine).orElse("bolt"), folder);
         return open(folder, (log, scratch) -> {
             MemberFolder copy = new MemberFolder(scratch, folder.walElsewhere());
-            StoreCopy.member(folder, copy);
+            StoreCopy.member(folder, copy, engine);
             try {
                 return manifest.isPresent() ? takeOver(copy, log, engine).session() : ofEtcd(copy, log, engine, scratch.resolve("companions"));
             } catch (IOException | EngineCorruptException damaged) {
@@ -85,7 +85,7 @@ public final class MemberStore implements AutoCloseable {
     /** As {@link #open}, but the store itself. */
     public static MemberStore openForChange(MemberFolder folder) throws IOException {
         Optional<Manifest> manifest = manifest(folder);
-        StorageEngine engine = Engines.of(manifest.map(Manifest::engine).orElse("bolt"));
+        StorageEngine engine = Engines.of(manifest.map(Manifest::engine).orElse("bolt"), folder);
         return open(folder, (log, scratch) -> manifest.isPresent() ? takeOver(folder, log, engine).session() : ofEtcd(folder, log, engine, scratch));
     }
 

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 /**
  * Copies the files of a store, so that an engine can open the copy and the original stays as it is. Large files are symbolic links: RocksDB never changes a
  * {@code *.sst}, the memory engine replaces its file by a rename, and the others write through a {@link CopyOnWriteDisk}. So a copy needs little space.
+ * An added engine may write to any of its files, so it gets a full copy.
  */
 public final class StoreCopy {
     private static final Pattern LINKED = Pattern.compile("data\\.mv|checkpoint|db|.*\\.snap\\.db|.*\\.sst");
@@ -28,28 +29,60 @@ public final class StoreCopy {
     }
 
     /** The engine that opens a copy. */
-    public static StorageEngine engine(String id) throws CommandException {
-        return switch (id) {
+    public static StorageEngine engine(String id, MemberFolder member) throws CommandException {
+        StorageEngine engine = Engines.of(id, member);
+        return !Engines.isShipped(engine) ? engine : switch (id) {
             case "bolt" -> new BoltEngine(CopyOnWriteDisk::open);
             case "mvstore" -> new MvStoreEngine(CopyOnWriteDisk::open);
-            default -> Engines.of(id);
+            default -> engine;
         };
     }
 
     /** Copies all that a start reads of a data directory, except the log. */
-    public static void member(MemberFolder from, MemberFolder to) throws IOException {
+    public static void member(MemberFolder from, MemberFolder to, StorageEngine engine) throws IOException {
         files(from.snap(), to.snap(), name -> LINKED.matcher(name).matches());
+        if (!Engines.isShipped(engine) && engine.keepsEtcdDatabase()) {
+            replaceLinks(to.snap());
+        }
         files(from.engines(), to.engines(), name -> name.equals(Manifest.FILE) || name.equals(LogFingerprint.FILE));
         for (Path entry : entries(from.engines())) {
             if (Files.isDirectory(entry) && entry.getFileName().toString().matches("[0-9]+-.+")) {
-                generation(entry, to.engines().resolve(entry.getFileName()));
+                generation(entry, to.engines().resolve(entry.getFileName()), engine);
             }
         }
     }
 
-    /** Copies the folder of one engine. */
-    public static void generation(Path from, Path to) throws IOException {
+    /** Copies the folder of one engine, for a start with the given one. */
+    public static void generation(Path from, Path to, StorageEngine engine) throws IOException {
+        if (Engines.isShipped(engine) || !from.toString().endsWith("-" + engine.id())) {
+            files(from, to, _ -> true);
+        } else {
+            tree(from, to);
+        }
+    }
+
+    private static void tree(Path from, Path to) throws IOException {
         files(from, to, _ -> true);
+        replaceLinks(to);
+        for (Path entry : entries(from)) {
+            if (Files.isDirectory(entry)) {
+                tree(entry, to.resolve(entry.getFileName()));
+            }
+        }
+    }
+
+    private static void replaceLinks(Path folder) throws IOException {
+        for (Path link : entries(folder).stream().filter(Files::isSymbolicLink).toList()) {
+            Path original = Files.readSymbolicLink(link);
+            Files.delete(link);
+            copyFile(original, link);
+        }
+    }
+
+    private static void copyFile(Path from, Path to) throws IOException {
+        try (InputStream source = Files.newInputStream(from); OutputStream target = Files.newOutputStream(to)) {
+            copy(source, target);
+        }
     }
 
     private static void files(Path from, Path to, Predicate<String> wanted) throws IOException {
@@ -62,9 +95,7 @@ public final class StoreCopy {
             if (LINKED.matcher(name).matches()) {
                 Files.createSymbolicLink(to.resolve(name), file.toAbsolutePath());
             } else {
-                try (InputStream source = Files.newInputStream(file); OutputStream target = Files.newOutputStream(to.resolve(name))) {
-                    copy(source, target);
-                }
+                copyFile(file, to.resolve(name));
             }
         }
     }

@@ -1,0 +1,120 @@
+package io.tenon.offline.rescue;
+
+import io.tenon.offline.store.Engines;
+import io.tenon.offline.store.MemberFolder;
+import io.tenon.offline.store.StoreCopy;
+import io.tenon.runtime.member.storage.Manifest;
+import io.tenon.spi.command.CommandException;
+import io.tenon.spi.storage.EngineCorruptException;
+import io.tenon.spi.storage.EngineException;
+import io.tenon.spi.storage.EngineSession;
+import io.tenon.spi.storage.StorageEngine;
+import io.tenon.storage.bolt.BoltEngine;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** The folders of the engines in a damaged data directory. It tells a damaged store from one whose engine is missing or fails. One thread. */
+final class EngineFolders {
+    private static final Pattern GENERATION = Pattern.compile("[0-9]{1,18}-[\\w-]+");
+
+    private final MemberFolder member;
+    private final Consumer<String> damage;
+    /** The reason for each store that may be intact, but could not be read. */
+    private final Map<Path, String> unread = new LinkedHashMap<>();
+    private Optional<Manifest> manifest = Optional.empty();
+
+    /** @param damage gets a line for each damaged part */
+    EngineFolders(MemberFolder member, Consumer<String> damage) {
+        this.member = member;
+        this.damage = damage;
+    }
+
+    /** First the folder of MANIFEST, then the newer ones. */
+    List<Path> list() throws IOException {
+        if (!Files.isDirectory(member.engines())) {
+            return List.of();
+        }
+        try {
+            manifest = Manifest.read(member.engines());
+        } catch (IOException damaged) {
+            damage.accept(damaged.getMessage());
+        }
+        // The caller reads the file of bolt without opening its folder.
+        if (manifest.isPresent() && manifest.get().engine().equals("bolt")) {
+            requireKnownFormat(manifest.get(), new BoltEngine());
+        }
+        try (Stream<Path> children = Files.list(member.engines())) {
+            return children.filter(child -> Files.isDirectory(child) && (isInUse(child) || GENERATION.matcher(child.getFileName().toString()).matches()))
+                    .sorted(Comparator.comparingLong((Path child) -> isInUse(child) ? Long.MAX_VALUE : numberOf(child)).reversed()).toList();
+        }
+    }
+
+    private boolean isInUse(Path generation) {
+        return manifest.filter(named -> named.folder(member.engines()).equals(generation)).isPresent();
+    }
+
+    /** An intact store of a later release would look destroyed, and older data would be rescued in its place. */
+    private static void requireKnownFormat(Manifest manifest, StorageEngine engine) throws CommandException {
+        if (manifest.formatVersion() > engine.formatVersion()) {
+            throw new CommandException("the store has format " + manifest.formatVersion() + " of engine " + manifest.engine() + ", and this version reads "
+                    + "up to " + engine.formatVersion() + "; use the version of " + (Engines.isShipped(engine) ? "Tenon" : "the engine") + " that wrote it");
+        }
+    }
+
+    private static long numberOf(Path generation) {
+        return Long.parseLong(generation.getFileName().toString().split("-", 2)[0]);
+    }
+
+    static String engineOf(Path generation) {
+        return generation.getFileName().toString().split("-", 2)[1];
+    }
+
+    /** Opens a copy of a listed store. The caller closes it. */
+    Optional<EngineSession> open(Path generation, Path copy) throws IOException {
+        Path name = member.root().relativize(generation);
+        StorageEngine engine;
+        try {
+            engine = StoreCopy.engine(engineOf(generation), member);
+        } catch (CommandException missing) {
+            unread.put(generation, name + " is not read, because " + missing.getMessage());
+            return Optional.empty();
+        }
+        if (isInUse(generation)) {
+            requireKnownFormat(manifest.orElseThrow(), engine);
+        }
+        StoreCopy.generation(generation, copy, engine);
+        try {
+            return Optional.of(engine.open(copy, Engines.OPTIONS));
+        } catch (EngineException | RuntimeException | LinkageError failed) {
+            if (failed instanceof EngineCorruptException || failed instanceof EngineException && Engines.isShipped(engine)) {
+                damage.accept(name + " cannot be opened: " + DamagedStore.reasonOf((Exception) failed).replace(copy.toString(), generation.toString()));
+            } else {
+                unread.put(generation, name + " is not read, because the storage engine " + engine.id() + " fails: " + failed);
+            }
+            return Optional.empty();
+        }
+    }
+
+    /** A line for each store whose engine is missing or has failed. */
+    List<String> unread() {
+        return List.copyOf(unread.values());
+    }
+
+    /** Called if the other files give no complete state: older data must not be rescued in the place of a store that may be intact. */
+    void requireCurrentStoreRead() throws CommandException {
+        for (Map.Entry<Path, String> store : unread.entrySet()) {
+            if (manifest.isEmpty() || isInUse(store.getKey())) {
+                throw new CommandException(store.getValue());
+            }
+        }
+    }
+}
