@@ -28,6 +28,7 @@
     <module>distribution/gateway</module>
     <module>distribution/takeover</module>
     <module>distribution/setup</module>
+    <module>distribution/map-engine</module>
     <module>distribution</module>
   </modules>
 
