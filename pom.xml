@@ -29,6 +29,7 @@
     <module>distribution/takeover</module>
     <module>distribution/setup</module>
     <module>distribution/map-engine</module>
+    <module>distribution/sdk</module>
     <module>distribution</module>
   </modules>
 

@@ -77,13 +77,17 @@
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-json</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-lz4</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-rocksdb</artifactId><version>${project.version}</version></dependency>
-    <!-- Their folders are copied as they are: modules are built side by side, and these two have to be ready before. -->
+    <!-- Their folders are copied as they are: modules are built side by side, and these three have to be ready before. -->
     <dependency>
       <groupId>io.tenon</groupId><artifactId>tenon-bench</artifactId><version>${project.version}</version><scope>provided</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <dependency>
       <groupId>io.tenon</groupId><artifactId>tenon-offline</artifactId><version>${project.version}</version><scope>provided</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.tenon</groupId><artifactId>tenon-sdk</artifactId><version>${project.version}</version><scope>provided</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <!-- Commands of "tenon util" that are no bundles. The scope keeps them from the bundles and from the class path of a node. -->

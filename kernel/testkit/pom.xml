@@ -12,7 +12,7 @@
 
   <artifactId>tenon-testkit</artifactId>
   <name>Tenon kernel: testkit</name>
-  <description>Contract suites and fakes for tests. Not shipped in the server.</description>
+  <description>Contract suites and fakes for tests. No node loads it.</description>
 
   <properties>
     <bnd.skip>true</bnd.skip>

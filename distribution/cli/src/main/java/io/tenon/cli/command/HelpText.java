@@ -26,13 +26,15 @@ final class HelpText {
 
               tenon util COMMAND
                 Work on snapshots and on the data of stopped members, as etcdutl does; see "tenon util --help".
+
               tenon gateway start [flags]
                 Forward TCP connections to the members of a cluster; see "tenon gateway --help".
-              tenon --version
-                Show the version.
 
-              tenon -h | --help
-                Show the flags.
+              tenon bundle new KIND NAME
+                Write a Maven project for a bundle of your own; see "tenon bundle new --help".
+
+              tenon --version | -h | --help
+                Show the version, or the flags.
             """;
 
     private static final int COLUMNS_MAX = 130;

@@ -85,7 +85,8 @@ class BuiltBundlesIT {
         Path server = SourceTree.here().root().resolve("distribution/target/tenon");
         List<Path> jars;
         try (Stream<Path> files = Files.walk(server)) {
-            jars = files.filter(file -> file.toString().endsWith(".jar")).toList();
+            // The testkit is there for the projects of "tenon bundle new", and is on no class path of the installation.
+            jars = files.filter(file -> file.toString().endsWith(".jar") && !server.relativize(file).toString().startsWith("lib/sdk/tenon-testkit-")).toList();
         }
         assertTrue(jars.stream().anyMatch(jar -> jar.getFileName().toString().startsWith("tenon-bench-")), "tenon-bench is not among " + jars);
         var found = new ArrayList<String>();
