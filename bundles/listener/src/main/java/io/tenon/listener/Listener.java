@@ -10,6 +10,7 @@ import io.tenon.api.cluster.NodeIdentity;
 import io.tenon.api.config.ClientPortChoice;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.config.UrlAddress;
+import io.tenon.api.deploy.BundleName;
 import io.tenon.api.metrics.MetricSink;
 import io.tenon.api.metrics.MetricSource;
 import io.tenon.api.request.RequestMemory;
@@ -19,12 +20,15 @@ import io.tenon.grpc.port.WarmUp;
 import io.tenon.listener.grpc.CallCounts;
 import io.tenon.listener.grpc.ServiceRegistry;
 import io.tenon.listener.grpc.WaitingCalls;
+import io.tenon.listener.http.HttpApiHandler;
+import io.tenon.listener.http.HttpApiLimits;
 import io.tenon.listener.http.HttpHandlers;
 import io.tenon.listener.http.HttpSettings;
 import io.tenon.listener.port.ClientPortException;
 import io.tenon.listener.port.ClientTls;
 import io.tenon.listener.port.ListenAddress;
 import io.tenon.listener.port.ListenAddress.Encryption;
+import io.tenon.spi.http.HttpApi;
 import io.tenon.spi.node.ClientDrain;
 import io.tenon.tls.Tls;
 import io.tenon.tls.TlsFlags;
@@ -32,6 +36,7 @@ import java.io.IOException;
 import java.util.Hashtable;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
@@ -79,6 +84,7 @@ public final class Listener {
     private final RequestMemory requests;
     private final ServiceRegistry services;
     private final HttpHandlers http;
+    private final HttpApiLimits apiLimits;
     private final Map<ServiceReference<?>, Supplier<Handler>> handlers = new ConcurrentHashMap<>();
     private final CountDownLatch served = new CountDownLatch(1);
     private final Thread opener;
@@ -101,6 +107,7 @@ public final class Listener {
         this.config = config;
         this.node = node;
         this.http = new HttpHandlers(HttpSettings.of(config), requests);
+        this.apiLimits = new HttpApiLimits(config.limits().maxRequestBytes(), requests);
         this.services = new ServiceRegistry(WaitingCalls.LONGEST_WAIT,
                 "extensive".equals(config.flags().get("metrics")) ? CallCounts.Detail.EXTENSIVE : CallCounts.Detail.BASIC);
         this.metrics = context.registerService(MetricSource.class, this::report, new Hashtable<>());
@@ -163,6 +170,7 @@ public final class Listener {
 
     private void report(MetricSink sink) {
         services.report(sink);
+        sink.counter("tenon_http_api_refused_total", "Requests that were refused because an added HTTP API had too many open ones.", apiLimits.refused().sum());
         Optional.ofNullable(ports).ifPresent(open -> open.report(sink));
     }
 
@@ -221,7 +229,8 @@ public final class Listener {
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
-    void bindService(BindableService service) {
+    void bindService(BindableService service, ServiceReference<BindableService> reference) {
+        Optional.ofNullable(reference.getBundle()).ifPresent(GateWarning::check);
         services.addService(service);
     }
 
@@ -260,18 +269,41 @@ public final class Listener {
     @Reference(service = Handler.class, target = "(" + HTTP_PATH + "=*)", cardinality = ReferenceCardinality.MULTIPLE,
             policy = ReferencePolicy.DYNAMIC)
     void bindHandler(ServiceReference<Handler> reference) {
-        Supplier<Handler> source = () -> context.getService(reference);
+        addPaths(reference, () -> context.getService(reference));
+    }
+
+    void unbindHandler(ServiceReference<Handler> reference) {
+        removePaths(reference);
+    }
+
+    @Reference(service = HttpApi.class, target = "(" + HTTP_PATH + "=*)", cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    void bindApi(ServiceReference<HttpApi> reference) {
+        String bundle = Optional.ofNullable(reference.getBundle()).map(Listener::name).orElse("unknown");
+        addPaths(reference, () -> HttpApiHandler.of(Objects.requireNonNull(context.getService(reference), "the API of " + bundle + " cannot be activated"),
+                services, apiLimits, bundle));
+    }
+
+    void unbindApi(ServiceReference<HttpApi> reference) {
+        removePaths(reference);
+    }
+
+    static String name(Bundle bundle) {
+        return BundleName.of(bundle.getHeaders("")::get, bundle.getLocation()).text();
+    }
+
+    private void addPaths(ServiceReference<?> reference, Supplier<Handler> source) {
+        Optional.ofNullable(reference.getBundle()).ifPresent(GateWarning::check);
         handlers.put(reference, source);
         paths(reference).forEach(path -> http.addHandler(path, source));
     }
 
-    void unbindHandler(ServiceReference<Handler> reference) {
+    private void removePaths(ServiceReference<?> reference) {
         Supplier<Handler> source = handlers.remove(reference);
         http.removeHandler(source);
         context.ungetService(reference);
     }
 
-    private static List<String> paths(ServiceReference<Handler> reference) {
+    private static List<String> paths(ServiceReference<?> reference) {
         Object property = reference.getProperty(HTTP_PATH);
         return property instanceof String[] several ? List.of(several) : List.of(String.valueOf(property));
     }

@@ -23,6 +23,8 @@ import org.osgi.annotation.versioning.ProviderType;
 /**
  * etcd's KV service. Thread-safe; nothing blocks. Requests are checked here as etcd checks them, so that every edge refuses alike. Responses
  * carry a complete header.
+ *
+ * <p><b>Reads check no permission, and no call passes the filters or the audit.</b> To serve clients, implement {@link io.tenon.spi.http.HttpApi}.
  */
 @ProviderType
 public interface KeyValues {

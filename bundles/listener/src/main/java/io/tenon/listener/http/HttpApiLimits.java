@@ -1,0 +1,19 @@
+package io.tenon.listener.http;
+
+import io.tenon.api.request.RequestMemory;
+import java.util.concurrent.atomic.LongAdder;
+
+/**
+ * The limits of each HTTP API of another bundle.
+ *
+ * @param memory  for bodies of requests, and for the answers of the node
+ * @param refused counts the requests beyond {@code maxOpenRequests}
+ */
+public record HttpApiLimits(int maxBodyBytes, int maxOpenRequests, RequestMemory memory, LongAdder refused) {
+    /** An API that hangs keeps at most so many threads and bodies. */
+    private static final int MAX_OPEN_REQUESTS = 1024;
+
+    public HttpApiLimits(int maxBodyBytes, RequestMemory memory) {
+        this(maxBodyBytes, MAX_OPEN_REQUESTS, memory, new LongAdder());
+    }
+}

@@ -1,0 +1,155 @@
+package io.tenon.listener;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.google.protobuf.ByteString;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
+import io.grpc.protobuf.ProtoUtils;
+import io.tenon.api.request.RequestMemory;
+import io.tenon.listener.http.HttpApiHandler;
+import io.tenon.listener.http.HttpApiLimits;
+import io.tenon.spi.http.ClientKeys;
+import io.tenon.spi.http.HttpApi;
+import io.tenon.wire.etcdserverpb.RangeRequest;
+import io.tenon.wire.etcdserverpb.RangeResponse;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.LongAdder;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** An HTTP API behind the real port, with a KV service that the test controls. */
+@Timeout(60)
+class HttpApiTest {
+    private static final int MAX_BODY_BYTES = 100;
+    private static final int MEMORY_BYTES = 1 << 20;
+    private static final HttpApi.Response OK = HttpApi.Response.text(200, "");
+
+    private final RequestMemory memory = new RequestMemory(MEMORY_BYTES, TestSettings.NEVER, System::nanoTime);
+    private final HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final CountDownLatch held = new CountDownLatch(1);
+    private final CountDownLatch cancelled = new CountDownLatch(1);
+    private ClientPorts ports;
+
+    /** The limit of a range is the size of its answer. A range without one gets no answer. */
+    private ServerCall.Listener<RangeRequest> range(ServerCall<RangeRequest, RangeResponse> call) {
+        call.request(1);
+        return new ServerCall.Listener<>() {
+            @Override
+            public void onMessage(RangeRequest request) {
+                if (request.getLimit() == 0) {
+                    held.countDown();
+                    return;
+                }
+                RangeResponse.Builder answer = RangeResponse.newBuilder();
+                answer.addKvsBuilder().setValue(ByteString.copyFrom(new byte[(int) request.getLimit()]));
+                call.sendMessage(answer.build());
+                call.close(Status.OK, new Metadata());
+            }
+
+            @Override
+            public void onCancel() {
+                cancelled.countDown();
+            }
+        };
+    }
+
+    private void serve(HttpApi api) throws Exception {
+        ports = new ClientPorts(TestSettings.at(TestSettings.ANY_PORT, 1));
+        MethodDescriptor<RangeRequest, RangeResponse> range = MethodDescriptor
+                .newBuilder(ProtoUtils.marshaller(RangeRequest.getDefaultInstance()), ProtoUtils.marshaller(RangeResponse.getDefaultInstance()))
+                .setType(MethodDescriptor.MethodType.UNARY).setFullMethodName("etcdserverpb.KV/Range").build();
+        ports.addService(() -> ServerServiceDefinition.builder("etcdserverpb.KV").addMethod(range, (call, _) -> range(call)).build());
+        ports.http().addHandler("/*", () -> HttpApiHandler.of(api, ports.calls(), new HttpApiLimits(MAX_BODY_BYTES, 1, memory, new LongAdder()), "test"));
+        ports.open();
+    }
+
+    private static HttpApi.Response readBytes(HttpApi.Request request, ClientKeys keys) {
+        RangeResponse found = keys.range(RangeRequest.newBuilder().setLimit(Long.parseLong(request.path().substring(1))).build());
+        return new HttpApi.Response(200, Map.of(), found.getKvs(0).getValue());
+    }
+
+    private HttpResponse<String> post(String path, String body) throws Exception {
+        return client.send(HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + ports.addresses().getFirst().getPort() + path)).header("If-Match", "7")
+                .POST(HttpRequest.BodyPublishers.ofString(body)).build(), HttpResponse.BodyHandlers.ofString());
+    }
+
+    @AfterEach
+    void close() {
+        client.close();
+        ports.close();
+    }
+
+    @Test
+    void requestArrivesDecoded() throws Exception {
+        serve((request, _) -> HttpApi.Response.text(201, String.join("|", request.method(), request.path(),
+                request.query().get("q"), request.headers().get("if-match"), request.body().toStringUtf8())));
+        HttpResponse<String> response = post("/a%20b;c%2Fd%25+?q=x%26y&q=z", "body");
+        assertEquals("201 POST|/a b;c/d%+|x&y|7|body", response.statusCode() + " " + response.body());
+    }
+
+    @Test
+    void longBodyAndMalformedQueryDoNotReachTheApi() throws Exception {
+        serve((_, _) -> OK);
+        assertEquals(200, post("/", "x".repeat(MAX_BODY_BYTES)).statusCode());
+        assertEquals(413, post("/", "x".repeat(MAX_BODY_BYTES + 1)).statusCode());
+        assertEquals(400, post("/?q=%ff", "").statusCode());
+    }
+
+    @Test
+    void faultyApiGives500WithoutDetails() throws Exception {
+        serve((request, _) -> switch (request.path()) {
+            case "/error" -> throw new NoClassDefFoundError("secret");
+            case "/status" -> HttpApi.Response.text(0, "");
+            default -> null;
+        });
+        for (String path : List.of("/error", "/status", "/null")) {
+            HttpResponse<String> response = post(path, "");
+            assertEquals("500 the API has failed; the member's log names its bundle\n", response.statusCode() + " " + response.body());
+        }
+    }
+
+    @Test
+    void answersTakeMemoryUntilTheyAreSent() throws Exception {
+        serve(HttpApiTest::readBytes);
+        for (int i = 0; i < 3; i++) {
+            assertEquals(MEMORY_BYTES / 4, post("/" + MEMORY_BYTES / 4, "").body().length());
+        }
+        assertEquals(429, post("/" + MEMORY_BYTES / 2, "").statusCode());
+    }
+
+    @Test
+    void waitingCallCountsAsOpenAndEndsWithItsClient() throws Exception {
+        serve(HttpApiTest::readBytes);
+        try (var socket = new Socket(InetAddress.getLoopbackAddress(), ports.addresses().getFirst().getPort())) {
+            ByteString.copyFromUtf8("GET /0 HTTP/1.1\r\nHost: test\r\n\r\n").writeTo(socket.getOutputStream());
+            held.await();
+            assertEquals(429, post("/1", "").statusCode());
+        }
+        cancelled.await();
+    }
+
+    @Test
+    void keptKeysCannotServeALaterRequest() throws Exception {
+        CompletableFuture<ClientKeys> first = new CompletableFuture<>();
+        serve((request, keys) -> {
+            first.complete(keys);
+            return readBytes(request, first.join());
+        });
+        assertEquals(200, post("/1", "").statusCode());
+        assertEquals(503, post("/1", "").statusCode());
+    }
+}

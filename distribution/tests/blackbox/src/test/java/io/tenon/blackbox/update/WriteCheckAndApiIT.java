@@ -1,0 +1,181 @@
+package io.tenon.blackbox.update;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.gson.JsonParser;
+import io.tenon.blackbox.EtcdClient;
+import io.tenon.blackbox.GatewayClient;
+import io.tenon.blackbox.TenonServer;
+import io.tenon.servers.Await;
+import java.io.IOException;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A deployed bundle with a check of writes and an HTTP API, on a member with authentication. The user bob may use the keys below {@code /notes/bob/}. */
+class WriteCheckAndApiIT {
+    private static final String REASON = "etcdserver: write refused: bad word";
+    private static final String WARNING = "reads keys without Gate";
+
+    @TempDir
+    private static Path folder;
+    private static ImageCopy image;
+    private static TenonServer server;
+    private static byte[] notes;
+    private static GatewayClient anonymous;
+    private static GatewayClient bob;
+    private static GatewayClient root;
+    /** Has replaced a value that the check refuses. */
+    private static long correction;
+
+    @BeforeAll
+    static void start() throws Exception {
+        notes = OutsideBundle.build(folder, "notes");
+        image = ImageCopy.withShortPoll(folder);
+        server = TenonServer.startFrom(image.home(), folder.resolve("data"), "--tenon-audit", "--bcrypt-cost=4", "--tenon-quotas=/notes/full/=0keys");
+        anonymous = new GatewayClient(server);
+        try (EtcdClient client = new EtcdClient(server)) {
+            client.putOk("old", EtcdClient.bytes("bad"));
+            correction = client.putOk("old", EtcdClient.bytes("good"));
+        }
+        for (String name : List.of("root", "bob")) {
+            ok(anonymous, "auth/user/add", "{'name':'" + name + "','password':'p'}");
+            ok(anonymous, "auth/role/add", "{'name':'" + name + "'}");
+            ok(anonymous, "auth/user/grant", "{'user':'" + name + "','role':'" + name + "'}");
+        }
+        ok(anonymous, "auth/role/grant", "{'name':'bob','perm':{'permType':'READWRITE','key':</notes/bob/>,'range_end':</notes/bob0>}}");
+        ok(anonymous, "lease/grant", "{'ID':7,'TTL':3600}");
+        ok(anonymous, "auth/enable", "{}");
+        root = login("root");
+        bob = login("bob");
+        deploy(notes, "1.0.0");
+    }
+
+    @AfterAll
+    static void stop() {
+        Stream.of(anonymous, bob, root).filter(Objects::nonNull).forEach(GatewayClient::close);
+        server.close();
+    }
+
+    private static void deploy(byte[] jar, String version) throws IOException {
+        image.deploy("notes.jar", ImageCopy.version(jar, version));
+        server.awaitPrinted("notes " + version + " runs");
+    }
+
+    private static GatewayClient login(String name) throws Exception {
+        String answer = ok(anonymous, "auth/authenticate", "{'name':'" + name + "','password':'p'}");
+        return new GatewayClient(server, "Authorization", "Bearer " + JsonParser.parseString(answer).getAsJsonObject().get("token").getAsString());
+    }
+
+    /** Calls the JSON gateway. Text in angle brackets becomes a string in Base64. */
+    private static HttpResponse<String> json(GatewayClient client, String method, String body) throws Exception {
+        return client.send("/v3/" + method, Pattern.compile("<(.*?)>").matcher(body)
+                .replaceAll(text -> "'" + Base64.getEncoder().encodeToString(text.group(1).getBytes(StandardCharsets.UTF_8)) + "'").replace('\'', '"'));
+    }
+
+    private static String ok(GatewayClient client, String method, String body) throws Exception {
+        HttpResponse<String> answer = json(client, method, body);
+        assertEquals(200, answer.statusCode(), answer::body);
+        return answer.body();
+    }
+
+    private static String rest(GatewayClient client, String path, String body) throws Exception {
+        return client.outcome("/notes/" + path, body).strip();
+    }
+
+    private static void assertContains(String expected, String text) {
+        assertTrue(text.contains(expected), text);
+    }
+
+    private static void awaitNamed(String message) {
+        Await.until(message, () -> server.log().lines().anyMatch(line -> line.matches(".*" + message + ".*bundle\\W+com.example.notes.*")));
+    }
+
+    @Test
+    void apiHasThePermissionsOfItsClient() throws Exception {
+        assertEquals("200 put true", rest(bob, "bob/a?do=put", "1"));
+        assertEquals("200 txn true", rest(bob, "bob/a?do=txn", "2"));
+        assertEquals("200 2", rest(bob, "bob/a?do=get", ""));
+        for (String action : List.of("get", "put", "txn", "delete")) {
+            assertEquals("401 etcdserver: user name is empty", rest(anonymous, "bob/a?do=" + action, "bad"));
+            assertEquals("403 etcdserver: permission denied", rest(bob, "other?do=" + action, "bad"));
+        }
+        assertEquals("200 deleted 1", rest(bob, "bob/a?do=delete", ""));
+    }
+
+    @Test
+    void apiIsLimitedAndAudited() throws Exception {
+        assertContains("429 ", rest(root, "full/a?do=put", ""));
+        assertEquals("200 put true", rest(bob, "bob/audited?do=put", ""));
+        Await.until("the record of the put", () -> {
+            try (Stream<Path> files = Files.list(folder.resolve("data/member/tenon/audit"))) {
+                for (Path file : files.filter(Files::isRegularFile).toList()) {
+                    if (Files.readAllLines(file, StandardCharsets.ISO_8859_1).stream()
+                            .anyMatch(line -> Stream.of("/notes/bob/audited", "\"bob\"", "\"json\"", "127.0.0.1").allMatch(line::contains))) {
+                        return true;
+                    }
+                }
+                return false;
+            }
+        });
+    }
+
+    @Test
+    void apiGetsALongAnswerAsOneMessage() throws Exception {
+        for (int i = 0; i < 20; i++) {
+            assertEquals("200 put true", rest(root, "long/" + i + "?do=put", "x".repeat(250_000)));
+        }
+        assertEquals("200 keys 20", rest(root, "long/?do=list", ""));
+    }
+
+    @Test
+    void checkSeesTheWritesOfEveryProtocol() throws Exception {
+        assertEquals("400 " + REASON, rest(bob, "bob/b?do=put", "bad"));
+        ok(bob, "kv/put", "{'key':</notes/bob/b>,'value':<good>,'lease':7}");
+        assertContains(REASON, json(root, "kv/txn", "{'success':[{'request_txn':{'failure':[{'request_put':{'key':<k>,'value':<bad>}}]}}]}").body());
+        assertContains(REASON, json(root, "lock/lock", "{'name':<bad>,'lease':7}").body());
+        assertContains(REASON, json(root, "election/campaign", "{'name':<e>,'value':<bad>,'lease':7}").body());
+        assertContains("bad word", server.shell().run("undo --revisions " + correction + "-" + correction + " --yes").output());
+    }
+
+    @Test
+    void failuresNameTheBundle() throws Exception {
+        assertContains("500 etcdserver: a check of this request has failed", rest(root, "c?do=put", "error"));
+        awaitNamed("a check of a request has failed");
+        assertContains("500 the API has failed", rest(root, "c?do=nothing", ""));
+        awaitNamed("an HTTP API has failed");
+    }
+
+    @Test
+    void updatesLeaveNoGap() throws Exception {
+        CompletableFuture<Void> updates = CompletableFuture.runAsync(() -> Stream.of("com.example.notes", "mvcc", "com.example.notes", "api-grpc", "auth")
+                .forEach(bundle -> server.shell().run("update " + bundle).ok()));
+        while (!updates.isDone()) {
+            assertContains(REASON, json(root, "kv/put", "{'key':<bad>}").body());
+            assertEquals("200 put true", rest(root, "d?do=put", "good"));
+        }
+        updates.get();
+    }
+
+    @Test
+    void onlyAnApiThatReadsWithoutGateGetsAWarning() throws Exception {
+        assertFalse(server.log().contains(WARNING), server::log);
+        // bnd writes this header for a reference to the service.
+        deploy(ImageCopy.withManifest(notes, manifest -> manifest.replace("Bundle-Version:",
+                "Require-Capability: osgi.service;filter:=\"(objectClass=io.tenon.api.kv.KeyValues)\";effective:=active\r\nBundle-Version:")), "1.0.1");
+        awaitNamed(WARNING);
+    }
+}
