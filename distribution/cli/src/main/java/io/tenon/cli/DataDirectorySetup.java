@@ -3,6 +3,7 @@ package io.tenon.cli;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.disk.DurableFiles;
 import io.tenon.runtime.plan.ChoiceStore;
+import io.tenon.runtime.plan.Installation;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -15,7 +16,6 @@ import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.stream.Stream;
 
 /** Creates the data directory, and the folder in it that the framework uses. */
 record DataDirectorySetup(Path path) {
@@ -26,12 +26,7 @@ record DataDirectorySetup(Path path) {
     /** Whether a member was started here before. The bootstrap flags are then ignored. */
     static boolean hasLog(NodeConfig config) throws IOException {
         Path walFolder = config.walDirectory().orElse(config.dataDirectory().resolve("member").resolve("wal"));
-        if (!Files.isDirectory(walFolder)) {
-            return false;
-        }
-        try (Stream<Path> files = Files.list(walFolder)) {
-            return files.anyMatch(file -> file.getFileName().toString().endsWith(".wal"));
-        }
+        return Files.isDirectory(walFolder) && Installation.children(walFolder).stream().anyMatch(file -> file.toString().endsWith(".wal"));
     }
 
     /**

@@ -104,10 +104,6 @@ public final class ServerMain {
         }
     }
 
-    private static SystemdNotifier notifier() {
-        return SystemdNotifier.at(Optional.ofNullable(System.getenv("NOTIFY_SOCKET")));
-    }
-
     /** @return the exit code */
     private static int serve(List<String> arguments) {
         try {
@@ -173,8 +169,13 @@ public final class ServerMain {
     /** Restarts the process with this version. Returns the exit code if that is impossible. */
     static int restartWith(String clusterVersion) {
         log(new LogLine(Severity.INFO, "restarting with the version of the cluster").with("cluster-version", clusterVersion));
+        return restart(Map.of(CompatChoice.CLUSTER_VERSION, clusterVersion, Supervisor.DEFER_VARIABLE, "false"));
+    }
+
+    /** Restarts the process with these additional variables. Returns the exit code if that is impossible. */
+    static int restart(Map<String, String> variables) {
         try {
-            ProcessRestart.begin(Map.of(CompatChoice.CLUSTER_VERSION, clusterVersion, Supervisor.DEFER_VARIABLE, "false"));
+            ProcessRestart.begin(variables);
         } catch (IOException refused) {
             log(new LogLine(Severity.FATAL, refused.getMessage()));
         }
@@ -267,7 +268,7 @@ public final class ServerMain {
         if (config.isOn("memory-mlock")) {
             MemoryLock.take();
         }
-        SystemdNotifier notifier = notifier();
+        SystemdNotifier notifier = SystemdNotifier.at(Optional.ofNullable(System.getenv("NOTIFY_SOCKET")));
         FrameworkLauncher framework = FrameworkLauncher.create(config, bundles.flags.properties(bundles.lateFlags.given()), cache, notifier);
         // The values of flags that a deployed bundle adds.
         framework.offer("tenon.flags.late", Function.class, bundles.lateFlags);

@@ -15,7 +15,6 @@ import org.osgi.annotation.bundle.Header;
 import org.osgi.framework.BundleActivator;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
-import org.osgi.framework.InvalidSyntaxException;
 
 /** Starts the kernel with the framework and stops it with it; what the folder {@code deploy} has is in place before the bundles after the kernel start. */
 @Header(name = Constants.BUNDLE_ACTIVATOR, value = "${@class}")
@@ -26,7 +25,9 @@ public final class RuntimeActivator implements BundleActivator {
     @Override
     public void start(BundleContext bundles) throws Exception {
         TrialVersions trialVersions = new TrialVersions();
-        NodeFlags flags = new NodeFlags(name -> Optional.ofNullable(bundles.getProperty(name)), lateValues(bundles));
+        // The launcher finds the values of flags that a bundle declares after the start.
+        Optional<Function<String, Map<String, String>>> lateValues = Kernel.offeredByHost(bundles, Function.class, "tenon.flags.late");
+        NodeFlags flags = new NodeFlags(name -> Optional.ofNullable(bundles.getProperty(name)), lateValues.orElse(_ -> Map.of()));
         LauncherLog log = new LauncherLog(bundles);
         if (flags.isKept("log-level") && !log.levels().isEmpty()) {
             log.set(LogLevels.ROOT, flags.config().text("log-level"));
@@ -36,13 +37,6 @@ public final class RuntimeActivator implements BundleActivator {
         Kernel.register(bundles, Deployments.class, deployment);
         Kernel.register(bundles, BundleChoices.class, deployment);
         kernel.start();
-    }
-
-    /** The launcher's function that finds the values of new flags. An embedded server has none. */
-    @SuppressWarnings({"unchecked", "rawtypes"}) // The property names the type of the function.
-    private static Function<String, Map<String, String>> lateValues(BundleContext bundles) throws InvalidSyntaxException {
-        return bundles.getServiceReferences(Function.class, "(tenon.flags.late=true)").stream().findFirst()
-                .map(reference -> (Function<String, Map<String, String>>) bundles.getService(reference)).orElse(_ -> Map.of());
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.tenon.cli.image;
 import io.tenon.api.deploy.DeploySettings;
 import io.tenon.api.deploy.FileMetadata;
 import io.tenon.api.deploy.TrustPolicy;
+import io.tenon.runtime.plan.Installation;
 import io.tenon.runtime.plan.Inventory;
 import java.io.IOException;
 import java.net.URL;
@@ -14,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /**
  * The jars of an installation, and those of its folder {@code deploy}.
@@ -74,12 +74,7 @@ public record InstalledJars(List<Path> shipped, List<Path> deployed, Map<Path, S
     }
 
     private static List<Path> children(Path folder) throws IOException {
-        if (!Files.isDirectory(folder)) {
-            return List.of();
-        }
-        try (Stream<Path> children = Files.list(folder)) {
-            return children.sorted().toList();
-        }
+        return Files.isDirectory(folder) ? Installation.children(folder) : List.of();
     }
 
     /** A class loader that prefers the classes of the jar to those of the class path, which may have another version of its bundle. The caller closes it. */

@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -130,14 +131,7 @@ public final class ProcessRestart {
 
     /** As bytes, each with the zero at its end: they need not be text in any encoding. */
     static List<byte[]> arguments(byte[] commandLine) {
-        List<byte[]> arguments = new ArrayList<>();
-        int start = 0;
-        for (int at = 0; at < commandLine.length; at++) {
-            if (commandLine[at] == 0) {
-                arguments.add(Arrays.copyOfRange(commandLine, start, at + 1));
-                start = at + 1;
-            }
-        }
-        return arguments;
+        return Pattern.compile("[^\0]*\0").matcher(new String(commandLine, StandardCharsets.ISO_8859_1)).results()
+                .map(argument -> Arrays.copyOfRange(commandLine, argument.start(), argument.end())).toList();
     }
 }

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.osgi.framework.Bundle;
-import org.osgi.framework.wiring.BundleRequirement;
 import org.osgi.framework.wiring.BundleRevision;
 
 /** Finds the bundles of an installation that import a package whose jar was removed, so that the start can say this in one line. */
@@ -39,13 +38,8 @@ public final class MissingPackages {
     }
 
     private static List<String> lacking(Bundle bundle, Set<String> exported) {
-        List<String> missing = new ArrayList<>(0);
-        for (BundleRequirement need : bundle.adapt(BundleRevision.class).getDeclaredRequirements(BundleRevision.PACKAGE_NAMESPACE)) {
-            if (BundlePackages.isMandatory(need) && !exported.contains(BundlePackages.nameOf(need))) {
-                missing.add(BundlePackages.nameOf(need));
-            }
-        }
-        return missing;
+        return bundle.adapt(BundleRevision.class).getDeclaredRequirements(BundleRevision.PACKAGE_NAMESPACE).stream().filter(BundlePackages::isMandatory)
+                .map(BundlePackages::nameOf).filter(name -> !exported.contains(name)).toList();
     }
 
     /** The name of a bundle for operators. */

@@ -18,12 +18,12 @@ public final class MemberIds {
 
     /** The id of a member that a new cluster starts with; the order of its URLs does not matter. */
     public static long ofBootstrap(Collection<String> peerUrls, String clusterToken) {
-        return firstEightBytes(sortedText(peerUrls) + clusterToken);
+        return ofUrls(peerUrls, clusterToken);
     }
 
     /** The id of a member that is added to a running cluster: the time takes the place of the token. */
     public static long ofAdded(Collection<String> peerUrls, long unixSeconds) {
-        return firstEightBytes(sortedText(peerUrls) + unixSeconds);
+        return ofUrls(peerUrls, Long.toString(unixSeconds));
     }
 
     /** The id of the cluster that these members start together. */
@@ -44,12 +44,8 @@ public final class MemberIds {
         return Long.parseUnsignedLong(text, 16);
     }
 
-    private static String sortedText(Collection<String> peerUrls) {
-        return String.join("", peerUrls.stream().sorted().toList());
-    }
-
-    private static long firstEightBytes(String text) {
-        return firstEightBytes(text.getBytes(StandardCharsets.UTF_8));
+    private static long ofUrls(Collection<String> peerUrls, String suffix) {
+        return firstEightBytes((String.join("", peerUrls.stream().sorted().toList()) + suffix).getBytes(StandardCharsets.UTF_8));
     }
 
     private static long firstEightBytes(byte[] text) {

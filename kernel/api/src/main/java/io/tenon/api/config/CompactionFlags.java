@@ -6,6 +6,7 @@ import java.time.Duration;
 
 /** {@code --auto-compaction-*}: one retention whose unit depends on the mode. */
 final class CompactionFlags {
+    private static final int DEFAULT_BATCH_LIMIT = 1_000;
 
     private CompactionFlags() {
     }
@@ -20,7 +21,8 @@ final class CompactionFlags {
         String retention = values.text("auto-compaction-retention");
         var period = periodic ? period(retention) : Duration.ZERO;
         long revisions = periodic ? 0 : revisions(retention);
-        return new Compaction(period, revisions, Flags.compactionBatchLimit(values), values.duration("compaction-sleep-interval"));
+        int batchLimit = values.count("compaction-batch-limit");
+        return new Compaction(period, revisions, batchLimit <= 0 ? DEFAULT_BATCH_LIMIT : batchLimit, values.duration("compaction-sleep-interval"));
     }
 
     private static Duration period(String retention) {

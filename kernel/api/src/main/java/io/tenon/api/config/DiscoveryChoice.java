@@ -1,6 +1,5 @@
 package io.tenon.api.config;
 
-import io.tenon.api.config.FlagKind.Malformed;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,11 +71,8 @@ public record DiscoveryChoice(List<Endpoint> endpoints, String token, Times time
         if (endpoints.isEmpty() || token.isEmpty()) {
             throw BadFlagException.refused("--" + ENDPOINTS + " and --" + TOKEN + " must be set together");
         }
-        try {
-            return Optional.of(new DiscoveryChoice(endpoints(endpoints), token, times(flags), tls(flags), login(flags)));
-        } catch (Malformed e) {
-            throw new IllegalArgumentException("flags were not checked", e);
-        }
+        FlagValues values = FlagValues.checked(flags);
+        return Optional.of(new DiscoveryChoice(endpoints(endpoints), token, times(values), tls(values), login(values)));
     }
 
     private static List<Endpoint> endpoints(String value) {
@@ -94,12 +90,12 @@ public record DiscoveryChoice(List<Endpoint> endpoints, String token, Times time
         return List.copyOf(endpoints);
     }
 
-    private static Times times(Map<String, String> flags) throws Malformed {
+    private static Times times(FlagValues flags) {
         return new Times(positive(flags, "dial-timeout"), positive(flags, "request-timeout"), duration(flags, "keepalive-time"),
                 duration(flags, "keepalive-timeout"));
     }
 
-    private static Duration positive(Map<String, String> flags, String name) throws Malformed {
+    private static Duration positive(FlagValues flags, String name) {
         Duration duration = duration(flags, name);
         if (duration.isZero()) {
             throw BadFlagException.refused("--discovery-" + name + " must be >0 (set to 0s)");
@@ -107,17 +103,17 @@ public record DiscoveryChoice(List<Endpoint> endpoints, String token, Times time
         return duration;
     }
 
-    private static Duration duration(Map<String, String> flags, String name) throws Malformed {
-        Duration duration = GoDuration.parse(text(flags, name));
+    private static Duration duration(FlagValues flags, String name) {
+        Duration duration = flags.signedDuration("discovery-" + name);
         if (duration.isNegative()) {
-            throw BadFlagException.refused("--discovery-" + name + " must not be negative (set to " + text(flags, name) + ")");
+            throw BadFlagException.refused("--discovery-" + name + " must not be negative (set to " + flags.text("discovery-" + name) + ")");
         }
         return duration;
     }
 
-    private static Tls tls(Map<String, String> flags) throws Malformed {
-        Tls tls = new Tls(FlagKind.bool(text(flags, "insecure-transport")), FlagKind.bool(text(flags, "insecure-skip-tls-verify")),
-                text(flags, "cert"), text(flags, "key"), text(flags, "cacert"));
+    private static Tls tls(FlagValues flags) {
+        Tls tls = new Tls(flags.bool("discovery-insecure-transport"), flags.bool("discovery-insecure-skip-tls-verify"),
+                flags.text("discovery-cert"), flags.text("discovery-key"), flags.text("discovery-cacert"));
         if (tls.certFile().isEmpty() != tls.keyFile().isEmpty()) {
             throw BadFlagException.refused("--discovery-cert and --discovery-key must be set together");
         }
@@ -125,18 +121,13 @@ public record DiscoveryChoice(List<Endpoint> endpoints, String token, Times time
     }
 
     /** A password by its own flag leaves the user as it is, so that a name may have a colon. */
-    private static Optional<Login> login(Map<String, String> flags) {
-        String user = text(flags, "user");
-        String password = text(flags, "password");
+    private static Optional<Login> login(FlagValues flags) {
+        String user = flags.text("discovery-user");
+        String password = flags.text("discovery-password");
         if (user.isEmpty()) {
             return Optional.empty();
         }
         int colon = password.isEmpty() ? user.indexOf(':') : -1;
         return Optional.of(colon < 0 ? new Login(user, password) : new Login(user.substring(0, colon), user.substring(colon + 1)));
-    }
-
-    private static String text(Map<String, String> flags, String name) {
-        return Optional.ofNullable(flags.get("discovery-" + name))
-                .orElseThrow(() -> new IllegalArgumentException("flags were not checked: no discovery-" + name));
     }
 }

@@ -10,12 +10,10 @@ import io.tenon.api.config.NodeConfig.Timing;
 import io.tenon.api.config.NodeConfig.Urls;
 import io.tenon.api.config.NodeConfig.WatchOptions;
 import io.tenon.api.text.Durations;
-import java.net.URI;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -33,7 +31,6 @@ public final class Flags {
     private static final long DEFAULT_QUOTA_BYTES = 2L << 30;
     private static final Duration DEFAULT_BATCH_INTERVAL = Duration.ofMillis(100);
     private static final int DEFAULT_BATCH_LIMIT = 10_000;
-    private static final int DEFAULT_COMPACTION_BATCH_LIMIT = 1_000;
     private static final Duration LEASE_CHECKPOINT_INTERVAL = Duration.ofMinutes(5);
     /** People write the largest number for "no limit". With this one the largest form of a request, which is that of the v2 API, fits an int. */
     private static final int MAX_REQUEST_BYTES = 512 << 20;
@@ -207,10 +204,5 @@ public final class Flags {
                     "setting experimental-enable-lease-checkpoint-persist requires experimental-enable-lease-checkpoint");
         }
         return new LeaseOptions(checkpoint, persist, LEASE_CHECKPOINT_INTERVAL);
-    }
-
-    static int compactionBatchLimit(FlagValues values) {
-        int limit = values.count("compaction-batch-limit");
-        return limit <= 0 ? DEFAULT_COMPACTION_BATCH_LIMIT : limit;
     }
 }

@@ -9,6 +9,8 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * What operators call a bundle. There is one name that they read, {@code api-grpc}, and several that they may type: {@code edge.grpc},
@@ -92,10 +94,6 @@ public record BundleName(String text, String symbolicName, String jar) {
     }
 
     private static Set<String> pairs(String word) {
-        Set<String> pairs = new HashSet<>();
-        for (int at = 0; at < word.length() - 1; at++) {
-            pairs.add(word.substring(at, at + 2));
-        }
-        return pairs;
+        return IntStream.range(0, word.length() - 1).mapToObj(at -> word.substring(at, at + 2)).collect(Collectors.toCollection(HashSet::new));
     }
 }

@@ -94,14 +94,18 @@ public final class Kernel {
         ElectionOptions options = new ElectionOptions();
         Transports transports = new Transports();
         PeerAddresses peerAddresses = new PeerAddresses();
-        EtcdDatabaseFiles databaseFiles = EtcdDatabaseFiles.in(DataDirectory.of(config).snap(), startProgress(bundles));
+        Runnable startProgress = offeredByHost(bundles, Runnable.class, "tenon.start.progress").orElse(() -> { });
+        EtcdDatabaseFiles databaseFiles = EtcdDatabaseFiles.in(DataDirectory.of(config).snap(), startProgress);
+        // The host of an embedded server wraps the loops of the member, to delay its log and to control the time of its elections.
+        Optional<UnaryOperator<LoopHost>> wrapper = offeredByHost(bundles, UnaryOperator.class, "tenon.embedded.loops");
         lifecycle = new Lifecycle(bundles, config, new Lifecycle.Services(threads, shutdown, slots, proposals, maintenance, options, transports, peerAddresses,
-                databaseFiles, loopsOfMember(bundles, threads)), trialVersions);
+                databaseFiles, wrapper.orElse(UnaryOperator.identity()).apply(threads)), trialVersions);
         StatusService status = lifecycle.status();
-        Consumer<Duration> postponeExit = postponeExit(bundles);
+        // Delays the launcher's time limit for a stop. An embedded server has none.
+        Optional<Consumer<Duration>> postponeExit = offeredByHost(bundles, Consumer.class, "tenon.stop.postpone");
         stopListener = event -> {
             if (event.getType() == BundleEvent.STOPPING && event.getBundle().getBundleId() == 0) {
-                lifecycle.stopMember(postponeExit, chain::stop);
+                lifecycle.stopMember(postponeExit.orElse(_ -> { }), chain::stop);
             }
         };
         AnswerMemory answers = AnswerBudget.ofHeap();
@@ -169,23 +173,14 @@ public final class Kernel {
         bundles.registerService(contract.getName(), service, properties);
     }
 
-    /** The host of an embedded server wraps the loops of the member, to delay its log and to control the time of its elections. */
-    @SuppressWarnings({"unchecked", "rawtypes"}) // The property names the type of the function.
-    private static LoopHost loopsOfMember(BundleContext bundles, LoopHost threads) throws InvalidSyntaxException {
-        return bundles.getServiceReferences(UnaryOperator.class, "(tenon.embedded.loops=true)").stream().findFirst()
-                .map(reference -> ((UnaryOperator<LoopHost>) bundles.getService(reference)).apply(threads)).orElse(threads);
-    }
-
-    /** The launcher's function for a start that takes long. */
-    private static Runnable startProgress(BundleContext bundles) throws InvalidSyntaxException {
-        return bundles.getServiceReferences(Runnable.class, "(tenon.start.progress=true)").stream().findFirst().map(bundles::getService).orElse(() -> { });
-    }
-
-    /** The launcher's function that delays its time limit for a stop. An embedded server has none. */
-    @SuppressWarnings({"unchecked", "rawtypes"}) // The property names the type of the function.
-    private static Consumer<Duration> postponeExit(BundleContext bundles) throws InvalidSyntaxException {
-        return bundles.getServiceReferences(Consumer.class, "(tenon.stop.postpone=true)").stream().findFirst()
-                .map(reference -> (Consumer<Duration>) bundles.getService(reference)).orElse(delay -> { });
+    /** A function that the launcher or the host of an embedded server has registered with this property. Its type is one of the JDK, which they share. */
+    @SuppressWarnings("unchecked") // The property determines the type arguments of the function.
+    public static <T> Optional<T> offeredByHost(BundleContext bundles, Class<? super T> type, String property) {
+        try {
+            return bundles.getServiceReferences(type, "(" + property + "=true)").stream().findFirst().map(reference -> (T) bundles.getService(reference));
+        } catch (InvalidSyntaxException bug) {
+            throw new IllegalStateException(bug);
+        }
     }
 
     /** Health of the node behind its slots. */

@@ -8,11 +8,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import org.osgi.framework.BundleContext;
-import org.osgi.framework.InvalidSyntaxException;
 
 /** The launcher's log. Bundles do not share its classes, so it offers a function of JDK types, registered with a property. */
 public record LauncherLog(BundleContext bundles) implements LogLevels {
-    private static final String FILTER = "(tenon.log.levels=true)";
 
     @Override
     public SortedMap<String, String> levels() {
@@ -30,13 +28,7 @@ public record LauncherLog(BundleContext bundles) implements LogLevels {
         return new TreeMap<>(levels);
     }
 
-    @SuppressWarnings({"unchecked", "rawtypes"}) // The property names the type of the function.
     private Optional<BiFunction<String, String, Map<String, String>>> service() {
-        try {
-            return bundles.getServiceReferences(BiFunction.class, FILTER).stream().findFirst()
-                    .map(reference -> (BiFunction<String, String, Map<String, String>>) bundles.getService(reference));
-        } catch (InvalidSyntaxException bug) {
-            throw new IllegalStateException(bug);
-        }
+        return Kernel.offeredByHost(bundles, BiFunction.class, "tenon.log.levels");
     }
 }

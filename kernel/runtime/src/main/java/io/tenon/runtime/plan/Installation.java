@@ -53,7 +53,8 @@ public record Installation(List<BundleJar> jars, Map<String, Integer> levels, Pr
         }
     }
 
-    static List<Path> children(Path folder) throws IOException {
+    /** The entries of a folder, by name. */
+    public static List<Path> children(Path folder) throws IOException {
         try (var children = Files.list(folder)) {
             return children.sorted().toList();
         }

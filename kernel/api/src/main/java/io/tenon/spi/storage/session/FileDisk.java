@@ -176,10 +176,8 @@ public final class FileDisk implements StoreDisk {
     @Override
     public synchronized void close() throws IOException {
         closed = true;
-        try {
+        try (spare) {
             channel.close();
-        } finally {
-            spare.close();
         }
     }
 

@@ -93,20 +93,16 @@ public final class HeldSnapshots<S> {
         long beganNanos = System.nanoTime();
         closing = true;
         newest.release();
-        boolean interrupted = false;
         synchronized (held) {
-            long leftNanos = most.toNanos();
-            while ((!held.isEmpty() || freeing.get() > 0) && leftNanos > 0 && !interrupted) {
-                try {
+            try {
+                long leftNanos = most.toNanos();
+                while ((!held.isEmpty() || freeing.get() > 0) && leftNanos > 0) {
                     TimeUnit.NANOSECONDS.timedWait(held, leftNanos);
-                } catch (InterruptedException stop) {
-                    interrupted = true;
+                    leftNanos = most.toNanos() - (System.nanoTime() - beganNanos);
                 }
-                leftNanos = most.toNanos() - (System.nanoTime() - beganNanos);
+            } catch (InterruptedException stop) {
+                Thread.currentThread().interrupt();
             }
-        }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
         }
     }
 

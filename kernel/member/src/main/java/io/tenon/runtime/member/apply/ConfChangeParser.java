@@ -5,7 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.tenon.api.consensus.ConfChange;
 import io.tenon.api.consensus.Entry;
 import io.tenon.api.consensus.EntryType;
-import io.tenon.wire.raftpb.ConfChangeSingle;
+import io.tenon.wire.raftpb.ConfChangeType;
 import io.tenon.wire.raftpb.ConfChangeV2;
 import java.util.List;
 import org.slf4j.Logger;
@@ -35,21 +35,17 @@ public final class ConfChangeParser {
             // An unknown kind of change; the parser would take it for the first kind.
             return NOTHING;
         }
-        ConfChange.Step step = new ConfChange.Step(kind(change.getType().getNumber()), change.getNodeId());
+        ConfChange.Step step = step(change.getType(), change.getNodeId());
         return new ConfChange(true, change.getId(), ConfChange.Transition.AUTO, List.of(step), change.getContext());
     }
 
     private static ConfChange parseV2(Entry entry) throws InvalidProtocolBufferException {
         ConfChangeV2 change = ConfChangeV2.parseFrom(entry.data());
-        List<ConfChange.Step> steps = change.getChangesList().stream().map(ConfChangeParser::step).toList();
+        List<ConfChange.Step> steps = change.getChangesList().stream().map(one -> step(one.getType(), one.getNodeId())).toList();
         return new ConfChange(false, 0, ConfChange.Transition.values()[change.getTransition().getNumber()], steps, change.getContext());
     }
 
-    private static ConfChange.Step step(ConfChangeSingle single) {
-        return new ConfChange.Step(kind(single.getType().getNumber()), single.getNodeId());
-    }
-
-    private static ConfChange.Kind kind(int number) {
-        return ConfChange.Kind.values()[number];
+    private static ConfChange.Step step(ConfChangeType type, long member) {
+        return new ConfChange.Step(ConfChange.Kind.values()[type.getNumber()], member);
     }
 }

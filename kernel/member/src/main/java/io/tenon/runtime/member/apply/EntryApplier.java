@@ -180,13 +180,8 @@ final class EntryApplier {
     /** Answers the caller of a change once readers see its effect. */
     private void answer(Entry entry, MembershipPort.Outcome outcome) {
         onAnswer.run();
-        parts.pipeline.changes().take(outcome.change().id(), entry.data()).ifPresent(reply -> {
-            if (outcome.refusal().isPresent()) {
-                replyBatch.add(reply, outcome.refusal().get());
-            } else {
-                replyBatch.add(reply, parts.machines.membership().members());
-            }
-        });
+        parts.pipeline.changes().take(outcome.change().id(), entry.data())
+                .ifPresent(reply -> replyBatch.add(reply, outcome.refusal().isPresent() ? outcome.refusal().get() : parts.machines.membership().members()));
     }
 
     /** What alarms forbid when an entry is applied; the same on every member, because alarms are replicated. */

@@ -17,18 +17,10 @@ import org.slf4j.LoggerFactory;
  * Checks whether this server may join a running cluster: the cluster's version must be between 3.0 and the server's own, or one minor above while all
  * members report a downgrade.
  */
-final class VersionCompatibility {
+record VersionCompatibility(Compat compat, BlockingPeerCalls peerCalls) {
     private static final Logger LOG = LoggerFactory.getLogger(VersionCompatibility.class);
     private static final Duration LIMIT = Duration.ofSeconds(5);
     private static final int MAJOR = 3;
-
-    private final int ownMinor;
-    private final BlockingPeerCalls peerCalls;
-
-    VersionCompatibility(Compat compat, BlockingPeerCalls peerCalls) {
-        ownMinor = read(compat.serverVersion()).orElseThrow().minor();
-        this.peerCalls = peerCalls;
-    }
 
     /** Asks only the voters. A learner may lag for any length of time, and report a version from before a downgrade. */
     void check(List<ClusterMember> members) throws StartRefusedException {
@@ -38,6 +30,7 @@ final class VersionCompatibility {
         if (versions.isEmpty()) {
             throw new StartRefusedException("incompatible with current running cluster: none of its members reports a version: " + peerCalls.hint(bases));
         }
+        int ownMinor = read(compat.serverVersion()).orElseThrow().minor();
         int most = versions.stream().flatMap(version -> read(version).stream()).anyMatch(version -> version.minor() > ownMinor) && downgrading(bases)
                 ? ownMinor + 1 : ownMinor;
         for (String version : versions) {

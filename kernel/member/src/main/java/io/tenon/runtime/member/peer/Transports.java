@@ -22,7 +22,7 @@ public final class Transports implements PeerLinks {
 
     public void add(PeerTransport transport) {
         DeployedTransport added = new DeployedTransport(transport, transport.name(), transport.order());
-        List<DeployedTransport> next = without(transport);
+        List<DeployedTransport> next = new ArrayList<>(without(transport));
         next.add(added);
         next.sort(Comparator.comparingInt(DeployedTransport::order).thenComparing(DeployedTransport::name));
         deployed = List.copyOf(next);
@@ -43,9 +43,7 @@ public final class Transports implements PeerLinks {
     }
 
     private List<DeployedTransport> without(PeerTransport transport) {
-        List<DeployedTransport> others = new ArrayList<>(deployed);
-        others.removeIf(one -> one.transport() == transport);
-        return others;
+        return deployed.stream().filter(one -> one.transport() != transport).toList();
     }
 
     /** Preferred ones first. */

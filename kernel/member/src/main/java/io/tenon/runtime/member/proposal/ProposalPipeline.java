@@ -47,10 +47,8 @@ public final class ProposalPipeline {
     private final RequestCodec codec;
     private final RequestIds ids;
     private final Bounds bounds;
-    private final ProposalCheck check;
-    private final TimeoutCause cause;
+    private final Environment environment;
     private final LongSupplier clockNanos;
-    private final Runnable onDropped;
     private final PendingConfChanges changes;
     private final ConcurrentHashMap<Long, PendingRequest> waiting = new ConcurrentHashMap<>();
     /** Dropped by consensus, to be proposed again at the next tick. */
@@ -93,12 +91,10 @@ public final class ProposalPipeline {
         this.codec = codec;
         this.ids = ids;
         this.bounds = bounds;
-        check = environment.check;
-        cause = environment.cause;
+        this.environment = environment;
         clockNanos = environment.clockNanos;
-        onDropped = environment.onDropped;
         slow = new SlowRequestRecorder(clockNanos.getAsLong(), bounds.slowApply);
-        changes = new PendingConfChanges(ids, bounds.timeoutNanos(), clockNanos, consensus, onDropped);
+        changes = new PendingConfChanges(ids, bounds.timeoutNanos(), clockNanos, consensus, environment.onDropped);
     }
 
     /** The slowest recent requests. */
@@ -108,7 +104,7 @@ public final class ProposalPipeline {
 
     /** This member leads now. Called on the apply loop. */
     public void elected(long nowNanos) {
-        cause.elected(nowNanos);
+        environment.cause.elected(nowNanos);
     }
 
     /** Configuration changes, which are proposed the same way. */
@@ -189,13 +185,13 @@ public final class ProposalPipeline {
             return Optional.of(Refusals.REQUEST_IS_TOO_LARGE);
         }
         if (content.reservedBytes > 0) {
-            return check.checkAgain(content.kind, content.request);
+            return environment.check.checkAgain(content.kind, content.request);
         }
         boolean noRoom = waitingBytes.get() + content.heapBytes > bounds.mostWaitingBytes() && !waiting.isEmpty();
         if (noRoom || waiting.mappingCount() >= bounds.mostWaiting()) {
             return Optional.of(Refusals.TOO_MANY_REQUESTS);
         }
-        return check.check(content.kind, content.request);
+        return environment.check.check(content.kind, content.request);
     }
 
     /** A member publishes its attributes and the cluster's version with these kinds, so a tiny {@code --max-request-bytes} must not refuse them. */
@@ -290,7 +286,7 @@ public final class ProposalPipeline {
      * @param applied the last entry that was applied
      */
     public void tick(long nowNanos, LogMark applied) {
-        changes.tick(nowNanos, applied, cause);
+        changes.tick(nowNanos, applied, environment.cause);
         slow.tick(nowNanos);
         for (PendingRequest pending : waiting.values()) {
             if (pending.place.takeIfPassed(applied)) {
@@ -315,13 +311,13 @@ public final class ProposalPipeline {
             if (nowNanos - pending.deadlineNanos() >= 0 && !pending.parked && remove(pending)) {
                 failed.increment();
                 slow.answered(pending, SlowRequest.Outcome.TIMED_OUT, nowNanos);
-                pending.refuse(cause.of(pending.proposedNanos(), nowNanos));
+                pending.refuse(environment.cause.of(pending.proposedNanos(), nowNanos));
             }
         }
     }
 
     private void retry(PendingRequest pending) {
-        Optional<Refusal> refusal = pending.isAbandoned() ? Optional.empty() : check.checkAgain(pending.kind(), pending.request());
+        Optional<Refusal> refusal = pending.isAbandoned() ? Optional.empty() : environment.check.checkAgain(pending.kind(), pending.request());
         refusal.ifPresentOrElse(pending::fail, () -> pending.attempt(pending.precondition, consensus.forProposals()));
     }
 
@@ -468,7 +464,7 @@ public final class ProposalPipeline {
             hasPlace = true;
             parked = true;
             dropped.add(this);
-            onDropped.run();
+            environment.onDropped.run();
         }
 
         @Override

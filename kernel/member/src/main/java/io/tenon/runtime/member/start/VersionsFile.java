@@ -71,9 +71,8 @@ public final class VersionsFile {
     }
 
     private static void write(Path file, byte[] text) throws IOException {
-        if (Files.exists(file) && Arrays.equals(Files.readAllBytes(file), text)) {
-            return;
+        if (!Files.exists(file) || !Arrays.equals(Files.readAllBytes(file), text)) {
+            DurableFiles.replace(file, text);
         }
-        DurableFiles.replace(file, text);
     }
 }

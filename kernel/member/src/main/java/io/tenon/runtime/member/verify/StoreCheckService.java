@@ -33,14 +33,11 @@ public final class StoreCheckService implements StoreChecks {
 
     /** Ends the running check, and waits until it no longer reads the engine. */
     public void end(String why) {
-        Optional<StoreVerification> now = last.filter(check -> !check.ended().isDone());
-        now.ifPresent(check -> {
-            check.cancel(why);
-            await(check);
-        });
+        last.filter(check -> !check.ended().isDone()).ifPresent(check -> cancelAndWait(check, why));
     }
 
-    private static void await(StoreVerification check) {
+    private static void cancelAndWait(StoreVerification check, String why) {
+        check.cancel(why);
         try {
             check.ended().get(END_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException interrupted) {

@@ -2,6 +2,7 @@ package io.tenon.runtime.host.deploy;
 
 import io.tenon.api.disk.DurableFiles;
 import io.tenon.runtime.plan.BundleJar;
+import io.tenon.runtime.plan.Installation;
 import io.tenon.runtime.plan.InvalidJarException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -10,7 +11,6 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.osgi.framework.BundleContext;
 
 /**
@@ -61,10 +61,8 @@ final class JarStore {
 
     /** Removes all copies but these. */
     void retain(Set<Path> needed) throws IOException {
-        try (Stream<Path> all = Files.list(folder)) {
-            for (Path copy : all.filter(copy -> !needed.contains(copy)).toList()) {
-                Files.delete(copy);
-            }
+        for (Path copy : Installation.children(folder).stream().filter(each -> !needed.contains(each)).toList()) {
+            Files.delete(copy);
         }
     }
 }

@@ -81,6 +81,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -92,22 +93,13 @@ public final class Slots {
     private final WatchesSlot watches = new WatchesSlot();
     private final PeerInboxSlot inbox = new PeerInboxSlot();
     /** Slots of the services that bundles of state machines provide. */
-    private final List<ServiceSlot<?>> ofState;
-
-    public Slots() {
-        KeyValuesSlot keyValues = new KeyValuesSlot();
-        LeasesSlot leases = new LeasesSlot();
-        AuthSlot auth = new AuthSlot();
-        GateSlot gate = new GateSlot();
-        V2TreeSlot v2Tree = new V2TreeSlot();
-        ofState = List.of(new ServiceSlot<>(KeyValues.class, keyValues, keyValues.slotQueue),
-                new ServiceSlot<>(KeyHistory.class, keyHistory, keyHistory.slotQueue),
-                new ServiceSlot<>(Leases.class, leases, leases.slotQueue),
-                new ServiceSlot<>(Cluster.class, cluster, cluster.slotQueue),
-                new ServiceSlot<>(Auth.class, auth, auth.slotQueue),
-                new ServiceSlot<>(Gate.class, gate, gate.slotQueue),
-                new ServiceSlot<>(V2Tree.class, v2Tree, v2Tree.slotQueue));
-    }
+    private final List<ServiceSlot<?>> ofState = List.of(ServiceSlot.of(KeyValues.class, KeyValuesSlot::new, "the keyspace"),
+            new ServiceSlot<>(KeyHistory.class, keyHistory, keyHistory.slotQueue),
+            ServiceSlot.of(Leases.class, LeasesSlot::new, "the lease service"),
+            new ServiceSlot<>(Cluster.class, cluster, cluster.slotQueue),
+            ServiceSlot.of(Auth.class, AuthSlot::new, "the auth service"),
+            ServiceSlot.of(Gate.class, GateSlot::new, "the auth service"),
+            ServiceSlot.of(V2Tree.class, V2TreeSlot::new, "the v2 store"));
 
     /** Every permanent service, by its contract. */
     public Map<Class<?>, Object> services() {
@@ -185,8 +177,7 @@ public final class Slots {
     }
 
     /** The slot of the calls that carry passwords. */
-    private static final class AuthSlot implements Auth {
-        final SlotQueue<Auth> slotQueue = new SlotQueue<>("the auth service");
+    private record AuthSlot(SlotQueue<Auth> slotQueue) implements Auth {
 
         @Override
         public void authenticate(AuthenticateRequest request, CallContext context, Reply<AuthenticateResponse> reply) {
@@ -271,8 +262,7 @@ public final class Slots {
     }
 
     /** The slot of the Lease service. */
-    private static final class LeasesSlot implements Leases {
-        final SlotQueue<Leases> slotQueue = new SlotQueue<>("the lease service");
+    private record LeasesSlot(SlotQueue<Leases> slotQueue) implements Leases {
 
         @Override
         public void grant(LeaseGrantRequest request, CallContext context, Reply<LeaseGrantResponse> reply) {
@@ -341,6 +331,11 @@ public final class Slots {
      * @param service what bundles refer to
      */
     private record ServiceSlot<T>(Class<T> contract, T service, SlotQueue<T> slotQueue) {
+
+        static <T> ServiceSlot<T> of(Class<T> contract, Function<SlotQueue<T>, T> service, String providerName) {
+            SlotQueue<T> queue = new SlotQueue<>(providerName);
+            return new ServiceSlot<>(contract, service.apply(queue), queue);
+        }
 
         /** @param mayServe false for a provider whose state is not in use yet */
         Seat<T> seat(DeployedProviders deployed, Predicate<Object> mayServe) {
@@ -444,8 +439,7 @@ public final class Slots {
     }
 
     /** The slot of the gate. Without a provider it is closed, and calls wait before it. */
-    private static final class GateSlot implements Gate {
-        final SlotQueue<Gate> slotQueue = new SlotQueue<>("the auth service");
+    private record GateSlot(SlotQueue<Gate> slotQueue) implements Gate {
 
         @Override
         public boolean isOpen() {
@@ -460,8 +454,7 @@ public final class Slots {
     }
 
     /** The slot of the KV service. */
-    private static final class KeyValuesSlot implements KeyValues {
-        final SlotQueue<KeyValues> slotQueue = new SlotQueue<>("the keyspace");
+    private record KeyValuesSlot(SlotQueue<KeyValues> slotQueue) implements KeyValues {
 
         @Override
         public void range(RangeRequest request, CallContext context, Reply<RangeResult> reply) {
@@ -520,8 +513,7 @@ public final class Slots {
     }
 
     /** The slot of the v2 API's tree. */
-    private static final class V2TreeSlot implements V2Tree {
-        final SlotQueue<V2Tree> slotQueue = new SlotQueue<>("the v2 store");
+    private record V2TreeSlot(SlotQueue<V2Tree> slotQueue) implements V2Tree {
 
         @Override
         public void read(String path, Depth depth, Reply<V2Result> reply) {
