@@ -212,16 +212,18 @@ class DeployIT {
         image.deploy("contract.jar", ImageCopy.withManifest(template,
                 text -> text.replaceFirst("(io\\.tenon\\.spi\\.storage;version=)\"[^\"]*\"", "$1\"[9.1,9.2)\"")));
         image.deploy("package.jar", ImageCopy.withManifest(template, text -> text.replaceFirst("Import-Package: ", "Import-Package: org.nowhere,")));
+        image.deploy("newer.jar", ImageCopy.withManifest(template, text -> text.replaceFirst("(tenon\\.release;filter:=)\"[^\"]*\"", "$1\"(version>=99)\"")));
         image.deploy("kernel.jar", ImageCopy.version(ImageCopy.jar("runtime"), "9.9.9"));
         image.deploy("library.jar", ImageCopy.version(ImageCopy.jar("lib-grpc"), "9.9.9"));
         image.deploy("plain.jar", ImageCopy.withManifest(template, _ -> "Manifest-Version: 1.0\n\n"));
-        for (String file : List.of("contract.jar", "package.jar", "kernel.jar", "library.jar", "plain.jar")) {
+        for (String file : List.of("contract.jar", "package.jar", "newer.jar", "kernel.jar", "library.jar", "plain.jar")) {
             server.awaitPrinted(fate(file, "refused"));
         }
         assertTrue(reason("contract.jar")
                 .startsWith("com.example.storage 1.0.0 does not fit: it needs the contract io.tenon.spi.storage in version [9.1.0,9.2.0),"
                 + " and this node has 0."), reason("contract.jar"));
         assertEquals("com.example.storage 1.0.0 does not fit: it needs the package org.nowhere, which no bundle of this node has", reason("package.jar"));
+        assertEquals("com.example.storage 1.0.0 does not fit: it needs Tenon 99 or newer, and this node is Tenon " + VERSION, reason("newer.jar"));
         assertTrue(reason("kernel.jar").startsWith("runtime 9.9.9 needs a restart: "), reason("kernel.jar"));
         assertTrue(reason("library.jar").startsWith("lib-grpc 9.9.9 needs a restart: "), reason("library.jar"));
         assertEquals("is not a bundle: its manifest has no Bundle-SymbolicName", reason("plain.jar"));

@@ -99,7 +99,7 @@ final class BundleUpdater {
     }
 
     private Optional<String> refusal(Optional<Bundle> bundle, BundleJar next) {
-        return bundle.flatMap(FrameworkBundles::pin).or(() -> ImportCheck.complaint(next, framework.offered(bundle)))
+        return bundle.flatMap(FrameworkBundles::pin).or(() -> ImportCheck.complaint(next, framework.release(), framework.offered(bundle)))
                 .or(() -> bundle.flatMap(replaced -> filterComplaint(next, replaced)));
     }
 

@@ -162,6 +162,13 @@ record FrameworkBundles(BundleContext bundles) {
         return offered;
     }
 
+    /** The version of Tenon, as the framework compares it with the requirements of bundles. */
+    Version release() {
+        return Stream.of(bundles.getBundles()).flatMap(bundle -> Stream.ofNullable(bundle.adapt(BundleRevision.class)))
+                .flatMap(revision -> revision.getDeclaredCapabilities(ImportCheck.RELEASE).stream())
+                .map(offer -> (Version) offer.getAttributes().get(Constants.VERSION_ATTRIBUTE)).findFirst().orElse(Version.emptyVersion);
+    }
+
     /** Installs a bundle without starting it. One of the installation gets its classes from the class path, as it does at a start. */
     void install(BundleJar jar, int level) throws BundleException {
         // A later change of the bundle's own level would be asynchronous.

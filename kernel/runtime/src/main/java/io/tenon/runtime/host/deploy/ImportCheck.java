@@ -7,33 +7,44 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import org.osgi.framework.Constants;
+import org.osgi.framework.FrameworkUtil;
+import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.Version;
 import org.osgi.framework.VersionRange;
 
 /**
- * Checks that a jar's imports are available, before the old version is stopped. The framework checks more when it resolves the bundle; if
- * that fails the old version comes back too, but after an interruption.
+ * Checks that the node has the release and the packages that a jar needs, before the old version is stopped. The framework checks more when it resolves
+ * the bundle; if that fails the old version comes back too, but after an interruption.
  */
 final class ImportCheck {
+    /** The capability of {@code kernel/api} that has the version of the release (ADR 89). */
+    static final String RELEASE = "tenon.release";
     private static final List<String> CONTRACTS = List.of("io.tenon.api", "io.tenon.spi", "io.tenon.wire");
 
     private ImportCheck() {
     }
 
     /**
-     * One line about the first import that no bundle satisfies.
+     * One line about the first requirement that the node does not satisfy. The release comes first, because it explains a missing contract.
      *
      * @param offered versions of every package that the framework and its bundles export
      */
-    static Optional<String> complaint(BundleJar jar, Map<String, SortedSet<Version>> offered) {
+    static Optional<String> complaint(BundleJar jar, Version release, Map<String, SortedSet<Version>> offered) {
         try {
-            return firstUnsatisfied(jar, offered);
-        } catch (IllegalArgumentException malformedVersion) {
+            return firstUnsatisfied(jar, release, offered);
+        } catch (IllegalArgumentException | InvalidSyntaxException malformedVersion) {
             return Optional.of("is no bundle: " + malformedVersion.getMessage());
         }
     }
 
-    private static Optional<String> firstUnsatisfied(BundleJar jar, Map<String, SortedSet<Version>> offered) {
+    private static Optional<String> firstUnsatisfied(BundleJar jar, Version release, Map<String, SortedSet<Version>> offered) throws InvalidSyntaxException {
+        for (ManifestClause need : jar.manifest().mandatory(Constants.REQUIRE_CAPABILITY)) {
+            String filter = need.directives().getOrDefault(Constants.FILTER_DIRECTIVE, "(version=*)");
+            if (need.paths().contains(RELEASE) && !FrameworkUtil.createFilter(filter).matches(Map.of(Constants.VERSION_ATTRIBUTE, release))) {
+                String wanted = filter.replaceFirst("^\\(version>=([^()]*)\\)$", "$1 or newer");
+                return Optional.of("does not fit: it needs Tenon " + wanted + ", and this node is Tenon " + release);
+            }
+        }
         for (ManifestClause need : jar.manifest().mandatory(Constants.IMPORT_PACKAGE)) {
             VersionRange range = new VersionRange(need.attributes().getOrDefault(Constants.VERSION_ATTRIBUTE, "0"));
             for (String name : need.paths()) {

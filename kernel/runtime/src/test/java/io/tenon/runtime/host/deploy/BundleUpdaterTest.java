@@ -292,6 +292,26 @@ class BundleUpdaterTest extends BundleUpdaterFixture {
         assertSame(before, bundle.adapt(BundleWiring.class).getClassLoader());
     }
 
+    private DeployOutcome deployNeeding(String release) {
+        Map<String, String> headers = TestJars.headers(NAME, "2.0.0", TestActivators.Good.class);
+        headers.put("Require-Capability", "tenon.release;filter:=\"(version>=" + release + ")\"");
+        return deploy(content(TestJars.write(temp.resolve(release + ".jar"), TestJars.bytes(headers, TestActivators.Good.class))));
+    }
+
+    @Test
+    void jarForNewerReleaseIsRefusedWithoutAStop() throws BundleException {
+        Map<String, String> headers = TestJars.headers("org.api", "1.0.0", TestActivators.Good.class);
+        headers.put("Provide-Capability", "tenon.release;version:Version=0.4.0");
+        ofImage(TestJars.write(temp.resolve("api.jar"), TestJars.bytes(headers, TestActivators.Good.class)), 1);
+        Bundle bundle = imageOne();
+        ClassLoader before = bundle.adapt(BundleWiring.class).getClassLoader();
+        assertEquals(new DeployOutcome.Refused("org.a 2.0.0 does not fit: it needs Tenon 0.4.1 or newer, and this node is Tenon 0.4.0"),
+                deployNeeding("0.4.1"));
+        assertSame(before, bundle.adapt(BundleWiring.class).getClassLoader());
+        assertTrue(deployNeeding("0.4.0").isDone());
+        assertRuns("2.0.0", bundle);
+    }
+
     @Test
     void unresolvableBundleIsRolledBack() throws BundleException {
         Bundle bundle = imageOne();

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.osgi.framework.Version;
 
 class ImportCheckTest {
+    private static final Version RELEASE = new Version("0.9.1");
     private static final Map<String, SortedSet<Version>> OFFERED = Map.of("io.tenon.spi.storage", versions("0.1.0"), "org.lib", versions("1.0.0", "2.3.0"));
 
     private static SortedSet<Version> versions(String... versions) {
@@ -22,7 +23,36 @@ class ImportCheckTest {
 
     private static Optional<String> complaint(String imports, String exports) {
         BundleManifest manifest = BundleManifest.of(Map.of("Import-Package", imports, "Export-Package", exports), "x.jar");
-        return ImportCheck.complaint(BundleJar.shipped(manifest, Path.of("x")), OFFERED);
+        return ImportCheck.complaint(BundleJar.shipped(manifest, Path.of("x")), RELEASE, OFFERED);
+    }
+
+    private static Optional<String> releaseComplaint(String filter, String imports) {
+        Map<String, String> headers = Map.of("Import-Package", imports,
+                "Require-Capability", "osgi.ee;filter:=\"(version=25)\",tenon.release;filter:=\"" + filter + "\"");
+        return ImportCheck.complaint(BundleJar.shipped(BundleManifest.of(headers, "x.jar"), Path.of("x")), RELEASE, OFFERED);
+    }
+
+    @Test
+    void jarForThisOrAnOlderReleaseIsAccepted() {
+        assertEquals(Optional.empty(), releaseComplaint("(version>=0.9.1)", ""));
+        assertEquals(Optional.empty(), releaseComplaint("(version>=0.4)", ""));
+    }
+
+    @Test
+    void newerReleaseIsNamedBeforeItsMissingContract() {
+        assertEquals(Optional.of("does not fit: it needs Tenon 0.10.0 or newer, and this node is Tenon 0.9.1"),
+                releaseComplaint("(version>=0.10.0)", "io.tenon.spi.future"));
+    }
+
+    @Test
+    void rangeOfReleasesIsShownAsItsFilter() {
+        String range = "(&(version>=0.4)(version<=0.8))";
+        assertEquals(Optional.of("does not fit: it needs Tenon " + range + ", and this node is Tenon 0.9.1"), releaseComplaint(range, ""));
+    }
+
+    @Test
+    void malformedReleaseFilterIsRefused() {
+        assertEquals(Optional.of("is no bundle"), releaseComplaint("version>=0.4", "").map(text -> text.split(":", 2)[0]));
     }
 
     @Test
