@@ -149,7 +149,11 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <environmentVariables><TENON_JAVA_OPTS>${test.server}</TENON_JAVA_OPTS></environmentVariables>
-          <systemPropertyVariables><tenon.image>${project.build.directory}/tenon</tenon.image></systemPropertyVariables>
+          <systemPropertyVariables>
+            <tenon.image>${project.build.directory}/tenon</tenon.image>
+            <tenon.repository>${settings.localRepository}</tenon.repository>
+            <tenon.maven>${maven.home}/bin/mvn</tenon.maven>
+          </systemPropertyVariables>
         </configuration>
       </plugin>
       <plugin>
