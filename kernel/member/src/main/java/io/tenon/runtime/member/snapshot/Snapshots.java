@@ -1,6 +1,7 @@
 package io.tenon.runtime.member.snapshot;
 
 import io.tenon.api.consensus.Entry;
+import io.tenon.api.consensus.LogMark;
 import io.tenon.api.consensus.Message;
 import io.tenon.api.consensus.Snapshot;
 import io.tenon.api.loop.LoopHost;
@@ -9,20 +10,41 @@ import io.tenon.runtime.member.apply.StateMachines;
 import io.tenon.runtime.member.consensus.CurrentConsensus;
 import io.tenon.runtime.member.peer.MessageRouter;
 import io.tenon.runtime.member.storage.EngineGenerations;
+import io.tenon.runtime.member.storage.Manifest;
 import io.tenon.runtime.member.storage.StorageCoordinator;
 import io.tenon.spi.log.LogSession;
+import io.tenon.spi.state.StateMachine;
+import io.tenon.spi.storage.EngineException;
 import io.tenon.spi.storage.EngineSession;
+import io.tenon.spi.storage.EngineView;
 import io.tenon.spi.transport.PeerInbox;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** A node's snapshots to and from other members. */
+/**
+ * A node's snapshots to and from other members. Owned by the apply loop, unless a method says otherwise.
+ *
+ * <p>A received state replaces the node's once the log names it. Nothing is applied meanwhile; readers keep the old state. The replacement of MANIFEST is the
+ * commit point: before it a start finds the old engine and, because the log's snapshot is newer, the received generation; after it the new one (ADR 7).
+ */
 public final class Snapshots {
+    private static final Logger LOG = LoggerFactory.getLogger(Snapshots.class);
+
+    private final Dependencies parts;
     private final SnapshotSender sender;
     private final SnapshotInbox inbox;
-    private final SnapshotInstaller installer;
     private final ClientSnapshots forClients;
-    private final ApplyLoop applyLoop;
+    private final List<Runnable> whenIdle = new ArrayList<>();
+    /** Present from {@link #install} until the state is installed. */
+    private Optional<SnapshotInbox.ReceivedSnapshot> waiting = Optional.empty();
+    /** An installation runs, and waits for no bundle. */
+    private boolean underWay;
+    private long installedIndex;
 
     /**
      * The parts of a node that snapshots use.
@@ -35,11 +57,10 @@ public final class Snapshots {
     }
 
     public Snapshots(Dependencies parts) {
+        this.parts = parts;
         sender = new SnapshotSender(parts);
         inbox = new SnapshotInbox(parts);
-        installer = new SnapshotInstaller(parts, inbox);
         forClients = new ClientSnapshots(parts.databaseFiles, parts.storage.times(), parts.onFailure);
-        applyLoop = parts.applyLoop;
     }
 
     /** Sends a snapshot message with the current state. Thread-safe. */
@@ -50,11 +71,6 @@ public final class Snapshots {
     /** Sends the current state to a member that cannot apply this entry of an append. Thread-safe. */
     public void sendInstead(Message append, Entry entry) {
         sender.sendInstead(append, entry);
-    }
-
-    /** The log has this snapshot: installs its state, which was received before. Called on the apply loop. */
-    public void install(Snapshot snapshot) {
-        installer.install(snapshot);
     }
 
     /** Takes what transports receive for this node. Thread-safe. */
@@ -72,16 +88,6 @@ public final class Snapshots {
         return sender.oldestNeeded(nowNanos);
     }
 
-    /** Index of the last snapshot that was installed since the start, which the log has; 0 when there was none. Called on the apply loop. */
-    public long installedIndex() {
-        return installer.installedIndex();
-    }
-
-    /** Runs work once engine and machines are not being replaced by a snapshot. Called on the apply loop. */
-    public void whenIdle(Runnable work) {
-        installer.whenIdle(work);
-    }
-
     /**
      * Finishes a received snapshot after consensus was closed between its arrival and its installation: a snapshot that the log names is
      * installed, any other is discarded. Called on the apply loop.
@@ -90,22 +96,17 @@ public final class Snapshots {
      * @param settled gets true once the state is not older than the log's snapshot; false if a machine or the engine is missing for that
      */
     public void settle(Snapshot logged, Consumer<Boolean> settled) {
-        if (!installer.isInstalling() && logged.index() > applyLoop.applied().index()) {
-            installer.install(logged);
+        if (waiting.isEmpty() && logged.index() > parts.applyLoop().applied().index()) {
+            install(logged);
         }
-        if (installer.isInstalling() && !installer.isUnderWay()) {
+        if (waiting.isPresent() && !underWay) {
             settled.accept(false);
             return;
         }
-        installer.whenIdle(() -> {
+        whenIdle(() -> {
             inbox.throwUnwantedAway();
             settled.accept(true);
         });
-    }
-
-    /** A machine or the engine's bundle arrived: continues an installation that waits for it. Called on the apply loop. */
-    public void proceed() {
-        installer.proceed();
     }
 
     /**
@@ -117,5 +118,110 @@ public final class Snapshots {
     public Optional<Runnable> letGo() {
         Optional<EngineSession> session = inbox.takeSession();
         return session.map(open -> () -> SnapshotInbox.close(open));
+    }
+
+    /** The log has the snapshot: installs its state as soon as no bundle is missing. */
+    public void install(Snapshot snapshot) {
+        LogMark mark = SnapshotInbox.markOf(snapshot);
+        SnapshotInbox.ReceivedSnapshot state = inbox.at(mark).orElseThrow(() -> new IllegalStateException("snapshot " + mark
+                + " is in the log, but its state was not received; applied is " + parts.applyLoop().applied()));
+        state.want();
+        // An entry that waits for its last row is finished first, so that the old engine has complete entries only.
+        parts.storage().whenEntryComplete(() -> {
+            parts.applyLoop().replacing(mark);
+            waiting = Optional.of(state);
+            proceed();
+        });
+    }
+
+    /** Starts a waiting installation if every machine and the engine's bundle are there; called again when one arrives. */
+    public void proceed() {
+        if (waiting.isEmpty() || underWay || !parts.machines().complete() || !parts.generations().canOpen()) {
+            return;
+        }
+        SnapshotInbox.ReceivedSnapshot state = waiting.get();
+        Optional<EngineSession> open = state.takeSession();
+        EngineGenerations.Opening session;
+        try {
+            session = open.isPresent() ? open::get : parts.generations().opening(state.manifest());
+        } catch (EngineException away) {
+            // The bundle stopped at this moment; its return calls this again.
+            return;
+        }
+        underWay = true;
+        Optional<StorageCoordinator.Detached> old = parts.storage().detach();
+        parts.storage().dropUnsaved();
+        parts.host().runBlocking("snapshot-install", () -> replace(state, session, old));
+    }
+
+    /** Blocks on the disk. */
+    private void replace(SnapshotInbox.ReceivedSnapshot state, EngineGenerations.Opening opening, Optional<StorageCoordinator.Detached> old) {
+        Optional<Manifest> before;
+        EngineSession session;
+        try {
+            // A swap may be replacing MANIFEST right now.
+            old.ifPresent(StorageCoordinator.Detached::stop);
+            session = opening.open();
+            before = parts.generations().directory().manifest();
+            parts.generations().directory().replaceManifest(state.manifest());
+            parts.applyLoop().mustRun(() -> parts.applyLoop().lend("snapshot-restore", () -> restore(state, session)));
+        } catch (IOException failure) {
+            parts.onFailure().accept("snapshot at " + state.mark().index() + " cannot be installed: " + failure.getMessage()
+                    + "; it is installed at the next start");
+            return;
+        }
+        close(old);
+        parts.generations().inUse(state.opened().by(), session);
+        before.ifPresent(manifest -> parts.generations().discard(manifest, Optional.empty()));
+        parts.generations().removePrevious();
+        // Only now: a swap that started earlier could put its database where this has just removed one.
+        parts.applyLoop().mustRun(() -> whenIdle(inbox::replaced));
+    }
+
+    /** Waits for readers of the old state, up to a time limit. */
+    private static void close(Optional<StorageCoordinator.Detached> old) {
+        try {
+            if (old.isPresent()) {
+                old.get().close();
+            }
+        } catch (EngineException | RuntimeException failure) {
+            LOG.warn("the engine that a snapshot replaced does not close error=\"{}\"", failure.getMessage());
+        }
+    }
+
+    /** Runs in the place of the apply loop. */
+    private void restore(SnapshotInbox.ReceivedSnapshot state, EngineSession session) {
+        parts.storage().attach(session);
+        try (EngineView view = parts.storage().openView()) {
+            for (StateMachine machine : parts.machines().inOrder()) {
+                state.arrivals().restore(machine, view, parts.machines());
+            }
+        }
+        waiting = Optional.empty();
+        underWay = false;
+        installedIndex = state.mark().index();
+        inbox.installed();
+        parts.log().release(state.mark().index());
+        parts.applyLoop().replaced(state.mark());
+        parts.applyLoop().restoreFromSnapshot(state.snapshot());
+        LOG.info("installed snapshot snapshot-index={} snapshot-term={} generation={}", state.mark().index(), state.mark().term(),
+                state.manifest().generation());
+        List<Runnable> next = List.copyOf(whenIdle);
+        whenIdle.clear();
+        next.forEach(Runnable::run);
+    }
+
+    /** Index of the last snapshot that was installed since the start; 0 when there was none. */
+    public long installedIndex() {
+        return installedIndex;
+    }
+
+    /** Runs work once engine and machines are not being replaced. */
+    public void whenIdle(Runnable work) {
+        if (underWay) {
+            whenIdle.add(work);
+        } else {
+            work.run();
+        }
     }
 }
