@@ -15,7 +15,7 @@ import org.osgi.annotation.versioning.ConsumerType;
  * decides before a request is logged, so it cannot make the members differ.
  *
  * <p>The methods are called on any thread, mostly on the event loops of the clients, and several at once. They never block, and take a microsecond or two. An
- * exception is logged, and the call goes on as without this filter.
+ * exception or error is logged, and the call goes on as without this filter, unless the filter {@linkplain #isStrict is strict}.
  *
  * <p>When the service is unregistered, the kernel lets the calls go on that still wait for it, and uses none of its permits any more. It keeps the ends of
  * calls for the next filter with the same {@link #name}, within limits of time and memory, so that an update of the bundle loses none.
@@ -46,6 +46,14 @@ public interface CallFilter {
      * If none has come after {@link FilterChain#SUCCESSOR_TIMEOUT}, they are refused until one comes. An operator can still stop the bundle. Read once.
      */
     default boolean isMandatory() {
+        return isStrict();
+    }
+
+    /**
+     * True if a call is refused when {@link #admit} throws before it has answered, or has not answered after about {@link FilterChain#ANSWER_TIMEOUT}. Renewals
+     * and probes still go on, so that a bug lets no lease expire and fails no health check. By default, a strict filter is also mandatory. Read once.
+     */
+    default boolean isStrict() {
         return false;
     }
 
@@ -68,7 +76,8 @@ public interface CallFilter {
     /**
      * Decides about a call.
      *
-     * @param reply answered before this returns, or later on any thread. A filter that delays calls refuses those that are no longer wanted
+     * @param reply answered before this returns, or later on any thread. A filter that delays calls refuses those that are no longer wanted. Only the
+     *              first answer counts
      */
     default void admit(ClientCall call, Reply<CallPermit> reply) {
         reply.accept(CallPermit.NONE);

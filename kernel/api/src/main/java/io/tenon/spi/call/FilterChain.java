@@ -28,6 +28,8 @@ import java.util.function.LongSupplier;
 public final class FilterChain implements ClientCalls {
     /** How long the ends of calls are kept for the successor of a filter. The update of a bundle takes less, even if it goes back to the old version. */
     public static final Duration SUCCESSOR_TIMEOUT = Duration.ofSeconds(30);
+    /** A call that has waited this long for a filter is refused, if its client has given up or if the filter is strict. */
+    public static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(10);
     /** The ends that are kept for one successor take at most the heap divided by this. */
     private static final int HEAP_PARTS = 32;
 
@@ -97,10 +99,11 @@ public final class FilterChain implements ClientCalls {
         remove(filter);
     }
 
-    /** Refuses the calls that have waited too long for a successor, or are no longer wanted. The kernel calls it at least twice a second. */
+    /** Refuses the calls that have waited too long for an answer or a successor, or are no longer wanted. The kernel calls it at least twice a second. */
     public void expire() {
         for (GuardedFilter filter : admitting) {
             filter.successorQueue().ifPresent(queue -> queue.expire(nowNanos()));
+            filter.expire();
         }
     }
 

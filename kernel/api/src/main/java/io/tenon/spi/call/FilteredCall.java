@@ -1,13 +1,17 @@
 package io.tenon.spi.call;
 
 import io.tenon.api.Refusal;
+import io.tenon.api.Refusals;
 import io.tenon.api.Reply;
+import io.tenon.api.StatusCode;
 import io.tenon.api.call.AdmittedCall;
 import io.tenon.api.call.CallOutcome;
 import io.tenon.api.call.CallProgress;
 import io.tenon.api.call.ClientCall;
 import io.tenon.api.call.EndedCall;
+import io.tenon.api.status.BundleFaults;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -21,6 +25,8 @@ final class FilteredCall implements AdmittedCall {
     private static final Object OPEN = new Object();
     /** The answer to a question whose filter was removed. */
     private static final Object CLOSED = new Object();
+    /** The answer to a question whose filter has thrown, or has not answered in time. */
+    private static final Object FAILED = new Object();
     private static final long PROGRESS_INTERVAL_NANOS = Duration.ofMillis(500).toNanos();
 
     private final FilterChain chain;
@@ -61,8 +67,12 @@ final class FilteredCall implements AdmittedCall {
                     endRefused(refusal);
                 } else if (answer == CLOSED) {
                     askSuccessor(index);
+                } else if (answer == FAILED && !reply.isWanted()) {
+                    endRefused(Refusals.REQUEST_CANCELED);
+                } else if (answer == FAILED && filters[index].isStrict() && !mayBypassFilter()) {
+                    endRefused(Refusal.of(StatusCode.INTERNAL, "etcdserver: the call filter " + filters[index].name() + " has failed"));
                 } else {
-                    permits[index] = answer == CallPermit.NONE ? null : (CallPermit) answer;
+                    permits[index] = answer == CallPermit.NONE || answer == FAILED ? null : (CallPermit) answer;
                     askFrom(index + 1);
                 }
             }
@@ -73,7 +83,7 @@ final class FilteredCall implements AdmittedCall {
     /** The filter was removed before it has decided. The call goes on without it, unless it is mandatory and is being updated. */
     private void askSuccessor(int index) {
         Optional<SuccessorQueue> queue = filters[index].successorQueue();
-        if (queue.isEmpty() || call.kind() == ClientCall.Kind.RENEWAL || call.kind() == ClientCall.Kind.PROBE) {
+        if (queue.isEmpty() || mayBypassFilter()) {
             askFrom(index + 1);
             return;
         }
@@ -84,6 +94,10 @@ final class FilteredCall implements AdmittedCall {
             filters[index] = successor;
             askFrom(successor.stage() == CallFilter.Stage.NONE ? index + 1 : index);
         }, this::endRefused), sinceNanos);
+    }
+
+    private boolean mayBypassFilter() {
+        return call.kind() == ClientCall.Kind.RENEWAL || call.kind() == ClientCall.Kind.PROBE;
     }
 
     private void endRefused(Refusal refusal) {
@@ -131,6 +145,12 @@ final class FilteredCall implements AdmittedCall {
                 void goOn(Object answer) {
                     resumeFrom(index + 1, next);
                 }
+
+                /** The end of the call answers this question. */
+                @Override
+                boolean isOverdue() {
+                    return false;
+                }
             };
             GuardedFilter.Result result = filters[index].run(() -> permits[index].resume(question::pass));
             letGo();
@@ -168,7 +188,7 @@ final class FilteredCall implements AdmittedCall {
      */
     abstract class Question implements Reply<CallPermit> {
         private final GuardedFilter filter;
-        /** Null while the filter is asked, then perhaps {@link #OPEN}, and in the end a permit, a refusal or {@link #CLOSED}. */
+        /** Null while the filter is asked, then perhaps {@link #OPEN}, and in the end a permit, a refusal, {@link #CLOSED} or {@link #FAILED}. */
         private final AtomicReference<Object> state = new AtomicReference<>();
         private long sinceNanos;
 
@@ -183,7 +203,7 @@ final class FilteredCall implements AdmittedCall {
             if (result == GuardedFilter.Result.CLOSED) {
                 onClosed();
             } else if (result == GuardedFilter.Result.THREW) {
-                pass();
+                fail();
             }
             if (state.get() == null) {
                 sinceNanos = chain.nowNanos();
@@ -208,6 +228,15 @@ final class FilteredCall implements AdmittedCall {
             answer(CLOSED);
         }
 
+        final void fail() {
+            answer(FAILED);
+        }
+
+        /** A filter that is not strict may delay a call for as long as its client waits. */
+        boolean isOverdue() {
+            return chain.nowNanos() - sinceNanos >= FilterChain.ANSWER_TIMEOUT.toNanos() && (filter.isStrict() || !isWanted());
+        }
+
         final boolean isAnswered() {
             Object now = state.get();
             return now != null && now != OPEN;
@@ -215,12 +244,12 @@ final class FilteredCall implements AdmittedCall {
 
         @Override
         public final void accept(CallPermit permit) {
-            answer(permit);
+            answerOfFilter(permit);
         }
 
         @Override
         public final void refuse(Refusal refusal) {
-            answer(refusal);
+            answerOfFilter(refusal);
         }
 
         @Override
@@ -228,12 +257,28 @@ final class FilteredCall implements AdmittedCall {
             return reply.isWanted();
         }
 
-        private void answer(Object answer) {
-            if (!state.compareAndSet(null, answer) && state.compareAndSet(OPEN, answer)) {
+        private void answerOfFilter(Object answer) {
+            if (answer(Objects.requireNonNull(answer, "the answer of a call filter")) || state.get() == CLOSED) {
+                return;
+            }
+            if (state.get() != FAILED) {
+                filter.report(BundleFaults.Kind.SECOND_ANSWER, "has answered a call twice");
+            } else if (answer instanceof CallPermit late) {
+                // The call does not use this permit, and the filter would count it as running for ever.
+                filter.run(() -> late.release(CallOutcome.refused(Refusals.REQUEST_CANCELED)));
+            }
+        }
+
+        /** False if the question had an answer already. */
+        private boolean answer(Object answer) {
+            boolean atOnce = state.compareAndSet(null, answer);
+            if (!atOnce && state.compareAndSet(OPEN, answer)) {
                 filter.forget(this);
                 countWait(sinceNanos);
                 goOn(answer);
+                return true;
             }
+            return atOnce;
         }
     }
 }

@@ -4,9 +4,10 @@ import io.tenon.api.LogPace;
 import io.tenon.api.call.CallProgress;
 import io.tenon.api.call.ClientCall;
 import io.tenon.api.call.EndedCall;
+import io.tenon.api.status.BundleFaults;
 import io.tenon.spi.state.Handover;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -22,16 +23,20 @@ final class GuardedFilter {
     private static final Logger LOG = LoggerFactory.getLogger(GuardedFilter.class);
     private static final long CLOSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long POLL_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
+    /** The grace of a filter is counted in calls of {@link #expire}, so that a pause of the process does not use it up. */
+    private static final int MIN_OVERDUE_TICKS = 10;
 
     private final CallFilter filter;
     private final LongSupplier clockNanos;
     private final String name;
     private final CallFilter.Stage stage;
     private final boolean mandatory;
+    private final boolean strict;
     private final LogPace pace = new LogPace();
     /** The methods of the filter and of its permits that are running. */
     private final AtomicInteger running = new AtomicInteger();
-    private final Set<FilteredCall.Question> unanswered = ConcurrentHashMap.newKeySet();
+    /** Each with the number of times that {@link #expire} has found it overdue. */
+    private final Map<FilteredCall.Question, Integer> unanswered = new ConcurrentHashMap<>();
     private volatile boolean closed;
     /** Present if calls wait for the next version. Set before the filter is closed. */
     private volatile Optional<SuccessorQueue> successorQueue = Optional.empty();
@@ -45,6 +50,7 @@ final class GuardedFilter {
         name = filter.name();
         stage = filter.stage();
         mandatory = filter.isMandatory();
+        strict = filter.isStrict();
     }
 
     String name() {
@@ -53,6 +59,10 @@ final class GuardedFilter {
 
     CallFilter.Stage stage() {
         return stage;
+    }
+
+    boolean isStrict() {
+        return strict;
     }
 
     /** The bundle is being updated. */
@@ -79,8 +89,9 @@ final class GuardedFilter {
             }
             method.run();
             return Result.RETURNED;
-        } catch (RuntimeException | LinkageError | AssertionError bug) {
-            pace.pass(System.nanoTime()).ifPresent(leftOut -> LOG.error("call filter failed, the call goes on filter={} left-out={}", name, leftOut, bug));
+        } catch (Throwable bug) {
+            pace.pass(System.nanoTime()).ifPresent(leftOut -> LOG.error("call filter failed filter={} strict={} left-out={}", name, strict, leftOut, bug));
+            BundleFaults.report(BundleFaults.Kind.EXCEPTION, filter, bug);
             return Result.THREW;
         } finally {
             running.decrementAndGet();
@@ -126,7 +137,7 @@ final class GuardedFilter {
 
     /** Records a question that the filter has left open, so that {@link #close} can answer it. */
     void remember(FilteredCall.Question question) {
-        unanswered.add(question);
+        unanswered.put(question, 0);
         if (closed) {
             question.onClosed();
         }
@@ -139,6 +150,20 @@ final class GuardedFilter {
         unanswered.remove(question);
     }
 
+    /** Ends the calls that the filter has forgotten, which would keep their memory and the permits of other filters for ever. */
+    void expire() {
+        unanswered.forEach((question, ticks) -> {
+            if (question.isOverdue() && unanswered.replace(question, ticks, ticks + 1) && ticks == MIN_OVERDUE_TICKS) {
+                report(BundleFaults.Kind.NO_ANSWER, "has not answered a call");
+                question.fail();
+            }
+        });
+    }
+
+    void report(BundleFaults.Kind kind, String mistake) {
+        BundleFaults.report(kind, filter, new IllegalStateException("the call filter " + name + " " + mistake));
+    }
+
     /** Waits for the running methods, because an end that reached the filter after its bundle has stopped would be lost. */
     void close() {
         closed = true;
@@ -146,6 +171,6 @@ final class GuardedFilter {
         while (running.get() > 0 && clockNanos.getAsLong() - deadlineNanos < 0) {
             LockSupport.parkNanos(POLL_NANOS);
         }
-        unanswered.forEach(FilteredCall.Question::onClosed);
+        unanswered.keySet().forEach(FilteredCall.Question::onClosed);
     }
 }

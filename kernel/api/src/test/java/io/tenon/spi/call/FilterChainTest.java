@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -246,6 +247,76 @@ class FilterChainTest {
         chain.remove(addMandatory());
         begin();
         assertEquals(1, admitted.size(), "a stop is no update");
+    }
+
+    private CallFilter addStrict(Consumer<Reply<CallPermit>> decision) {
+        ManualFilter filter = new ManualFilter("rules", Stage.LIMIT) {
+            @Override
+            public boolean isStrict() {
+                return true;
+            }
+
+            @Override
+            public void admit(ClientCall call, Reply<CallPermit> reply) {
+                decision.accept(reply);
+            }
+        };
+        chain.add(filter);
+        return filter;
+    }
+
+    private void passSeconds(int seconds) {
+        for (int tick = 0; tick < 10 * seconds; tick++) {
+            nowNanos.addAndGet(100_000_000);
+            chain.expire();
+        }
+    }
+
+    @Test
+    void errorOfStrictFilterRefusesAllButRenewalsAndProbes() {
+        addStrict(_ -> {
+            throw new StackOverflowError("planted");
+        });
+        for (ClientCall.Kind kind : List.of(ClientCall.Kind.WRITE, ClientCall.Kind.RENEWAL, ClientCall.Kind.PROBE)) {
+            chain.admit(new ClientCall(call("").client(), kind, "", List.of(), "", 1, 0, OptionalLong.empty()), Reply.of(admitted::add, refusals::add));
+        }
+        assertEquals(List.of("etcdserver: the call filter rules has failed"), refusals.stream().map(Refusal::text).toList());
+        assertEquals(2, admitted.size());
+    }
+
+    @Test
+    void strictFilterIsNotBypassedDuringItsUpdate() {
+        chain.removeForUpdate(addStrict(_ -> { }));
+        begin();
+        assertEquals(List.of(), admitted);
+    }
+
+    @Test
+    void silentStrictFilterRefusesButNotBecauseOfAPause() {
+        addStrict(_ -> { });
+        begin();
+        passSeconds(9);
+        nowNanos.addAndGet(100 * FilterChain.ANSWER_TIMEOUT.toNanos());
+        chain.expire();
+        assertEquals(List.of(), refusals);
+        passSeconds(2);
+        assertEquals(1, refusals.size());
+    }
+
+    @Test
+    void forgottenCallEndsAfterItsClientAndReleasesPermits() {
+        ManualFilter first = add("first", Stage.LIMIT);
+        ManualFilter silent = add("silent", Stage.SCHEDULE);
+        AtomicBoolean waits = new AtomicBoolean(true);
+        chain.admit(call("Range"), Reply.<AdmittedCall>of(admitted::add, refusals::add).wantedWhile(waits::get));
+        first.admitNext();
+        passSeconds(60);
+        assertEquals(List.of(), refusals);
+        waits.set(false);
+        passSeconds(2);
+        silent.admitNext();
+        assertEquals(List.of(Refusals.REQUEST_CANCELED), refusals);
+        assertEquals(List.of("first release", "silent release"), steps);
     }
 
     /** Counts ends as a bundle does: it loses those that come after its stop. */

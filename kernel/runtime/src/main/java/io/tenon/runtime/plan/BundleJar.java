@@ -50,7 +50,8 @@ public record BundleJar(BundleManifest manifest, JarSource source, Path file, Pa
             for (JarEntry entry : jar.stream().toList()) {
                 // The names in the classes decide, because the answer is needed most for a bundle that does not start.
                 String start = readThrough(jar, entry);
-                guards |= entry.getName().endsWith(".class") && ((start.contains("isMandatory") || start.contains("isStrict")) && start.contains("io/tenon/spi/call/")
+                guards |= entry.getName().endsWith(".class") && ((start.contains("isMandatory") || start.contains("isStrict"))
+                        && start.contains("io/tenon/spi/call/")
                         || start.contains("io/tenon/spi/kv/DeleteCheck") || start.contains("io/tenon/spi/kv/WriteCheck"));
                 declaresFilter |= entry.getName().endsWith(".xml") && (start.contains("spi.call.CallFilter") || start.contains("spi.kv.DeleteCheck")
                         || start.contains("spi.kv.WriteCheck"));
