@@ -10,6 +10,7 @@ import static io.tenon.console.http.Route.json;
 import io.tenon.api.auth.Demand;
 import io.tenon.api.command.OperatorCommands;
 import io.tenon.api.history.RestoreRequest.Mode;
+import io.tenon.api.status.BundleFaults;
 import io.tenon.console.http.ApiException;
 import io.tenon.console.http.Caller;
 import io.tenon.console.http.Exchange;
@@ -149,8 +150,18 @@ final class ConsoleApi {
         Caller caller = exchange.caller();
         String user = caller.admit(new Demand.User()).call().caller().getUsername();
         Route.Right right = caller instanceof Caller.Owner ? OWNER : caller.isRoot() ? ROOT : USER;
-        List<Page> more = right == USER ? List.of() : pages.get().stream().map(page -> new Page(page.name(), page.title())).toList();
+        List<Page> more = right == USER ? List.of() : pages.get().stream().map(ConsoleApi::navigationEntry).toList();
         return new Session(node.config.name(), user, right, exchange.isReadOnly(), more, node.config.isOn("client-cert-auth"));
+    }
+
+    /** No page of the console opens without the session, so a faulty title must not fail it. */
+    private static Page navigationEntry(PageSource page) {
+        try {
+            return new Page(page.name(), page.title());
+        } catch (RuntimeException | Error failure) {
+            BundleFaults.report(BundleFaults.Kind.EXCEPTION, page, failure);
+            return new Page(page.name(), page.name());
+        }
     }
 
     private Object contributed(Exchange exchange) {

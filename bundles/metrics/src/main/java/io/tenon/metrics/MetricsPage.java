@@ -99,7 +99,7 @@ final class MetricsPage implements MetricSink {
         metric.series.putIfAbsent(pairs, lines);
     }
 
-    /** Adds all metrics of another page, or none if its types contradict those of this one. */
+    /** Adds all metrics of another page, or none if its types contradict those of this one. The other page is only read. */
     void addAll(MetricsPage other) {
         other.metrics.forEach((name, metric) -> {
             if (metrics.containsKey(name) && !metrics.get(name).type.equals(metric.type)) {
@@ -107,10 +107,8 @@ final class MetricsPage implements MetricSink {
             }
         });
         other.metrics.forEach((name, metric) -> {
-            Metric here = metrics.putIfAbsent(name, metric);
-            if (here != null) {
-                metric.series.forEach(here.series::putIfAbsent);
-            }
+            Metric here = metrics.computeIfAbsent(name, _ -> new Metric(metric.type, metric.help, new LinkedHashMap<>()));
+            metric.series.forEach(here.series::putIfAbsent);
         });
     }
 

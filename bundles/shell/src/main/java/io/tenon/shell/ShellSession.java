@@ -1,5 +1,6 @@
 package io.tenon.shell;
 
+import io.tenon.api.status.BundleFaults;
 import io.tenon.shell.command.StopConsent;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
@@ -9,6 +10,7 @@ import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.lang.reflect.InvocationTargetException;
 import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
@@ -258,6 +260,10 @@ final class ShellSession implements AutoCloseable, StopConsent {
                 out.println(text);
             }
             return true;
+        } catch (InvocationTargetException error) {
+            // Gogo unwraps only exceptions, so this is an Error, such as that for a missing import.
+            out.println(error.getCause() + BundleFaults.report(error.getCause()));
+            return false;
         } catch (Exception failure) {
             // The message of the exception is the command's answer.
             out.println(interrupted ? INTERRUPTED : failure.getMessage() == null ? failure.toString() : failure.getMessage());

@@ -1,5 +1,6 @@
 package io.tenon.backup.archive;
 
+import io.tenon.api.status.BundleFaults;
 import io.tenon.spi.backup.BackupTarget;
 import io.tenon.spi.backup.BackupTarget.StoredObject;
 import io.tenon.spi.backup.TargetFullException;
@@ -219,7 +220,8 @@ public final class BackupStore implements Closeable {
         try {
             return call.get(CALL_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         } catch (ExecutionException failed) {
-            throw failed.getCause() instanceof IOException cause ? cause : new IOException("the target has failed: " + failed.getCause(), failed.getCause());
+            throw failed.getCause() instanceof IOException cause ? cause
+                    : new IOException("the target has failed: " + failed.getCause() + BundleFaults.report(failed.getCause()), failed.getCause());
         } catch (TimeoutException late) {
             call.cancel(true);
             throw new IOException("the target has not answered within " + CALL_TIMEOUT.toSeconds() + " s", late);

@@ -7,6 +7,7 @@ import io.tenon.api.Refusals;
 import io.tenon.api.RefusedException;
 import io.tenon.api.call.ClientCall;
 import io.tenon.api.config.ConsoleChoice;
+import io.tenon.api.status.BundleFaults;
 import io.tenon.api.swap.SwapRefusedException;
 import io.tenon.http.HttpResponses;
 import java.io.IOException;
@@ -112,7 +113,7 @@ final class ConsoleHandler extends Handler.Abstract {
             }
             route.action().run(exchange);
             exchange.call().answer(0);
-        } catch (Exception | LinkageError failure) {
+        } catch (Exception | Error failure) {
             Optional<ApiException> refusal = refusal(failure);
             exchange.call().refuse(switch (failure) {
                 case RefusedException refused -> refused.refusal();
@@ -121,6 +122,7 @@ final class ConsoleHandler extends Handler.Abstract {
             });
             // A failed write is the normal end of every watch.
             if (refusal.isEmpty() && !exchange.isDisconnected()) {
+                BundleFaults.report(failure);
                 bugs.pass(System.nanoTime())
                         .ifPresent(leftOut -> LOG.error("a request to the console has failed path=\"{}\" left-out={}", path, leftOut, failure));
             }

@@ -91,7 +91,7 @@ public final class MetricHistory {
         for (MetricSource source : sources.get()) {
             try {
                 source.report(totals);
-            } catch (RuntimeException | LinkageError failure) {
+            } catch (RuntimeException | Error failure) {
                 pace.pass(System.nanoTime()).ifPresent(leftOut -> LOG.warn("charts of the console lack the metrics of a source source={} left-out={}",
                         source.getClass().getName(), leftOut, failure));
             }

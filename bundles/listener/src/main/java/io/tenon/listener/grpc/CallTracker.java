@@ -11,6 +11,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.netty.util.internal.ThreadExecutorMap;
+import io.tenon.api.status.BundleFaults;
 import io.tenon.grpc.call.MessagePieces;
 import java.io.IOException;
 import java.io.InputStream;
@@ -56,6 +57,7 @@ final class CallTracker {
             } catch (RuntimeException | Error failure) {
                 open.remove(gated);
                 gated.over(Status.Code.UNKNOWN);
+                BundleFaults.report(failure);
                 throw failure;
             }
         });
@@ -248,7 +250,12 @@ final class CallTracker {
             call.counts.received();
             calls.counts().received(sizeBytes(message));
             if (!call.ending) {
-                next.onMessage(message);
+                try {
+                    next.onMessage(message);
+                } catch (RuntimeException | Error failure) {
+                    BundleFaults.report(failure);
+                    throw failure;
+                }
             }
         }
 
@@ -256,14 +263,24 @@ final class CallTracker {
         public void onHalfClose() {
             call.awaitsAnswer = !call.closed;
             if (!call.ending) {
-                next.onHalfClose();
+                try {
+                    next.onHalfClose();
+                } catch (RuntimeException | Error failure) {
+                    BundleFaults.report(failure);
+                    throw failure;
+                }
             }
         }
 
         @Override
         public void onReady() {
             if (!call.ending) {
-                next.onReady();
+                try {
+                    next.onReady();
+                } catch (RuntimeException | Error failure) {
+                    BundleFaults.report(failure);
+                    throw failure;
+                }
             }
         }
 

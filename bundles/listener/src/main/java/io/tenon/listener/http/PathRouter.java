@@ -1,5 +1,6 @@
 package io.tenon.listener.http;
 
+import io.tenon.api.status.BundleFaults;
 import io.tenon.http.HttpResponses;
 import io.tenon.listener.grpc.WaitingCalls;
 import java.time.Duration;
@@ -15,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.eclipse.jetty.http.HttpStatus;
+import org.eclipse.jetty.io.QuietException;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
@@ -76,6 +78,19 @@ final class PathRouter extends Handler.Abstract {
             }
         }
 
+        boolean handle(Request request, Response response, Callback callback) throws Exception {
+            Handler started = handler();
+            try {
+                return started.handle(request, response, callback);
+            } catch (RuntimeException | Error failure) {
+                // Jetty marks the exceptions that a client causes, such as those for a malformed query.
+                if (!(failure instanceof QuietException)) {
+                    BundleFaults.report(BundleFaults.Kind.EXCEPTION, started, failure);
+                }
+                throw failure;
+            }
+        }
+
         synchronized Handler handler() {
             if (handler == null) {
                 Handler made = source.get();
@@ -126,7 +141,7 @@ final class PathRouter extends Handler.Abstract {
             end().forEach(one -> {
                 try {
                     router.handle(one.request, one.response, one.callback);
-                } catch (Exception failure) {
+                } catch (Exception | Error failure) {
                     LOG.warn("HTTP request failed path={}", Request.getPathInContext(one.request), failure);
                     one.callback.failed(failure);
                 }
@@ -226,7 +241,7 @@ final class PathRouter extends Handler.Abstract {
                 return true;
             }
             if (route.get() instanceof Served served && served.admit(request, response)) {
-                if (served.handler().handle(request, response, callback)) {
+                if (served.handle(request, response, callback)) {
                     return true;
                 }
                 break;

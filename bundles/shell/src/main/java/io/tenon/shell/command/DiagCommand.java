@@ -5,6 +5,7 @@ import io.tenon.api.deploy.BundleChoices;
 import io.tenon.api.deploy.DeployedFile;
 import io.tenon.api.deploy.Deployments;
 import io.tenon.api.deploy.PlannedBundle;
+import io.tenon.api.status.BundleFaults;
 import io.tenon.api.status.StatusBoard;
 import io.tenon.shell.text.Cell;
 import io.tenon.shell.text.Report;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.namespace.PackageNamespace;
@@ -24,6 +26,8 @@ import org.osgi.resource.Namespace;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.runtime.ServiceComponentRuntime;
 import org.osgi.service.component.runtime.dto.ComponentConfigurationDTO;
 import org.osgi.service.component.runtime.dto.ComponentDescriptionDTO;
@@ -35,13 +39,14 @@ import org.osgi.service.component.runtime.dto.UnsatisfiedReferenceDTO;
 public final class DiagCommand extends Command {
     private static final Help HELP = new Help("missing parts, and what waits for them", List.of(
             "diag    missing parts and the calls that wait for them; services that components wait for; bundles that do not run",
-            "It also warns of outdated jars, and of kept choices that conflict with the flags."), "diag");
+            "It also warns of faults in added bundles, of outdated jars, and of kept choices that conflict with the flags."), "diag");
 
     private final BundleContext bundles;
     private final ServiceComponentRuntime components;
     private final StatusBoard board;
     private final Deployments deployments;
     private final BundleChoices choices;
+    private final List<BundleFaults.Recorder> faults = new CopyOnWriteArrayList<>();
 
     @Activate
     public DiagCommand(BundleContext bundles, @Reference ServiceComponentRuntime components, @Reference(target = Slot.TARGET) StatusBoard board,
@@ -52,6 +57,15 @@ public final class DiagCommand extends Command {
         this.board = board;
         this.deployments = deployments;
         this.choices = choices;
+    }
+
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    void bindFaults(BundleFaults.Recorder recorder) {
+        faults.add(recorder);
+    }
+
+    void unbindFaults(BundleFaults.Recorder recorder) {
+        faults.remove(recorder);
     }
 
     @Override
@@ -72,7 +86,8 @@ public final class DiagCommand extends Command {
         }
         plan.available().stream().filter(BundlePlan::restartChangesState).map(PlannedBundle::name).forEach(
                 name -> table.row(Cell.of(name.symbolicName()).reads(name.text()), Cell.none(), Cell.of("the bundle is uninstalled"), Cell.of(name.text())));
-        List<String> warnings = choices.warnings();
+        List<String> warnings = new ArrayList<>(choices.warnings());
+        faults.forEach(recorder -> warnings.addAll(recorder.warnings()));
         Report report = new Report().table("missing", table, "nothing is missing").forPrograms("warnings", Cell.list(warnings));
         warnings.forEach(warning -> report.remark("Warning: " + warning));
         return arguments.answer(report);

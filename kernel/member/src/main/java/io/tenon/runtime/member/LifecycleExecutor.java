@@ -1,5 +1,6 @@
 package io.tenon.runtime.member;
 
+import io.tenon.api.status.BundleFaults;
 import io.tenon.runtime.member.bootstrap.StartRefusedException;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -33,11 +34,7 @@ public final class LifecycleExecutor {
 
     /** Queues a step; does nothing once the thread is {@link #close closed}. Thread-safe. */
     public void execute(Step step) {
-        try {
-            thread.execute(() -> guarded(step));
-        } catch (RejectedExecutionException rejected) {
-            LOG.debug("ignored a lifecycle step after shutdown", rejected);
-        }
+        executeIn(0, step);
     }
 
     public void executeIn(long nanos, Step step) {
@@ -50,12 +47,8 @@ public final class LifecycleExecutor {
 
     /** Waits until the step was run, so that the node no longer uses a bundle when its stop returns. */
     public void inTurn(Step step) {
-        Callable<Void> work = () -> {
-            guarded(step);
-            return null;
-        };
         try {
-            thread.submit(work).get();
+            thread.submit(() -> guarded(step)).get();
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | RejectedExecutionException over) {
@@ -91,7 +84,7 @@ public final class LifecycleExecutor {
             onFailure.accept(refused.getMessage());
         } catch (RuntimeException | Error bug) {
             LOG.error("lifecycle step failed", bug);
-            onFailure.accept(bug.toString());
+            onFailure.accept(bug + BundleFaults.report(bug));
         }
     }
 

@@ -2,8 +2,10 @@ package io.tenon.transport.http.server;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.tenon.api.LogPace;
 import io.tenon.api.Reply;
 import io.tenon.api.request.RequestMemory;
+import io.tenon.api.status.BundleFaults;
 import io.tenon.http.RequestBody;
 import io.tenon.http.RequestBody.Outcome;
 import io.tenon.spi.transport.PeerAnswer;
@@ -12,17 +14,24 @@ import io.tenon.spi.transport.PeerRequest;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.eclipse.jetty.http.HttpField;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Passes all requests that are not Raft's to the endpoints of other bundles, by path. Thread-safe. */
 public final class EndpointHandler extends Handler.Abstract {
+    private static final Logger LOG = LoggerFactory.getLogger(EndpointHandler.class);
+    private static final int INTERNAL_ERROR = 500;
     private static final int TOO_LARGE = 413;
     private static final int UNAVAILABLE = 503;
     private static final int BAD_REQUEST = 400;
@@ -32,6 +41,7 @@ public final class EndpointHandler extends Handler.Abstract {
             Set.of("/members", "/members/promote/", "/members/hashkv", "/version", "/downgrade/enabled", "/leases", "/leases/internal");
 
     private final RequestMemory memory;
+    private final LogPace pace = new LogPace();
     private final Map<String, PeerEndpoint> byPath = new ConcurrentHashMap<>();
     /** Paths that have had an endpoint; those of bundles, which are few. */
     private final Set<String> known = ConcurrentHashMap.newKeySet();
@@ -80,14 +90,36 @@ public final class EndpointHandler extends Handler.Abstract {
         RequestMemory.Body held = memory.body(reader::lost);
         reader.read(held::hold, held::release, outcome -> {
             switch (outcome) {
-                case Outcome.Whole(ByteBuffer body) -> endpoint.handle(peerRequest(request, UnsafeByteOperations.unsafeWrap(body)),
-                        Reply.of(answer -> PeerAnswers.write(answer, response, callback),
-                                refusal -> PeerAnswers.write(PeerAnswer.text(UNAVAILABLE, refusal.text()), response, callback)));
+                case Outcome.Whole(ByteBuffer body) -> answerOnce(endpoint, peerRequest(request, UnsafeByteOperations.unsafeWrap(body)),
+                        answer -> PeerAnswers.write(answer, response, callback));
                 case Outcome.TooLong() -> PeerAnswers.write(PeerAnswer.text(TOO_LARGE, "request body too large"), response, callback);
                 case Outcome.NoMemory() -> PeerAnswers.write(PeerAnswers.TOO_MANY_REQUESTS, response, callback);
                 case Outcome.Broken(_) -> PeerAnswers.write(PeerAnswer.text(BAD_REQUEST, "error reading body"), response, callback);
             }
         });
+    }
+
+    /** Sends the endpoint's first answer, or an error if it throws before it has answered. */
+    private void answerOnce(PeerEndpoint endpoint, PeerRequest request, Consumer<PeerAnswer> send) {
+        var answered = new AtomicBoolean();
+        Consumer<PeerAnswer> once = answer -> {
+            Objects.requireNonNull(answer, "the answer of a peer endpoint");
+            if (answered.compareAndSet(false, true)) {
+                send.accept(answer);
+            } else {
+                BundleFaults.report(BundleFaults.Kind.SECOND_ANSWER, endpoint, new IllegalStateException("a peer endpoint has answered a request twice"));
+            }
+        };
+        try {
+            endpoint.handle(request, Reply.of(once, refusal -> once.accept(PeerAnswer.text(UNAVAILABLE, refusal.text()))));
+        } catch (RuntimeException | Error failure) {
+            pace.pass(System.nanoTime())
+                    .ifPresent(leftOut -> LOG.warn("a peer endpoint has failed endpoint={} left-out={}", endpoint.getClass().getName(), leftOut, failure));
+            BundleFaults.report(BundleFaults.Kind.EXCEPTION, endpoint, failure);
+            if (answered.compareAndSet(false, true)) {
+                send.accept(PeerAnswer.text(INTERNAL_ERROR, "internal error"));
+            }
+        }
     }
 
     private static PeerRequest peerRequest(Request request, ByteString body) {

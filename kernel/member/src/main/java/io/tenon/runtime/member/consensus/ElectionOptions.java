@@ -1,5 +1,6 @@
 package io.tenon.runtime.member.consensus;
 
+import io.tenon.api.status.BundleFaults;
 import io.tenon.api.status.OptionStatus;
 import io.tenon.spi.election.ElectionOption;
 import io.tenon.spi.election.ElectionRule;
@@ -28,8 +29,9 @@ public final class ElectionOptions {
         OptionStatus values;
         try {
             values = new OptionStatus(option.name(), ordered(option.rules()), option.documentation());
-        } catch (RuntimeException broken) {
+        } catch (RuntimeException | Error broken) {
             LOG.error("election option cannot be read and is left out class={}", option.getClass().getName(), broken);
+            BundleFaults.report(BundleFaults.Kind.EXCEPTION, option, broken);
             return;
         }
         change(option, List.of(new DeployedOption(option, values)));

@@ -1,6 +1,7 @@
 package io.tenon.runtime.member.storage;
 
 import io.tenon.api.disk.DurableFiles;
+import io.tenon.api.status.BundleFaults;
 import io.tenon.spi.storage.EngineCorruptException;
 import io.tenon.spi.storage.EngineSession;
 import io.tenon.spi.storage.EngineView;
@@ -37,7 +38,7 @@ public final class DamageRecorder {
         if (!stopping) {
             stopping = true;
             record(place);
-            onFailure.accept(damage.getMessage());
+            onFailure.accept(damage.getMessage() + BundleFaults.report(damage));
         }
     }
 
