@@ -4,6 +4,7 @@ import io.tenon.api.config.ClientPortChoice;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.config.SocketFile;
 import io.tenon.cli.process.Signals;
+import io.tenon.runtime.host.deploy.Supervisor;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -13,12 +14,13 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Ends the process if its stop hangs, so that a failed node does not stay half alive; or restarts it, if it stops to change its version. Thread-safe. */
+/** Ends the process if its stop hangs, so that a failed node does not stay half alive; or restarts it, if it stops in order to restart. Thread-safe. */
 final class StopWatchdog {
     private static final Logger LOG = LoggerFactory.getLogger(StopWatchdog.class);
     private static final Duration POLL = Duration.ofMillis(50);
@@ -55,6 +57,10 @@ final class StopWatchdog {
                 if (version.isPresent()) {
                     // For the data this is a crash, as the halt would be.
                     Thread.ofPlatform().daemon().name("tenon-restart").start(() -> ServerMain.restartWith(version.get())).join(RESTART_TIMEOUT);
+                } else if (ServerMain.isRestarting() && System.getProperty(Supervisor.AGAIN_PROPERTY) != null) {
+                    // The reason is a faulty bundle, which may also keep the node from stopping.
+                    Thread.ofPlatform().daemon().name("tenon-restart").start(() -> ServerMain.restart(
+                            Map.of(Supervisor.DEFER_VARIABLE, System.getProperty(Supervisor.AGAIN_PROPERTY)))).join(RESTART_TIMEOUT);
                 }
                 // Where the process does not restart itself, the exit code asks a service manager for that.
                 Signals.halt(Integer.getInteger(ServerMain.EXIT_CODE, ServerMain.isRestarting() ? 1 : 0));

@@ -10,6 +10,7 @@ import io.tenon.api.swap.SwapPlan;
 import io.tenon.api.swap.SwapRefusedException;
 import io.tenon.runtime.member.storage.ImportBatch;
 import io.tenon.runtime.member.swap.SwapRunner;
+import io.tenon.servers.Await;
 import io.tenon.simulator.member.Interception;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineException;
@@ -131,7 +132,15 @@ class AddedEngineSwapTest {
     void copyIsVerifiedAfterItWasOpenedAgain() {
         AtomicLong opened = new AtomicLong();
         assertFails("the copy is at", opening((store, options) ->
-                new MemoryEngine().open(store.endsWith("probe") ? store : store.resolve("n" + opened.incrementAndGet()), options)));
+                new MemoryEngine().open(store.getParent().endsWith("2-spool") ? store : store.resolve("n" + opened.incrementAndGet()), options)));
+    }
+
+    @Test
+    void probeFindsAFlushThatDoesNothing() {
+        assertFails("its files lack rows after a flush", opening((store, options) -> {
+            EngineSession session = new MemoryEngine().open(store, options);
+            return Interception.of(EngineSession.class, session, (method, _, target) -> method.equals("flush") ? session.applied() : target.call());
+        }));
     }
 
     @Test
@@ -222,11 +231,15 @@ class AddedEngineSwapTest {
     }
 
     @Test
-    void engineThatHangsInOpenIsRefused() {
-        assertFails("did not return from open", opening((_, _) -> {
+    void sessionThatOpensTooLateIsRefusedAndClosed() {
+        Set<String> calls = ConcurrentHashMap.newKeySet();
+        assertFails("did not return from open", opening((store, options) -> {
+            EngineSession session = before(calls::add).open(store, options);
             hang();
-            throw new EngineException("the test is over");
+            return session;
         }));
+        release.complete(null);
+        Await.until("the session is closed", () -> calls.contains("close"));
     }
 
     @Test

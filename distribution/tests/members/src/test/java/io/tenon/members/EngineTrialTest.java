@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.api.swap.SwapPlan;
 import io.tenon.api.swap.SwapRefusedException;
+import io.tenon.runtime.member.bootstrap.StartRefusedException;
 import io.tenon.runtime.member.storage.Manifest;
 import io.tenon.runtime.member.swap.EngineTrial;
 import io.tenon.runtime.member.swap.SwapRunner;
@@ -93,6 +94,7 @@ class EngineTrialTest {
 
     private void assertReverts(String engine) throws Exception {
         swaps.trial().revert(ENGINES.get(engine));
+        assertThrows(StartRefusedException.class, () -> member.node.reopen(new MemoryEngine()), "an update of its bundle must not open the good store");
         cluster.fill("until-the-stop", 30);
         cluster.converge();
         restart();

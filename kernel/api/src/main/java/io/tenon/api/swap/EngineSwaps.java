@@ -35,7 +35,9 @@ public interface EngineSwaps {
     Optional<SwapProgress> progress();
 
     /** The store that is kept after a swap to an engine that Tenon does not ship; empty if there is none. Blocks on the disk. */
-    Optional<PreviousStore> previous();
+    default Optional<PreviousStore> previous() {
+        return Optional.empty();
+    }
 
     /**
      * Returns to the {@link #previous} store, without reading the engine that serves. Blocks while that store is checked. The decision is durable on return.
@@ -43,12 +45,16 @@ public interface EngineSwaps {
      *
      * @throws SwapRefusedException there is no such store, it is damaged, or its engine does not run
      */
-    void revert() throws SwapRefusedException;
+    default void revert() throws SwapRefusedException {
+        throw new SwapRefusedException("no previous store is kept");
+    }
 
     /**
      * Removes the {@link #previous} store. Blocks while all rows of the engine that serves are checked.
      *
      * @throws SwapRefusedException there is no such store, or the check has failed
      */
-    void accept() throws SwapRefusedException, InterruptedException;
+    default void accept() throws SwapRefusedException, InterruptedException {
+        throw new SwapRefusedException("no previous store is kept");
+    }
 }

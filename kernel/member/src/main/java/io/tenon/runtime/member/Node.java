@@ -23,6 +23,7 @@ import io.tenon.runtime.member.peer.PeerAddresses;
 import io.tenon.runtime.member.snapshot.EtcdDatabaseFiles;
 import io.tenon.runtime.member.storage.DamageRecorder;
 import io.tenon.runtime.member.storage.EngineDirectory;
+import io.tenon.runtime.member.storage.Manifest;
 import io.tenon.spi.consensus.CommitSink;
 import io.tenon.spi.consensus.ConsensusProvider;
 import io.tenon.spi.consensus.ConsensusStart;
@@ -131,6 +132,8 @@ public final class Node {
     public <R> R start(Providers from, Function<NodeParts, R> wiring) throws IOException, StartRefusedException {
         environment.engines().prepare();
         environment.databaseFiles().removeLeftovers();
+        environment.engines().manifest().flatMap(Manifest::previous).ifPresent(kept -> LOG.warn(
+                "the storage engine is on trial hint=\"if this start fails, tenon util revert returns to {} without losing a write\"", kept.store().engine()));
         boolean hadLog = !isNew(from.log());
         LogSession log;
         EngineOpener.CheckedStore store;
@@ -272,6 +275,9 @@ public final class Node {
 
     /** Opens the engine's session again after its bundle was replaced. */
     public EngineSession reopen(StorageEngine engine) throws IOException, StartRefusedException {
+        if (!engine.id().equals(engineId())) {
+            throw new StartRefusedException("the member has reverted to engine " + engineId() + ", and has to restart");
+        }
         return engines.open(engine);
     }
 

@@ -10,6 +10,7 @@ import io.tenon.runtime.member.consensus.CurrentLog;
 import io.tenon.runtime.member.storage.StorageCoordinator;
 import io.tenon.spi.log.LogException;
 import io.tenon.spi.state.MembershipPort;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,20 +51,20 @@ final class Snapshotter {
                 cutLog(snapshot);
             }
         };
-        node.storage().flush(applied, nowNanos, new StorageCoordinator.Outcome<>(durable -> {
-            // A start reads the log from its newest snapshot on, which the previous store of a trial needs. A trial begins on this thread, the engine's.
+        Runnable onSkipped = () -> {
+            trigger.saved(bytes);
+            trigger.cut(applied.index());
+            running = false;
+        };
+        Consumer<LogMark> onDurable = durable -> {
+            // A start reads the log from its newest snapshot on, and the previous store of a trial needs more. A trial begins on this thread, the engine's.
             if (node.generations().previous().isPresent()) {
-                node.applyLoop().mustRun(() -> skipped(applied, bytes));
+                node.applyLoop().mustRun(onSkipped);
             } else {
                 node.host().runBlocking("snapshot", () -> save(snapshot, durable, onSaved));
             }
-        }, () -> node.applyLoop().mustRun(() -> running = false)));
-    }
-
-    private void skipped(LogMark applied, long bytes) {
-        trigger.saved(bytes);
-        trigger.cut(applied.index());
-        running = false;
+        };
+        node.storage().flush(applied, nowNanos, new StorageCoordinator.Outcome<>(onDurable, () -> node.applyLoop().mustRun(() -> running = false)));
     }
 
     private void save(Snapshot snapshot, LogMark durable, Runnable onSaved) {

@@ -5,8 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.tenon.blackbox.OperatorShell;
 import io.tenon.blackbox.TenonUtil;
+import io.tenon.harness.OperatorShell;
+import io.tenon.servers.Await;
 import io.tenon.servers.CommandResult;
 import io.tenon.servers.FileTree;
 import java.io.IOException;
@@ -62,6 +63,7 @@ class StorageRevertIT {
 
             tryAndWrite(member);
             member.process().kill();
+            assertFails("the storage engine is on trial", TenonUtil.run("convert", "--to", "3.6", data));
             FileTree.remove(data.resolve("member/tenon/2-example"));
             assertTrue(TenonUtil.ok("revert", "--data-dir", data).contains("uses the engine mvstore again"));
             assertFails("keeps no previous store", TenonUtil.run("revert", "--data-dir", data));

@@ -84,10 +84,22 @@ final class EngineGuard {
                 throw failed("failed in " + method + ": " + failure.getCause().getCause(), failure.getCause().getCause());
             } catch (TimeoutException running) {
                 if (clockNanos.getAsLong() - deadlineNanos > 0) {
+                    executor.execute(() -> closeLateResult(call));
                     running.setStackTrace(worker.getStackTrace());
                     throw failed("did not return from " + method + " in time", running);
                 }
             }
+        }
+    }
+
+    /** A session that stayed open would hold the disk space of its removed files. */
+    private void closeLateResult(Future<?> call) {
+        try {
+            if (call.get() instanceof AutoCloseable unused) {
+                unused.close();
+            }
+        } catch (Exception | LinkageError failure) {
+            LOG.warn("a late call of an engine has failed engine={}", engine, failure);
         }
     }
 

@@ -8,29 +8,40 @@ import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineException;
 import io.tenon.spi.storage.EngineSession;
 import io.tenon.spi.storage.EngineView;
+import io.tenon.spi.storage.StorageEngine;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Compares an engine with a sorted map in a scratch store, for the mistakes that the copy of a swap cannot show. The copy has no deletes and no older views,
  * and a small store has no keys whose signed and unsigned order differ.
  */
-public final class EngineProbe {
+final class EngineProbe {
     private static final Bucket BUCKET = Bucket.AUTH_USERS;
     private static final HexFormat HEX = HexFormat.of();
     /** In hexadecimal, whose order as text is the unsigned order of the bytes. Some are prefixes of others, differ only in case, or are not UTF-8. */
     private static final List<String> KEYS = List.of("ff", "00", "80", "7f", "61", "6100", "41", "0000", "61ff", "ffff", "c3a4");
     private static final byte[] UNBOUNDED = {};
+    private static final long MAX_COPY_BYTES = 64L << 20;
 
     private final TreeMap<String, String> rows = new TreeMap<>();
     private LogMark mark = LogMark.ZERO;
 
-    /** @throws EngineException the message names the mistake */
-    public void run(EngineGenerations.Opening store) throws EngineException {
-        try (EngineSession session = store.open()) {
+    /**
+     * @param scratch an existing folder
+     * @throws EngineException the message names the mistake
+     */
+    void run(EngineGenerations generations, StorageEngine engine, Path scratch) throws IOException {
+        Path store = Files.createDirectory(scratch.resolve("probe"));
+        Path flushed = scratch.resolve("flushed");
+        try (EngineSession session = generations.open(engine, store)) {
             commit(session, KEYS, Optional.of("00ff"));
             check(session, "it does not return its rows in the order of unsigned bytes");
             try (EngineView older = session.view()) {
@@ -42,12 +53,30 @@ public final class EngineProbe {
                 compare(older, before, "a later commit changes a view");
             }
             require(mark, session.flush(), "flush does not return the position of the last commit");
+            copy(store, flushed);
             // The member calls these two at once after the switch, when an exception would stop it.
             session.size();
             session.reclaim(1);
         }
-        try (EngineSession session = store.open()) {
+        try (EngineSession session = generations.open(engine, store)) {
             check(session, "it has other rows after it was closed and opened again");
+        }
+        if (Files.exists(flushed)) {
+            try (EngineSession session = generations.open(engine, flushed)) {
+                check(session, "its files lack rows after a flush, so a crash would lose them");
+            }
+        }
+    }
+
+    /** Copies the files that a killed process would leave. An engine that maps a huge sparse file is not copied. */
+    private static void copy(Path from, Path to) throws IOException {
+        try (Stream<Path> tree = Files.walk(from)) {
+            List<Path> files = tree.toList();
+            if (files.stream().mapToLong(file -> file.toFile().length()).sum() <= MAX_COPY_BYTES) {
+                for (Path file : files) {
+                    Files.copy(file, to.resolve(from.relativize(file)));
+                }
+            }
         }
     }
 

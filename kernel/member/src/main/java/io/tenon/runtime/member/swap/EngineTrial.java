@@ -31,14 +31,15 @@ public final class EngineTrial {
     /** A start reads all of it, and a revert applies it. */
     private static final long MAX_LOG_GROWTH_BYTES = 1L << 30;
     private static final long CHECK_INTERVAL_NANOS = Duration.ofSeconds(10).toNanos();
+    /** Each attempt to end a trial reads the whole store. */
+    private static final long RETRY_DELAY_NANOS = Duration.ofMinutes(5).toNanos();
     private static final Logger LOG = LoggerFactory.getLogger(EngineTrial.class);
 
     private final NodeParts node;
     private final EngineGenerations generations;
     private final AtomicBoolean accepting = new AtomicBoolean();
     private volatile long beganNanos;
-    /** Owned by the apply loop. */
-    private long checkedNanos;
+    private volatile long checkedNanos;
 
     EngineTrial(NodeParts node) {
         this.node = node;
@@ -73,8 +74,13 @@ public final class EngineTrial {
         if (generations.previous().isPresent() && nowNanos - checkedNanos >= CHECK_INTERVAL_NANOS) {
             checkedNanos = nowNanos;
             node.host().runBlocking("engine-trial", () -> status().filter(now -> now.timeLeft().isZero() || now.logBytesLeft() == 0)
-                    .ifPresent(_ -> accept(refusal -> LOG.warn("the trial of the engine has reached its limit outcome=\"{}\"", refusal.orElse("accepted")))));
+                    .ifPresent(_ -> accept(refusal -> refusal.ifPresent(this::retryLater))));
         }
+    }
+
+    private void retryLater(String reason) {
+        checkedNanos = node.host().nowNanos() + RETRY_DELAY_NANOS;
+        LOG.warn("the trial of the engine has reached its limit, and the log keeps growing reason=\"{}\" hint=\"if this lasts, run storage revert\"", reason);
     }
 
     /**
@@ -112,7 +118,7 @@ public final class EngineTrial {
             } finally {
                 generations.lock().release();
             }
-        } catch (IOException | SwapRefusedException | RuntimeException failure) {
+        } catch (IOException | SwapRefusedException | RuntimeException | LinkageError failure) {
             return Optional.of("the previous store stays: " + failure.getMessage());
         } finally {
             accepting.set(false);

@@ -14,7 +14,6 @@ import io.tenon.spi.storage.EngineView;
 import io.tenon.spi.storage.SealedBatch;
 import io.tenon.spi.storage.StorageEngine;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,9 +62,7 @@ final class SwapTarget {
 
     /** The scratch store is removed with the spool. */
     void probe() throws IOException {
-        Path scratch = generations.directory().folder(spoolPlace).resolve("probe");
-        generations.directory().create(scratch);
-        new EngineProbe().run(() -> generations.open(opened.by(), scratch));
+        new EngineProbe().run(generations, opened.by(), generations.directory().folder(spoolPlace));
     }
 
     /** Names the store in MANIFEST, as {@link EngineGenerations#serveFrom}. Its calls are no longer guarded afterwards. */
