@@ -226,7 +226,7 @@ public final class Node {
     /** The applied configuration; a member that has applied nothing yet reads it from the log. */
     private static ConfState confState(NodeParts parts, HardState hardState) throws IOException {
         return parts.applyLoop().applied().index() == 0 && parts.log().recovery().snapshot().isEmpty()
-                ? initialConfState(parts.log(), hardState.commit()) : parts.machines().confState();
+                ? initialConfState(parts.log().session().orElseThrow(), hardState.commit()) : parts.machines().confState();
     }
 
     /** The configuration from the changes at the start of the log. They are committed from the beginning, and applying them again has no effect. */

@@ -107,7 +107,7 @@ public final class NodeParts {
         applyLoop.onTick(_ -> quota.look());
         applyLoop.onTick(storage.changes()::tick);
         storage.attach(session);
-        snapshots = new Snapshots(new Snapshots.Dependencies(host, log, storage, machines, applyLoop, messageRouter, pipeline.consensus(),
+        snapshots = new Snapshots(new Snapshots.Dependencies(host, log::release, storage, machines, applyLoop, messageRouter, pipeline.consensus(),
                 environment.databaseFiles(), generations, onFailure));
         stalls = new StallDetector(new StallDetector.Parts(host, applyLoop, storage, pipeline.consensus()), config.timing());
     }

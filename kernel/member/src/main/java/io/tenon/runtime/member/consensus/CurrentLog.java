@@ -2,7 +2,6 @@ package io.tenon.runtime.member.consensus;
 
 import io.tenon.api.consensus.Entry;
 import io.tenon.api.consensus.Snapshot;
-import io.tenon.spi.log.LogAppend;
 import io.tenon.spi.log.LogException;
 import io.tenon.spi.log.LogIdentity;
 import io.tenon.spi.log.LogRecovery;
@@ -12,9 +11,10 @@ import java.util.Optional;
 
 /**
  * The log of a running node for all users but consensus, which has the session itself. The session is closed and opened again when the bundle
- * of the log or of consensus is replaced. Meanwhile nothing can be read or saved, and releases are remembered. Thread-safe.
+ * of the log or of consensus is replaced. Meanwhile nothing can be read or saved, and releases are remembered. The methods are those of
+ * {@link LogSession}. Thread-safe.
  */
-public final class CurrentLog implements LogSession {
+public final class CurrentLog {
     private final LogIdentity identity;
     private Optional<LogSession> session;
     /** Blocking calls that use the session now. */
@@ -66,23 +66,15 @@ public final class CurrentLog implements LogSession {
         }
     }
 
-    @Override
     public LogIdentity identity() {
         return identity;
     }
 
     /** What the last opening found. */
-    @Override
     public synchronized LogRecovery recovery() {
         return recovery;
     }
 
-    @Override
-    public boolean append(LogAppend append) {
-        throw new IllegalStateException("only consensus appends, and to the session itself");
-    }
-
-    @Override
     public List<Entry> read(long fromIndex, long toIndexExclusive, long mostBytes) throws LogException {
         LogSession open = enter();
         try {
@@ -93,7 +85,6 @@ public final class CurrentLog implements LogSession {
     }
 
     /** @throws LogUnavailableException the log is being replaced; try again later */
-    @Override
     public void saveSnapshot(Snapshot snapshot, Runnable onDurable) throws LogException {
         LogSession open = enter();
         try {
@@ -114,23 +105,19 @@ public final class CurrentLog implements LogSession {
         notifyAll();
     }
 
-    @Override
     public synchronized void release(long index) {
         released = Math.max(released, index);
         session.ifPresent(open -> open.release(index));
     }
 
-    @Override
     public synchronized long firstIndex() {
         return session.map(LogSession::firstIndex).orElse(firstIndex);
     }
 
-    @Override
     public synchronized long lastIndex() {
         return session.map(LogSession::lastIndex).orElse(lastIndex);
     }
 
-    @Override
     public void close() {
         take().ifPresent(LogSession::close);
     }

@@ -12,7 +12,6 @@ import io.tenon.runtime.member.peer.MessageRouter;
 import io.tenon.runtime.member.storage.EngineGenerations;
 import io.tenon.runtime.member.storage.Manifest;
 import io.tenon.runtime.member.storage.StorageCoordinator;
-import io.tenon.spi.log.LogSession;
 import io.tenon.spi.state.StateMachine;
 import io.tenon.spi.storage.EngineException;
 import io.tenon.spi.storage.EngineSession;
@@ -23,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,7 +51,7 @@ public final class Snapshots {
      *
      * @param onFailure called with the reason of a fatal error, such as damage in the engine
      */
-    public record Dependencies(LoopHost host, LogSession log, StorageCoordinator storage, StateMachines machines, ApplyLoop applyLoop,
+    public record Dependencies(LoopHost host, LongConsumer releaseLog, StorageCoordinator storage, StateMachines machines, ApplyLoop applyLoop,
                                MessageRouter messageRouter, CurrentConsensus consensus, EtcdDatabaseFiles databaseFiles,
                                EngineGenerations generations, Consumer<String> onFailure) {
     }
@@ -201,7 +201,7 @@ public final class Snapshots {
         underWay = false;
         installedIndex = state.mark().index();
         inbox.installed();
-        parts.log().release(state.mark().index());
+        parts.releaseLog().accept(state.mark().index());
         parts.applyLoop().replaced(state.mark());
         parts.applyLoop().restoreFromSnapshot(state.snapshot());
         LOG.info("installed snapshot snapshot-index={} snapshot-term={} generation={}", state.mark().index(), state.mark().term(),

@@ -13,17 +13,11 @@ import java.util.function.Consumer;
 /**
  * A view of the serving store that reports damage before its reader gets the exception, so that no reader can lose the finding. The exception is
  * {@link #scanStored}: the checks that call it decide themselves whether the node stops.
+ *
+ * @param onClosed runs after each call of {@link #close}
  */
-final class DamageReportingView implements EngineView {
+record DamageReportingView(EngineView view, BiConsumer<StorePlace, EngineCorruptException> onDamage, Runnable onClosed) implements EngineView {
     private static final byte[] NO_BOUND = {};
-
-    private final EngineView view;
-    private final BiConsumer<StorePlace, EngineCorruptException> onDamage;
-
-    DamageReportingView(EngineView view, BiConsumer<StorePlace, EngineCorruptException> onDamage) {
-        this.view = view;
-        this.onDamage = onDamage;
-    }
 
     private EngineCorruptException reported(Bucket bucket, byte[] key, EngineCorruptException damage) {
         onDamage.accept(StorePlace.of(bucket, key), damage);
@@ -79,7 +73,11 @@ final class DamageReportingView implements EngineView {
 
     @Override
     public void close() {
-        view.close();
+        try {
+            view.close();
+        } finally {
+            onClosed.run();
+        }
     }
 
     /** Knows how far a scan has come. */

@@ -12,6 +12,8 @@ import io.tenon.spi.storage.EngineSession;
 import io.tenon.spi.storage.EngineSize;
 import io.tenon.spi.storage.EngineView;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -30,7 +32,8 @@ final class EngineLoop implements Loop {
     /** Written by this loop alone. */
     private volatile EngineSession session;
     private volatile EngineSize size;
-    private ViewCounter views = new ViewCounter();
+    /** Counts the views of the session that are read for long, such as a snapshot on its way, so that closing the session can wait for them. */
+    private Set<Object> lentViews = ConcurrentHashMap.newKeySet();
     private Optional<Spool> spool = Optional.empty();
     private long reclaimAtNanos;
     private boolean reclaimable;
@@ -132,7 +135,14 @@ final class EngineLoop implements Loop {
 
     /** A view of the last commit, which the caller closes. Thread-safe. */
     EngineView view() {
-        return new DamageReportingView(session.view(), listener::damaged);
+        return new DamageReportingView(session.view(), listener::damaged, () -> { });
+    }
+
+    private EngineView lendView() {
+        Set<Object> ofSession = lentViews;
+        Object loan = new Object();
+        ofSession.add(loan);
+        return new DamageReportingView(session.view(), listener::damaged, () -> ofSession.remove(loan));
     }
 
     EngineSize size() {
@@ -192,10 +202,10 @@ final class EngineLoop implements Loop {
             switch (task) {
                 case Task.Commit(MemTable memTable) -> commit(memTable);
                 case Task.Flush(Consumer<LogMark> onDurable, Runnable onDropped) -> onDurable.accept(session.flush());
-                case Task.View(Consumer<EngineView> onView, Runnable onDropped) -> onView.accept(views.lend(view()));
+                case Task.View(Consumer<EngineView> onView, Runnable onDropped) -> onView.accept(lendView());
                 case Task.Copy(Spool to, Consumer<EngineView> onView, Runnable onDropped) -> {
                     spool = Optional.of(to);
-                    onView.accept(views.lend(view()));
+                    onView.accept(lendView());
                 }
                 case Task.Unspool() -> spool = Optional.empty();
                 case Task.Replace(SessionReplacement swap) -> replace(swap);
@@ -239,10 +249,10 @@ final class EngineLoop implements Loop {
 
     private void replace(SessionReplacement swap) throws EngineException {
         spool = Optional.empty();
-        Optional<EngineSession> next = swap.run(new SessionReplacement.ServingSession(session, views));
+        Optional<EngineSession> next = swap.run(new SessionReplacement.ServingSession(session, lentViews::size));
         if (next.isPresent()) {
             session = next.get();
-            views = new ViewCounter();
+            lentViews = ConcurrentHashMap.newKeySet();
             size = session.size();
             reclaimable = true;
             listener.swapped(new ReplacedSession(this, new SharedView(view()), swap::released));

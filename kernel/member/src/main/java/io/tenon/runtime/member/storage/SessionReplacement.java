@@ -3,6 +3,7 @@ package io.tenon.runtime.member.storage;
 import io.tenon.spi.storage.EngineException;
 import io.tenon.spi.storage.EngineSession;
 import java.util.Optional;
+import java.util.function.IntSupplier;
 
 /** Work that runs in the place of the engine's loop, and may replace the session. */
 public interface SessionReplacement {
@@ -24,8 +25,8 @@ public interface SessionReplacement {
     /**
      * A session that serves, or has just been replaced.
      *
-     * @param views views that are read for long; those of requests are not included
+     * @param openViews counts the views that are read for long; those of requests are not included
      */
-    record ServingSession(EngineSession session, ViewCounter views) {
+    record ServingSession(EngineSession session, IntSupplier openViews) {
     }
 }

@@ -22,6 +22,8 @@ public final class Spool implements AutoCloseable {
     private static final String FILE = "batches";
     private static final int HEAD_BYTES = 2 * Integer.BYTES;
     private static final int MARK_BYTES = 2 * Long.BYTES;
+    /** The kind, the bucket and two lengths. */
+    private static final long MAX_CHANGE_HEAD_BYTES = 2 + 2 * Integer.BYTES;
     private static final byte PUT = 1;
     private static final byte DELETE = 2;
 
@@ -57,14 +59,13 @@ public final class Spool implements AutoCloseable {
         if (failure.isPresent()) {
             return;
         }
-        Measure measure = new Measure();
-        batch.replay(measure);
-        if (writtenBytes + measure.bytes > mostBytes) {
+        long changesBytes = batch.sizeBytes() + batch.operations() * MAX_CHANGE_HEAD_BYTES;
+        if (writtenBytes + changesBytes > mostBytes) {
             failure = Optional.of("more than " + (mostBytes >> 20) + " MiB were written while the copy was made; try again with a higher rate, or "
                     + "when less is written");
             return;
         }
-        ByteBuffer record = encode(mark, batch, measure.bytes);
+        ByteBuffer record = encode(mark, batch, changesBytes);
         try {
             long at = writtenBytes;
             while (record.hasRemaining()) {
@@ -164,19 +165,5 @@ public final class Spool implements AutoCloseable {
     @Override
     public void close() throws IOException {
         channel.close();
-    }
-
-    private static final class Measure implements SealedBatch.Visitor {
-        private long bytes;
-
-        @Override
-        public void put(Bucket bucket, byte[] key, byte[] value) {
-            bytes += 2 + 2 * Integer.BYTES + key.length + value.length;
-        }
-
-        @Override
-        public void delete(Bucket bucket, byte[] key) {
-            bytes += 2 + Integer.BYTES + key.length;
-        }
     }
 }

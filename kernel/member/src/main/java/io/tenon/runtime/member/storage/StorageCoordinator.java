@@ -73,12 +73,10 @@ public final class StorageCoordinator {
     public record BatchLimits(long batchNanos, int batchOps, long batchBytes, long mostTailBytes) {
     }
 
-    /** @param onApplyLoop runs work of the engine's loop on the apply loop; never refuses */
-    public StorageCoordinator(LoopHost loops, BatchLimits limits, Consumer<Runnable> onApplyLoop) {
-        this(loops, limits, onApplyLoop, ChangeBuffer.off());
-    }
-
-    /** @param changes gets every row, too */
+    /**
+     * @param onApplyLoop runs work of the engine's loop on the apply loop; never refuses
+     * @param changes     gets every row, too
+     */
     public StorageCoordinator(LoopHost loops, BatchLimits limits, Consumer<Runnable> onApplyLoop, ChangeBuffer changes) {
         this.changes = changes;
         this.loops = loops;

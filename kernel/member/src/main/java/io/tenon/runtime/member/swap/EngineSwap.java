@@ -359,7 +359,7 @@ final class EngineSwap implements Loop, SessionReplacement {
     /** The new engine serves. Lets readers of the old one finish, and removes it unless a trial keeps it. */
     private int drain(long nowNanos) {
         SessionReplacement.ServingSession replaced = old.orElseThrow();
-        if (replaced.views().open() > 0 && cancelled.isEmpty() && nowNanos - drainUntilNanos < 0) {
+        if (replaced.openViews().getAsInt() > 0 && cancelled.isEmpty() && nowNanos - drainUntilNanos < 0) {
             return 0;
         }
         // This waits a limited time for short reads.

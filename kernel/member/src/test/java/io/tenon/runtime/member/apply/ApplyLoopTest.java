@@ -18,6 +18,7 @@ import io.tenon.api.proposal.Precondition;
 import io.tenon.runtime.member.proposal.ProposalPipeline;
 import io.tenon.runtime.member.proposal.RequestCodec;
 import io.tenon.runtime.member.proposal.TestPipeline;
+import io.tenon.runtime.member.storage.ChangeBuffer;
 import io.tenon.runtime.member.storage.FakeEngineSession;
 import io.tenon.runtime.member.storage.StorageCoordinator;
 import io.tenon.spi.state.MembershipPort;
@@ -45,7 +46,8 @@ class ApplyLoopTest {
     private final StateMachines machines = new StateMachines();
     private final ManualLoopHost host = new ManualLoopHost();
     private final StorageCoordinator storage = new StorageCoordinator(host,
-            new StorageCoordinator.BatchLimits(TimeUnit.MILLISECONDS.toNanos(100), 1000, 1 << 20, 1 << 24), Runnable::run);
+            new StorageCoordinator.BatchLimits(TimeUnit.MILLISECONDS.toNanos(100), 1000, 1 << 20, 1 << 24), Runnable::run,
+            ChangeBuffer.off());
     private final ProposalPipeline pipeline = TestPipeline.of(1000, TIMEOUT_NANOS, 16, host::nowNanos);
     private final ApplyLoop loop = new ApplyLoop(machines, storage, pipeline,
             new ApplyLoop.Environment(LogMark.ZERO, TIMEOUT_NANOS, host, revision -> ResponseHeader.newBuilder().setRevision(revision).build(),

@@ -17,10 +17,10 @@ import io.tenon.runtime.member.apply.StateMachines;
 import io.tenon.runtime.member.peer.MessageRouter;
 import io.tenon.runtime.member.proposal.ProposalPipeline;
 import io.tenon.runtime.member.proposal.TestPipeline;
+import io.tenon.runtime.member.storage.ChangeBuffer;
 import io.tenon.runtime.member.storage.EngineDirectory;
 import io.tenon.runtime.member.storage.EngineGenerations;
 import io.tenon.runtime.member.storage.StorageCoordinator;
-import io.tenon.spi.log.LogSession;
 import io.tenon.spi.storage.EngineOptions;
 import io.tenon.testkit.ManualLoopHost;
 import io.tenon.wire.etcdserverpb.ResponseHeader;
@@ -37,11 +37,12 @@ class SnapshotInboxTest {
 
     private final ManualLoopHost host = new ManualLoopHost();
     private final List<Message> received = new ArrayList<>();
-    private final StorageCoordinator storage = new StorageCoordinator(host, new StorageCoordinator.BatchLimits(1, 1, 1, 1), Runnable::run);
+    private final StorageCoordinator storage = new StorageCoordinator(host, new StorageCoordinator.BatchLimits(1, 1, 1, 1), Runnable::run,
+            ChangeBuffer.off());
     private final ProposalPipeline pipeline = TestPipeline.of(1, 1, 1, host::nowNanos);
     private final ApplyLoop applyLoop = new ApplyLoop(new StateMachines(), storage, pipeline,
             new ApplyLoop.Environment(LogMark.ZERO, 1, host, revision -> ResponseHeader.getDefaultInstance(), members -> { }, snapshot -> { }));
-    private final SnapshotInbox inbox = new SnapshotInbox(new Snapshots.Dependencies(host, fake(LogSession.class), storage, new StateMachines(), applyLoop,
+    private final SnapshotInbox inbox = new SnapshotInbox(new Snapshots.Dependencies(host, _ -> { }, storage, new StateMachines(), applyLoop,
             new MessageRouter(snapshot -> { }, (append, entry) -> { }, member -> { }, member -> member != STRANGER), pipeline.consensus(),
             EtcdDatabaseFiles.none(), new EngineGenerations(fake(EngineDirectory.class), new EngineOptions(0, true)), reason -> { }));
 

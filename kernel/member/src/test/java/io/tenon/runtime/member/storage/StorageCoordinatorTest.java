@@ -19,7 +19,8 @@ class StorageCoordinatorTest {
     private final ManualLoopHost loops = new ManualLoopHost();
     private final FakeEngineSession session = new FakeEngineSession();
     private final StorageCoordinator storage = new StorageCoordinator(loops,
-            new StorageCoordinator.BatchLimits(Duration.ofMillis(100).toNanos(), 1000, 1 << 20, 1 << 24), Runnable::run);
+            new StorageCoordinator.BatchLimits(Duration.ofMillis(100).toNanos(), 1000, 1 << 20, 1 << 24), Runnable::run,
+            ChangeBuffer.off());
     private final List<String> told = new ArrayList<>();
 
     StorageCoordinatorTest() {
@@ -183,7 +184,8 @@ class StorageCoordinatorTest {
     @Test
     void batchesAreSmallOnlyWhileEngineKeepsUp() {
         storage.detach();
-        var roomy = new StorageCoordinator(loops, new StorageCoordinator.BatchLimits(Duration.ofMillis(100).toNanos(), 1000, 1 << 24, 1 << 26), Runnable::run);
+        var roomy = new StorageCoordinator(loops, new StorageCoordinator.BatchLimits(Duration.ofMillis(100).toNanos(), 1000, 1 << 24, 1 << 26), Runnable::run,
+                ChangeBuffer.off());
         roomy.attach(session);
         for (byte key = 1; key <= 3; key++) {
             roomy.put(Bucket.META, new byte[] {key}, new byte[(int) StorageCoordinator.MAX_IDLE_BATCH_BYTES]);
