@@ -23,7 +23,6 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -69,7 +68,7 @@ class NewBundleIT {
                 CommandResult.of("install", "-m", "644", folder.resolve(name + "/target/" + name + ".jar").toString(), deploy.toString()).ok();
             }
             for (String name : NAMES.values()) {
-                Await.value(name + " is deployed", first::log, Pattern.compile(name + "\\.jar.* state=deployed").asPredicate());
+                first.awaitPrinted(name + " 1.0.0 runs");
             }
             shell().run("storage swap my-store --wait").ok();
             useApiCheckAndCommand();
@@ -79,7 +78,7 @@ class NewBundleIT {
             }
             first.kill();
             first.start();
-            assertEquals("200 hello", send("GET", "/api/public/a", ""));
+            Await.value("the API serves again", () -> send("GET", "/api/public/a", ""), "200 hello"::equals);
             first.stop();
         }
         // This folder deploy is not the installation's, so the engine comes from the copy in the data directory.

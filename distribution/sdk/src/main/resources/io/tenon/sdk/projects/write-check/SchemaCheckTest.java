@@ -24,7 +24,8 @@ class SchemaCheckTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "null", "{", "{'host': 'a'}", "{'host': 'a', 'port': 0}", "{'host': 'a', 'port': 80} 1", "{'host': 1, 'host': 'a', 'port': 80}"})
+    @ValueSource(strings = {"", "null", "{", "{'host': 'a'}", "{'host': 'a', 'port': 0}", "{'host': 'a', 'port': 80} 1",
+        "{'host': 1, 'host': 'a', 'port': 80}"})
     void otherValueIsRefusedOnlyBelowThePrefix(String value) throws IOException {
         assertTrue(check("/__name__/web", value).isPresent());
         assertEquals(Optional.empty(), check("elsewhere", value));
