@@ -22,7 +22,8 @@ final class ThreadWatch {
     /** For a thread that must not block, and for a thread of a stopped bundle. */
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final Duration WORKER_TIMEOUT = Duration.ofMinutes(1);
-    private static final Pattern NEVER_BLOCKS = Pattern.compile("tenon-(client-\\d.*|peer-port.*|core|raft|log|apply|watch|pauses|metrics|console-charts)");
+    /** When a thread with several loops is stuck, the kernel appends the name of the loop to its name. */
+    private static final Pattern NEVER_BLOCKS = Pattern.compile("tenon-(client-\\d.*|peer-port.*|core.*|raft|log|apply|watch.*|pauses|metrics|console-charts)");
 
     /** By the ids of their threads. A reference to a thread would keep the bundle's class loader. */
     private final Map<Long, Suspect> suspects = new TreeMap<>();

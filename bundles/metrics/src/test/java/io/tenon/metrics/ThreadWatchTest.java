@@ -40,7 +40,7 @@ class ThreadWatchTest {
 
     /** The last three cases are a thread that gets a tenth of a core, one that gets none, and samples that come late. */
     @ParameterizedTest
-    @CsvSource({"tenon-client-3-1, WAITING, 0, 50", "tenon-raft, BLOCKED, 0, 50", "tenon-engine, WAITING, 0, 600", "tenon-node, WAITING, 0, 600",
+    @CsvSource({"tenon-client-3-1, WAITING, 0, 50", "tenon-core-raft, BLOCKED, 0, 50", "tenon-engine, WAITING, 0, 600", "tenon-node, WAITING, 0, 600",
         "tenon-core, RUNNABLE, 100, 50", "tenon-core, RUNNABLE, 10, 500", "tenon-core, RUNNABLE, 0, -1", "tenon-core, RUNNABLE, 60000, 50"})
     void onlyWaitingAndProcessorTimeCount(String name, Thread.State state, long cpuMillisPerStep, int steps) {
         var thread = new ThreadSample(1, name, state, CALLED, 0);

@@ -137,7 +137,8 @@ class BundleFaultsIT {
     void exceptionOrErrorIsNamedAndFailsOnlyItsCall(String service, String failed, String healthy) throws IOException {
         for (String mistake : List.of(service + "-exception", service + "-error")) {
             plant(mistake);
-            assertEquals(failed, use(service));
+            // A scrape may time out before the source throws, or share the reading of an earlier test.
+            Await.until(mistake, () -> use(service).equals(failed) && diag().contains("planted " + mistake));
             awaitWarning("planted " + mistake);
             correctMistakes();
         }

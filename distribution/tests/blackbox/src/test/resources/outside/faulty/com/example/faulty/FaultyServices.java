@@ -85,7 +85,10 @@ public final class FaultyServices implements BundleActivator {
     }
 
     public void thread() {
-        Thread.ofPlatform().daemon().name("forgotten").start(() -> result("thread", ""));
+        Thread thread = Thread.ofPlatform().daemon().name("forgotten").start(() -> result("thread", ""));
+        while (thread.isAlive() && thread.getState() != Thread.State.TIMED_WAITING) {
+            LockSupport.parkNanos(1_000_000);
+        }
     }
 
     private static boolean isPlanted(String mistake) {
