@@ -108,7 +108,7 @@ public final class ConvertCommand implements Callable<Integer> {
          */
         Compat run(StorageEngine engine) throws IOException {
             Optional<Manifest> manifest = MemberStore.manifest(folder);
-            if (manifest.flatMap(Manifest::previous).isPresent()) {
+            if (manifest.flatMap(Manifest::previous).filter(kept -> Files.exists(kept.store().folder(folder.engines()))).isPresent()) {
                 throw new CommandException("the storage engine is on trial; first run \"tenon util revert\" and start the member, or run \"storage accept\"");
             }
             if (!Engines.isShippedId(engine.id()) && manifest.filter(now -> now.engine().equals(engine.id())).isEmpty()) {

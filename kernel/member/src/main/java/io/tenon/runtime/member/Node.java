@@ -132,7 +132,7 @@ public final class Node {
     public <R> R start(Providers from, Function<NodeParts, R> wiring) throws IOException, StartRefusedException {
         environment.engines().prepare();
         environment.databaseFiles().removeLeftovers();
-        environment.engines().manifest().flatMap(Manifest::previous).ifPresent(kept -> LOG.warn(
+        environment.engines().manifest().flatMap(engines.generations()::existingPrevious).ifPresent(kept -> LOG.warn(
                 "the storage engine is on trial hint=\"if this start fails, tenon util revert returns to {} without losing a write\"", kept.store().engine()));
         boolean hadLog = !isNew(from.log());
         LogSession log;
@@ -275,7 +275,7 @@ public final class Node {
 
     /** Opens the engine's session again after its bundle was replaced. */
     public EngineSession reopen(StorageEngine engine) throws IOException, StartRefusedException {
-        if (!engine.id().equals(engineId())) {
+        if (engines.generations().previous().map(Manifest.Previous::store).equals(environment.engines().manifest())) {
             throw new StartRefusedException("the member has reverted to engine " + engineId() + ", and has to restart");
         }
         return engines.open(engine);

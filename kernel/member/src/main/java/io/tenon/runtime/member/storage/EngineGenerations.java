@@ -185,7 +185,7 @@ public final class EngineGenerations {
     }
 
     /** A release that knows no trials removes the folder, and leaves MANIFEST as it is. */
-    private Optional<Manifest.Previous> existingPrevious(Manifest current) {
+    public Optional<Manifest.Previous> existingPrevious(Manifest current) {
         return current.previous().filter(kept -> directory.exists(directory.folder(kept.store())));
     }
 

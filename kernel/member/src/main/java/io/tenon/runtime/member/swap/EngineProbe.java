@@ -1,6 +1,7 @@
 package io.tenon.runtime.member.swap;
 
 import io.tenon.api.consensus.LogMark;
+import io.tenon.api.disk.DurableFiles;
 import io.tenon.runtime.member.storage.EngineGenerations;
 import io.tenon.runtime.member.storage.ImportBatch;
 import io.tenon.runtime.member.storage.RowCursor;
@@ -11,6 +12,7 @@ import io.tenon.spi.storage.EngineView;
 import io.tenon.spi.storage.StorageEngine;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -77,6 +79,9 @@ final class EngineProbe {
                     Files.copy(file, to.resolve(from.relativize(file)));
                 }
             }
+        } catch (NoSuchFileException changedMeanwhile) {
+            // The engine works in the background, so the copy is no state that a crash could leave.
+            DurableFiles.deleteTree(to);
         }
     }
 

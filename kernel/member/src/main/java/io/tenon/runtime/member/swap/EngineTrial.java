@@ -74,13 +74,14 @@ public final class EngineTrial {
         if (generations.previous().isPresent() && nowNanos - checkedNanos >= CHECK_INTERVAL_NANOS) {
             checkedNanos = nowNanos;
             node.host().runBlocking("engine-trial", () -> status().filter(now -> now.timeLeft().isZero() || now.logBytesLeft() == 0)
-                    .ifPresent(_ -> accept(refusal -> refusal.ifPresent(this::retryLater))));
+                    .ifPresent(_ -> acceptAtLimit()));
         }
     }
 
-    private void retryLater(String reason) {
+    private void acceptAtLimit() {
         checkedNanos = node.host().nowNanos() + RETRY_DELAY_NANOS;
-        LOG.warn("the trial of the engine has reached its limit, and the log keeps growing reason=\"{}\" hint=\"if this lasts, run storage revert\"", reason);
+        accept(refusal -> refusal.ifPresent(reason -> LOG.warn(
+                "the trial has reached its limit, and the log keeps growing reason=\"{}\" hint=\"if this lasts, run storage revert\"", reason)));
     }
 
     /**
