@@ -1,6 +1,7 @@
 package io.tenon.listener;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Metadata;
@@ -12,6 +13,7 @@ import io.grpc.protobuf.ProtoUtils;
 import io.tenon.api.request.RequestMemory;
 import io.tenon.listener.http.HttpApiHandler;
 import io.tenon.listener.http.HttpApiLimits;
+import io.tenon.listener.port.ListenAddress;
 import io.tenon.spi.http.ClientKeys;
 import io.tenon.spi.http.HttpApi;
 import io.tenon.wire.etcdserverpb.RangeRequest;
@@ -26,7 +28,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
+import org.eclipse.jetty.server.Handler;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -38,7 +43,8 @@ class HttpApiTest {
     private static final int MEMORY_BYTES = 1 << 20;
     private static final HttpApi.Response OK = HttpApi.Response.text(200, "");
 
-    private final RequestMemory memory = new RequestMemory(MEMORY_BYTES, TestSettings.NEVER, System::nanoTime);
+    private final AtomicLong clockNanos = new AtomicLong();
+    private final RequestMemory memory = new RequestMemory(MEMORY_BYTES, TestSettings.NEVER, clockNanos::get);
     private final HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final CountDownLatch held = new CountDownLatch(1);
     private final CountDownLatch cancelled = new CountDownLatch(1);
@@ -68,12 +74,17 @@ class HttpApiTest {
     }
 
     private void serve(HttpApi api) throws Exception {
-        ports = new ClientPorts(TestSettings.at(TestSettings.ANY_PORT, 1));
+        serve(api, ListenAddress.Services.ALL, MAX_BODY_BYTES);
+    }
+
+    private void serve(HttpApi api, ListenAddress.Services services, int maxBodyBytes) throws Exception {
+        var address = new ListenAddress(TestSettings.ANY_PORT, ListenAddress.Encryption.CLEAR, services);
+        ports = new ClientPorts(new PortSettings(List.of(address), TestSettings.LIMITS, 1, TestSettings.NEVER, TestSettings.HTTP));
         MethodDescriptor<RangeRequest, RangeResponse> range = MethodDescriptor
                 .newBuilder(ProtoUtils.marshaller(RangeRequest.getDefaultInstance()), ProtoUtils.marshaller(RangeResponse.getDefaultInstance()))
                 .setType(MethodDescriptor.MethodType.UNARY).setFullMethodName("etcdserverpb.KV/Range").build();
         ports.addService(() -> ServerServiceDefinition.builder("etcdserverpb.KV").addMethod(range, (call, _) -> range(call)).build());
-        ports.http().addHandler("/*", () -> HttpApiHandler.of(api, ports.calls(), new HttpApiLimits(MAX_BODY_BYTES, 1, memory, new LongAdder()), "test"));
+        ports.http().addHandler("/*", () -> HttpApiHandler.of(api, ports.calls(), new HttpApiLimits(maxBodyBytes, 1, memory, new LongAdder()), "test"));
         ports.open();
     }
 
@@ -140,6 +151,36 @@ class HttpApiTest {
             assertEquals(429, post("/1", "").statusCode());
         }
         cancelled.await();
+    }
+
+    @Test
+    void metricsPortServesNoApi() throws Exception {
+        serve((_, _) -> OK, ListenAddress.Services.PROBES, MAX_BODY_BYTES);
+        assertEquals(404, post("/metrics/key", "").statusCode());
+    }
+
+    @Test
+    void stalledRequestEndsWhenItsBodyLosesItsMemory() throws Exception {
+        serve(HttpApiTest::readBytes, ListenAddress.Services.ALL, MEMORY_BYTES);
+        try (var socket = new Socket(InetAddress.getLoopbackAddress(), ports.addresses().getFirst().getPort())) {
+            ByteString.copyFromUtf8("PUT /0 HTTP/1.1\r\nHost: test\r\nContent-Length: " + MEMORY_BYTES + "\r\n\r\n" + "x".repeat(MEMORY_BYTES))
+                    .writeTo(socket.getOutputStream());
+            held.await();
+            clockNanos.set(TestSettings.NEVER.toNanos());
+            assertTrue(memory.hold(MEMORY_BYTES, () -> { }).isPresent());
+            cancelled.await();
+        }
+    }
+
+    @Test
+    void pathReturnsToTheHandlerThatIsLeft() throws Exception {
+        serve((_, _) -> HttpApi.Response.text(200, "first"));
+        assertEquals("first", post("/", "echo").body());
+        List<Supplier<Handler>> later = List.of(TestSettings.EchoHandler::new, () -> new Handler.Wrapper(new TestSettings.EchoHandler()));
+        later.forEach(handler -> ports.http().addHandler("/*", handler));
+        assertEquals("echo", post("/", "echo").body());
+        later.forEach(ports.http()::removeHandler);
+        assertEquals("first", post("/", "echo").body());
     }
 
     @Test

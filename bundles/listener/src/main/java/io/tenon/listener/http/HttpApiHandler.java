@@ -1,6 +1,7 @@
 package io.tenon.listener.http;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import io.tenon.api.LogPace;
 import io.tenon.api.Refusal;
 import io.tenon.api.Refusals;
@@ -13,6 +14,7 @@ import io.tenon.http.DisconnectHandler;
 import io.tenon.http.HttpResponses;
 import io.tenon.http.RequestBody;
 import io.tenon.http.RequestExecutor;
+import io.tenon.listener.port.ListenAddress;
 import io.tenon.spi.http.HttpApi;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -72,6 +74,10 @@ public final class HttpApiHandler extends Handler.Abstract {
 
     @Override
     public boolean handle(Request request, Response response, Callback callback) {
+        // A port for metrics passes on all paths below those of its probes, and an API's prefix may match them.
+        if (request.getConnectionMetaData().getAttribute(JettyServer.MetricsPortFilter.OFFER) == ListenAddress.Services.PROBES) {
+            return false;
+        }
         HttpApi.Request head;
         try {
             head = head(request);
@@ -80,17 +86,24 @@ public final class HttpApiHandler extends Handler.Abstract {
             return true;
         }
         var body = new RequestBody(request, limits.maxBodyBytes(), RequestMemory.FREE_BYTES);
-        RequestMemory.Body bodyMemory = limits.memory().body(body::lost);
+        RequestMemory.Body bodyMemory = limits.memory().body(disconnection(request));
         var exchange = new ApiExchange(request, response, Callback.from(bodyMemory::release, callback));
-        body.read(bodyMemory::hold, () -> { }, outcome -> {
+        body.read(bodyMemory::hold, bodyMemory::complete, outcome -> {
             switch (outcome) {
-                case RequestBody.Outcome.Whole whole -> exchange.start(head, ByteString.copyFrom(whole.bytes()));
+                case RequestBody.Outcome.Whole whole -> exchange.start(head, UnsafeByteOperations.unsafeWrap(whole.bytes()));
                 case RequestBody.Outcome.TooLong _ -> exchange.send(responseOf(Refusals.REQUEST_IS_TOO_LARGE));
                 case RequestBody.Outcome.NoMemory _ -> exchange.send(responseOf(Refusals.TOO_MANY_REQUESTS));
                 case RequestBody.Outcome.Broken broken -> exchange.callback.failed(broken.failure());
             }
         });
         return true;
+    }
+
+    /** Ends a request that has lost its memory. This also interrupts the API, which would keep the bytes. */
+    private static Runnable disconnection(Request request) {
+        EndPoint connection = request.getConnectionMetaData().getConnection().getEndPoint();
+        RequestExecutor executor = RequestExecutor.of(request);
+        return () -> executor.execute(connection::close);
     }
 
     private static HttpApi.Request head(Request request) {
@@ -139,9 +152,7 @@ public final class HttpApiHandler extends Handler.Abstract {
         ApiExchange(Request request, Response response, Callback callback) {
             this.request = request;
             this.response = response;
-            EndPoint connection = request.getConnectionMetaData().getConnection().getEndPoint();
-            RequestExecutor executor = RequestExecutor.of(request);
-            answerMemory = limits.memory().share(() -> executor.execute(connection::close));
+            answerMemory = limits.memory().share(disconnection(request));
             this.callback = Callback.from(answerMemory::release, callback);
         }
 

@@ -10,12 +10,14 @@ import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.tenon.api.request.RequestMemory;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -37,6 +39,8 @@ public final class HttpHandlers {
     private final HttpSettings settings;
     private final RequestMemory memory;
     private final Map<String, Supplier<Handler>> handlers = new ConcurrentHashMap<>();
+    /** The handlers whose paths a later one has taken, newest first. */
+    private final Deque<Map.Entry<String, Supplier<Handler>>> hidden = new ConcurrentLinkedDeque<>();
     /** Connections, and requests of HTTP/2, that were admitted and that Jetty does not track yet. */
     private final AtomicInteger arriving = new AtomicInteger();
     private CompletableFuture<JettyServer> engine;
@@ -53,13 +57,17 @@ public final class HttpHandlers {
     }
 
     /**
-     * Serves a path with this handler from now on, instead of an earlier one.
+     * Serves a path with this handler from now on, instead of an earlier one, which serves again when this one is removed.
      *
      * @param path    an exact path, or a prefix that ends in {@code /*}; the longest match wins
      * @param handler creates the handler when the first request comes; this object starts and stops it
      */
     public void addHandler(String path, Supplier<Handler> handler) {
-        handlers.put(path, handler);
+        Supplier<Handler> earlier = handlers.put(path, handler);
+        if (earlier != null && earlier != handler) {
+            LOG.warn("two services have the same HTTP path, and the later one serves it path={}", path);
+            hidden.addFirst(Map.entry(path, earlier));
+        }
         whenStarted(jetty -> jetty.router().put(path, handler));
     }
 
@@ -68,8 +76,14 @@ public final class HttpHandlers {
      * wait for a successor. Must not be called on an event loop.
      */
     public void removeHandler(Supplier<Handler> handler) {
+        hidden.removeIf(entry -> entry.getValue() == handler);
         List<String> paths = handlers.keySet().stream().filter(path -> handlers.remove(path, handler)).toList();
         whenStarted(jetty -> jetty.router().remove(paths));
+        for (Map.Entry<String, Supplier<Handler>> entry : hidden) {
+            if (!handlers.containsKey(entry.getKey()) && hidden.remove(entry)) {
+                addHandler(entry.getKey(), entry.getValue());
+            }
+        }
     }
 
     /** Waits for a start in progress, so that changes keep their order. The work runs without the lock, which the event loops take for each new connection. */
