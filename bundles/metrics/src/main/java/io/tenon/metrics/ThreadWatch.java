@@ -24,6 +24,8 @@ final class ThreadWatch {
     private static final Duration WORKER_TIMEOUT = Duration.ofMinutes(1);
     /** When a thread with several loops is stuck, the kernel appends the name of the loop to its name. */
     private static final Pattern NEVER_BLOCKS = Pattern.compile("tenon-(client-\\d.*|peer-port.*|core.*|raft|log|apply|watch.*|pauses|metrics|console-charts)");
+    /** An upload of a backup has its own timeout. Discovery waits for the last member, and a command may wait for its operator. */
+    private static final Pattern MAY_WAIT = Pattern.compile("tenon-(backup.*|discovery|shell-command)");
 
     /** By the ids of their threads. A reference to a thread would keep the bundle's class loader. */
     private final Map<Long, Suspect> suspects = new TreeMap<>();
@@ -37,9 +39,18 @@ final class ThreadWatch {
         boolean waits() {
             return state != Thread.State.RUNNABLE || stack.getFirst().isNativeMethod();
         }
+
+        /** The time of a defragmentation grows with the store, so no limit fits. */
+        boolean defragments() {
+            return stack.stream().anyMatch(frame -> frame.getMethodName().equals("defragment"));
+        }
     }
 
     record ThreadFault(AddedBundle bundle, Kind kind, ThreadSample thread) {
+        /** The frames that have called the bundle. If they change, a call has returned, so the thread is only busy. */
+        List<StackTraceElement> callers() {
+            return thread.stack.reversed().stream().takeWhile(frame -> !bundle.has(frame)).toList();
+        }
     }
 
     private static final class Suspect {
@@ -52,14 +63,13 @@ final class ThreadWatch {
         }
     }
 
-    /** An upload to the target of a backup may take minutes, and has its own timeout. */
     static boolean isWatched(String threadName) {
-        return threadName.startsWith("tenon-") && !threadName.startsWith("tenon-backup");
+        return threadName.startsWith("tenon-") && !MAY_WAIT.matcher(threadName).matches();
     }
 
     /** Suspects a thread of the node that is in the code of one of these bundles. A bundle's own thread may wait for ever, whatever its name. */
     void suspectBlocked(ThreadSample thread, Collection<AddedBundle> running) {
-        if (AddedBundle.firstIn(thread.stack.reversed(), running).isEmpty()) {
+        if (!thread.defragments() && AddedBundle.firstIn(thread.stack.reversed(), running).isEmpty()) {
             Duration timeout = NEVER_BLOCKS.matcher(thread.name).matches() ? TIMEOUT : WORKER_TIMEOUT;
             AddedBundle.firstIn(thread.stack, running)
                     .ifPresent(bundle -> suspects.putIfAbsent(thread.id, new Suspect(new ThreadFault(bundle, Kind.BLOCKED_THREAD, thread), timeout)));
@@ -88,7 +98,7 @@ final class ThreadWatch {
         for (Suspect suspect : List.copyOf(suspects.values())) {
             ThreadFault before = suspect.latest;
             Optional<ThreadFault> now = threads.apply(before.thread.id).map(thread -> new ThreadFault(before.bundle, before.kind, thread));
-            if (now.isEmpty() || !holds(now.get())) {
+            if (now.isEmpty() || !holds(now.get()) || !now.get().callers().equals(before.callers())) {
                 suspects.remove(before.thread.id);
                 continue;
             }

@@ -59,6 +59,25 @@ class ThreadWatchTest {
         assertTrue(watch.isEmpty());
     }
 
+    @ParameterizedTest
+    @CsvSource({"tenon-discovery, false", "tenon-shell-command, false", "tenon-backup-io-1, false", "main, false", "tenon-engine, true"})
+    void threadsThatMayWaitWithoutLimitAreNotWatched(String name, boolean watched) {
+        assertEquals(watched, ThreadWatch.isWatched(name));
+    }
+
+    @Test
+    void longDefragmentationIsNoFault() {
+        watch.suspectBlocked(waiting(List.of(new StackTraceElement("mine.Mine", "defragment", "Mine.java", 1), CALLED.getLast())), List.of(MINE));
+        assertTrue(watch.isEmpty());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"io.tenon.runtime.Commit, 50", "io.tenon.runtime.Flush, -1"})
+    void onlyTheTimeOfOneCallerCounts(String nextCaller, int steps) {
+        watch.suspectBlocked(waiting(stack("mine.Mine", "io.tenon.runtime.Commit")), List.of(MINE));
+        assertEquals(steps, stepsUntilFault(waiting(stack("org.h2.Store", "mine.Mine", nextCaller)), 0));
+    }
+
     @Test
     void interceptorIsNotBlamedForTenonsCode() {
         watch.suspectBlocked(waiting(stack("java.lang.Object", "io.tenon.mvcc.Reads", "mine.Mine", "io.tenon.listener.Loop")), List.of(MINE));
