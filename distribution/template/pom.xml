@@ -12,6 +12,8 @@
 
   <properties>
     <tenon.version>0.3.0</tenon.version>
+    <!-- For bnd, which does not see a -Dtenon.version of the command line. -->
+    <tenon.built>${tenon.version}</tenon.built>
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2025-11-01T00:00:00Z</project.build.outputTimestamp>

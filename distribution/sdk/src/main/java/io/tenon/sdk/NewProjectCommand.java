@@ -112,7 +112,7 @@ final class NewProjectCommand implements Callable<Integer> {
         String version = versionOf("tenon-api", jars);
         return Map.of("name", name, "package", "com.example." + name.replace('-', '_') + (KEYWORDS.contains(name) ? "_" : ""),
                 "home", home.toString().replace("&", "&amp;").replace("<", "&lt;"), "deploy", shellWord(home.resolve("deploy")) + "/",
-                "version", version, "release", version.replaceFirst("-.*", ""),
+                "version", version,
                 "protobuf", versionOf("protobuf-java", jars), "logging", versionOf("slf4j-api", jars));
     }
 
