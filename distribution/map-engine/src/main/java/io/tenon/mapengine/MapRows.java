@@ -101,11 +101,20 @@ final class MapRows {
     Page page(byte[] from, byte[] toExclusive, int maxRows) {
         List<Row> rows = new ArrayList<>();
         long[] sizeBytes = {0};
-        scan(from, toExclusive, (key, value) -> {
-            rows.add(new Row(key, value));
-            sizeBytes[0] += value.length;
-            return rows.size() < maxRows && sizeBytes[0] < MAX_PAGE_BYTES;
-        });
+        boolean isLast = false;
+        try {
+            scan(from, toExclusive, (key, value) -> {
+                rows.add(new Row(key, value));
+                sizeBytes[0] += value.length;
+                return rows.size() < maxRows && sizeBytes[0] < MAX_PAGE_BYTES;
+            });
+            isLast = rows.size() < maxRows && sizeBytes[0] < MAX_PAGE_BYTES;
+        } catch (EngineCorruptException damage) {
+            // A rescue needs the rows before the damage. The next page begins at the damage, and reports it.
+            if (rows.isEmpty()) {
+                throw damage;
+            }
+        }
         byte[] lowest = from;
         for (Row row : rows) {
             if (Arrays.compareUnsigned(row.key, lowest) < 0 || Arrays.compareUnsigned(row.key, toExclusive) >= 0) {
@@ -113,7 +122,7 @@ final class MapRows {
             }
             lowest = successor(row.key);
         }
-        return new Page(rows, rows.size() < maxRows && sizeBytes[0] < MAX_PAGE_BYTES);
+        return new Page(rows, isLast);
     }
 
     private void scan(byte[] from, byte[] toExclusive, RowVisitor visitor) {

@@ -1,6 +1,7 @@
 package io.tenon.mapengine;
 
 import io.tenon.spi.storage.Bucket;
+import io.tenon.spi.storage.EngineClosedException;
 import io.tenon.spi.storage.EngineCorruptException;
 import io.tenon.spi.storage.RowVisitor;
 import io.tenon.spi.storage.session.HeldSnapshot;
@@ -43,9 +44,11 @@ final class MapView extends HeldView<Long> {
         return stored.map(value -> rows.verify(key, value));
     }
 
-    /** If another thread has closed the view during a read, the images that the read needed may have been pruned. */
+    /** If another thread has closed the view during a read, or if it is too old, the images that the read needed may have been pruned. */
     private void requireOpen() {
-        var _ = content();
+        if (!undo.reaches(content())) {
+            throw new EngineClosedException();
+        }
     }
 
     @Override

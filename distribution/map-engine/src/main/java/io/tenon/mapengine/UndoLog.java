@@ -21,6 +21,12 @@ import java.util.concurrent.ConcurrentSkipListMap;
 final class UndoLog implements Closeable {
     /** Further values go to a file, because a compaction during a long snapshot may delete most of the store. Keys always stay in memory. */
     static final int MAX_MEMORY_BYTES = 8 << 20;
+    /** Beyond this size of the keys, the oldest views are closed. The member would otherwise run out of memory during a slow snapshot. */
+    static final long MAX_KEY_BYTES = 64L << 20;
+    /** The views of this many newest commits are never closed, because requests read them. */
+    static final int MIN_COMMITS = 16;
+    /** The objects around a key. */
+    private static final int ENTRY_BYTES = 130;
 
     private final NavigableMap<Version, Image> images = new ConcurrentSkipListMap<>(
             Comparator.comparing(Version::key, Arrays::compareUnsigned).thenComparingLong(Version::commit));
@@ -30,6 +36,9 @@ final class UndoLog implements Closeable {
     private final RandomAccessFile file;
     private long memoryBytes;
     private long imagesInFile;
+    private long keyBytes;
+    /** Views of earlier commits have lost images. It is raised before they are removed. */
+    private volatile long firstCommit;
 
     private record Version(byte[] key, long commit) {
     }
@@ -59,6 +68,7 @@ final class UndoLog implements Closeable {
             images.put(version, append(before.orElseThrow()));
         }
         byAge.add(version);
+        keyBytes += key.length + ENTRY_BYTES;
     }
 
     private static int sizeOf(Optional<byte[]> value) {
@@ -75,9 +85,12 @@ final class UndoLog implements Closeable {
         }
     }
 
-    /** Forgets the images that no view of this commit or of a later one needs. */
+    /** Forgets the images that no view of this commit or of a later one needs, and those beyond {@link #MAX_KEY_BYTES}. */
     void prune(long oldestCommit) throws IOException {
-        while (!byAge.isEmpty() && byAge.getFirst().commit <= oldestCommit) {
+        while (!byAge.isEmpty() && (byAge.getFirst().commit <= oldestCommit
+                || (keyBytes > MAX_KEY_BYTES && byAge.getLast().commit - byAge.getFirst().commit >= MIN_COMMITS))) {
+            firstCommit = byAge.getFirst().commit;
+            keyBytes -= byAge.getFirst().key.length + ENTRY_BYTES;
             if (images.remove(byAge.removeFirst()) instanceof InMemory image) {
                 memoryBytes -= sizeOf(image.value);
             } else if (--imagesInFile == 0) {
@@ -86,6 +99,11 @@ final class UndoLog implements Closeable {
                 }
             }
         }
+    }
+
+    /** False if a read of this commit that has just ended may have missed an image. */
+    boolean reaches(long commit) {
+        return commit >= firstCommit;
     }
 
     /** The first key in {@code [from, toExclusive)} that has an image. */

@@ -3,14 +3,18 @@ package io.tenon.mapengine;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.tenon.api.consensus.LogMark;
 import io.tenon.spi.storage.Bucket;
+import io.tenon.spi.storage.EngineClosedException;
 import io.tenon.spi.storage.EngineCorruptException;
 import io.tenon.spi.storage.EngineOptions;
 import io.tenon.spi.storage.EngineSession;
 import io.tenon.spi.storage.EngineView;
+import io.tenon.spi.storage.RowVisitor;
+import io.tenon.spi.storage.SealedBatch;
 import io.tenon.spi.storage.StorageEngine;
 import io.tenon.spi.storage.session.StoreDisk;
 import io.tenon.testkit.storage.DamagedFilesContract;
@@ -21,13 +25,17 @@ import io.tenon.testkit.storage.StorageEngineContract;
 import io.tenon.testkit.storage.StorageEngineStressContract;
 import io.tenon.testkit.storage.TestBatch;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -77,6 +85,38 @@ class MapEngineTest {
                 }
             }
         }
+    }
+
+    @Test
+    void oldViewIsClosedBeyondTheLimitOfKeys(@TempDir Path store) throws IOException {
+        try (EngineSession session = journal.open(store, UNSYNCED); EngineView old = session.view()) {
+            TestBatch batch = TestBatch.batch();
+            for (int key = 0; key < 32; key++) {
+                batch = batch.put(Bucket.KEY, ByteBuffer.allocate(SealedBatch.MOST_KEY_BYTES).putInt(key).array(), KEY);
+            }
+            for (long index = 1; index <= UndoLog.MAX_KEY_BYTES / batch.sizeBytes() + 3; index++) {
+                try (EngineView recent = session.view()) {
+                    session.commit(batch, new LogMark(1, index));
+                    assertEquals(Optional.empty(), (index < 60 ? old : recent).get(Bucket.KEY, KEY));
+                }
+            }
+            assertThrows(EngineClosedException.class, () -> old.get(Bucket.KEY, KEY));
+        }
+    }
+
+    @Test
+    void rowsBeforeDamageAreReturned(@TempDir Path store) {
+        OrderedMap map = (OrderedMap) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {OrderedMap.class}, (_, _, scan) -> {
+            if (Arrays.equals((byte[]) scan[0], KEY)) {
+                ((RowVisitor) scan[2]).row(KEY, KEY);
+            }
+            throw new EngineCorruptException("a page is damaged");
+        });
+        MapRows rows = new MapRows(map, store, UnaryOperator.identity());
+        byte[] end = {'z'};
+        assertEquals(1, rows.page(KEY, end, 8).rows().size());
+        assertFalse(rows.page(KEY, end, 8).isLast());
+        assertThrows(EngineCorruptException.class, () -> rows.page(MapRows.successor(KEY), end, 8));
     }
 
     private static byte[] largeValue(long index) {

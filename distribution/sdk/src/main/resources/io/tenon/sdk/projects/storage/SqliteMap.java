@@ -95,7 +95,12 @@ final class SqliteMap implements OrderedMap {
 
     @Override
     public void compact() throws SQLException {
-        execute("VACUUM");
+        try {
+            execute("VACUUM");
+        } finally {
+            // A failed attempt may have filled the disk with SQLite's log.
+            sync();
+        }
     }
 
     @Override
