@@ -4,7 +4,7 @@ _tenon() {
     local word=${COMP_WORDS[COMP_CWORD]} choices
     case $COMP_CWORD,${COMP_WORDS[1]} in
         1,-*) choices=$_tenon_flags ;;
-        1,*) choices='shell console util gateway take-over-etcd' ;;
+        1,*) choices='shell console util bundle gateway take-over-etcd' ;;
         *,util)
             _complete_tenon "$@"
             return

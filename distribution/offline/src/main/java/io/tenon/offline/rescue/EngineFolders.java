@@ -4,10 +4,12 @@ import io.tenon.offline.store.Engines;
 import io.tenon.offline.store.MemberFolder;
 import io.tenon.offline.store.StoreCopy;
 import io.tenon.runtime.member.storage.Manifest;
+import io.tenon.runtime.member.storage.RowCursor;
 import io.tenon.spi.command.CommandException;
 import io.tenon.spi.storage.EngineCorruptException;
 import io.tenon.spi.storage.EngineException;
 import io.tenon.spi.storage.EngineSession;
+import io.tenon.spi.storage.EngineView;
 import io.tenon.spi.storage.StorageEngine;
 import io.tenon.storage.bolt.BoltEngine;
 import java.io.IOException;
@@ -93,6 +95,9 @@ final class EngineFolders {
         }
         StoreCopy.generation(generation, copy, engine);
         try {
+            if (!Engines.isShipped(engine)) {
+                requireWorkingScans(engine, copy);
+            }
             return Optional.of(engine.open(copy, Engines.OPTIONS));
         } catch (EngineException | RuntimeException | LinkageError failed) {
             if (failed instanceof EngineCorruptException || failed instanceof EngineException && Engines.isShipped(engine)) {
@@ -101,6 +106,15 @@ final class EngineFolders {
                 unread.put(generation, name + " is not read, because the storage engine " + engine.id() + " fails: " + failed);
             }
             return Optional.empty();
+        }
+    }
+
+    /** The caller would take any failure of a scan for damage, and rescue older data. */
+    private static void requireWorkingScans(StorageEngine engine, Path copy) throws EngineException {
+        try (EngineSession session = engine.open(copy, Engines.OPTIONS); EngineView view = session.view()) {
+            RowCursor.checkAll(view);
+        } catch (EngineCorruptException damaged) {
+            // The caller finds this again, and reads around it.
         }
     }
 

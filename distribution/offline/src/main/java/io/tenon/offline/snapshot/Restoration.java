@@ -27,6 +27,7 @@ import io.tenon.offline.store.PrivateFiles;
 import io.tenon.offline.store.RowChanges;
 import io.tenon.offline.store.StoredVersion;
 import io.tenon.runtime.member.bootstrap.NewCluster;
+import io.tenon.runtime.member.storage.RowCursor;
 import io.tenon.spi.command.CommandException;
 import io.tenon.spi.log.LogBeginning;
 import io.tenon.spi.log.LogIdentity;
@@ -263,6 +264,13 @@ public final class Restoration {
         progress.begin("filling the storage engine");
         try (OfflineLog log = OfflineLog.open(unfinished.log()); OfflineStore member = MemberStore.takeOver(unfinished, log, engine)) {
             member.session().flush();
+        }
+        if (!Engines.isShipped(engine)) {
+            progress.begin("checking the storage engine");
+            try (OfflineLog log = OfflineLog.open(unfinished.log()); OfflineStore member = MemberStore.takeOver(unfinished, log, engine);
+                    EngineView view = member.session().view()) {
+                RowCursor.checkAll(view);
+            }
         }
         Files.deleteIfExists(unfinished.snap().resolve("db.imported"));
     }

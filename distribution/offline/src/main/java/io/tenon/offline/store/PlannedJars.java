@@ -72,7 +72,7 @@ record PlannedJars(Path home, List<BundleJar> added, List<String> problems) {
         Map<String, Path> places = Map.of(Inventory.FOLDER_PROPERTY, InstalledJars.deployFolder(home),
                 Inventory.SETTINGS_PROPERTY, home.resolve("conf/deploy.conf"));
         Inventory inventory = new Inventory(name -> Optional.of(places.get(name)), directory, InstalledJars.self(), file -> {
-            Path jar = file.startsWith(directory) ? requireOwn(file.toRealPath()) : file;
+            Path jar = file.startsWith(directory) || InstalledJars.self().equals(ROOT) ? requireOwn(file.toRealPath()) : file;
             return BundleJar.read(jar, BundleJar.digestOf(jar));
         });
         Plan.Inputs inputs = inventory.inputs(Installation.read(home),

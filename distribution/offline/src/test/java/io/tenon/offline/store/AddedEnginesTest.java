@@ -44,6 +44,8 @@ class AddedEnginesTest {
     private static final String PACKAGES = "io.tenon.spi.storage,io.tenon.api.config,io.tenon.storage.memory";
     private static final String ACTIVATOR = "Bundle-Activator: " + Mine.class.getName();
     private static final String COMPONENT = "Service-Component: engine.xml";
+    /** The property with the mistake that the engine makes. */
+    private static final String FAULT = "test.engine.fault";
     private static final String MISSING = "the storage engine my-own is missing";
 
     private final List<BundleFlags> flagsBefore = List.copyOf(DeclaredFlags.bundles());
@@ -72,7 +74,12 @@ class AddedEnginesTest {
             } catch (IOException failed) {
                 throw new EngineException("db is not writable", failed);
             }
-            return new MemoryEngine().open(folder.resolve("rows"), options);
+            String fault = System.getProperty(FAULT, "");
+            EngineSession session = new MemoryEngine().open(folder.resolve(fault.equals("unsaved") ? "rows" + System.nanoTime() : "rows"), options);
+            if (fault.equals("closed")) {
+                session.close();
+            }
+            return session;
         }
 
         @Override
@@ -105,6 +112,7 @@ class AddedEnginesTest {
     @AfterEach
     void restoreProcess() {
         System.clearProperty("tenon.home");
+        System.clearProperty(FAULT);
         DeclaredFlags.replace(flagsBefore);
     }
 
@@ -229,5 +237,29 @@ class AddedEnginesTest {
         Files.setAttribute(chmod(data, "rwx------"), "unix:uid", 54_321);
         Files.writeString(home.resolve("conf/deploy.conf"), "owners = self " + Files.getOwner(data).getName());
         assertRefused(UtilResult.of("hashkv", data), "run this command as that user");
+        deploy(ACTIVATOR);
+        Files.setAttribute(jar, "unix:uid", 54_321);
+        assertRefused(UtilResult.of("hashkv", data), jar.toRealPath() + " belongs to");
+    }
+
+    @Test
+    void engineThatFailsAfterOpeningStopsARecovery() throws IOException {
+        restoreInto(ACTIVATOR);
+        System.setProperty(FAULT, "closed");
+        assertRefused(recover(), "the storage engine my-own fails");
+    }
+
+    @Test
+    void restoreIntoAnEngineThatSavesNothingFails() throws IOException {
+        deploy(ACTIVATOR);
+        System.setProperty(FAULT, "unsaved");
+        assertRefused(UtilResult.of("snapshot", "restore", snapshot, "--data-dir", data, "--engine", "my-own"), "is missing or empty");
+    }
+
+    @Test
+    void conversionIntoAnAddedEngineIsRefused() throws IOException {
+        deploy(ACTIVATOR);
+        UtilResult.of("snapshot", "restore", snapshot, "--data-dir", data).ok();
+        assertRefused(UtilResult.of("convert", data, "--to", "3.5", "--engine", "my-own"), "storage swap my-own");
     }
 }

@@ -146,7 +146,7 @@ final class FilteredCall implements AdmittedCall {
                     resumeFrom(index + 1, next);
                 }
 
-                /** The end of the call answers this question. */
+                // The end of the call answers this question.
                 @Override
                 boolean isOverdue() {
                     return false;
