@@ -25,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleException;
 import org.osgi.service.component.annotations.Activate;
@@ -132,10 +133,8 @@ public final class BundleActions {
     }
 
     void start(Bundle bundle, Lifetime lifetime) throws BundleException {
-        if (isUnsupervised(bundle, lifetime)) {
+        if (!changeSupervised(bundle, lifetime, name -> choices.start(name, lifetime))) {
             bundle.start();
-        } else {
-            require(choices.start(BundleInfo.symbolicName(bundle), lifetime));
         }
     }
 
@@ -149,15 +148,33 @@ public final class BundleActions {
             }
             arguments.keepConnection();
         }
-        if (isUnsupervised(bundle, lifetime)) {
+        if (!changeSupervised(bundle, lifetime, name -> choices.stop(name, lifetime))) {
             bundle.stop();
-        } else {
-            require(choices.stop(BundleInfo.symbolicName(bundle), lifetime));
         }
     }
 
-    private boolean isUnsupervised(Bundle bundle, Lifetime lifetime) {
-        return lifetime == Lifetime.UNTIL_RESTART && plan().of(bundle).isEmpty();
+    void uninstall(Bundle bundle) throws BundleException {
+        if (!changeSupervised(bundle, Lifetime.UNTIL_RESTART, choices::uninstall)) {
+            bundle.uninstall();
+        }
+    }
+
+    /**
+     * Has the supervisor make a change. The plan is read afterwards, because it lacks a bundle whose deployment is still under way.
+     *
+     * @return false if the caller has to make the change, because the bundle is the framework, or other code has installed it
+     */
+    private boolean changeSupervised(Bundle bundle, Lifetime lifetime, Function<String, DeployOutcome> change) throws BundleException {
+        boolean isTemporary = lifetime == Lifetime.UNTIL_RESTART;
+        if (isTemporary && bundle.getBundleId() == 0) {
+            return false;
+        }
+        DeployOutcome outcome = change.apply(BundleInfo.symbolicName(bundle));
+        if (isTemporary && outcome instanceof DeployOutcome.Refused && bundle.getState() != Bundle.UNINSTALLED && plan().of(bundle).isEmpty()) {
+            return false;
+        }
+        require(outcome);
+        return true;
     }
 
     /** Returns the text of a change that was made, and throws that of any other. */

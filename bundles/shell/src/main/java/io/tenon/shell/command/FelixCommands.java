@@ -210,11 +210,7 @@ public final class FelixCommands {
             }
         }
         for (Bundle bundle : targets) {
-            if (actions.plan().of(bundle).isEmpty()) {
-                bundle.uninstall();
-            } else {
-                BundleActions.require(actions.choices().uninstall(BundleInfo.symbolicName(bundle)));
-            }
+            actions.uninstall(bundle);
         }
     }
 
