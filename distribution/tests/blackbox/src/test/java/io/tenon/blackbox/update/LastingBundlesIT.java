@@ -211,18 +211,57 @@ class LastingBundlesIT {
     @ParameterizedTest
     @CsvSource({"io.tenon.api.cluster.NodeIdentity, GOOD", "io.tenon.api.cluster.NodeIdentity, CLASS_MISSING", "io.tenon.api.ClientAddresses, GOOD"})
     void filterThatNeedsALateServiceAndFailsEndsTheStart(String service, Quality quality, @TempDir Path own) throws IOException {
+        ImageCopy image = ImageCopy.in(own);
+        image.deploy("rules.jar", rulesThatNeed(service, quality, own));
+        Files.createFile(image.conf("invalid-rules"));
+        String log = TenonServer.logOfFailedStartFrom(image.home(), own.resolve("data"));
+        assertTrue(log.contains("the protection com.example.rules cannot run"), log);
+        assertFalse(log.contains("ready to serve client requests"), log);
+    }
+
+    private static byte[] rulesThatNeed(String service, Quality quality, Path own) throws IOException {
         Path jar = Files.write(own.resolve("rules.jar"), jars.bytes(new JarVariant(RULES, FIX, quality)));
         try (FileSystem entries = FileSystems.newFileSystem(jar)) {
             Path component = entries.getPath("OSGI-INF/rules.xml");
             Files.writeString(component, Files.readString(component)
                     .replace("<service>", "<reference name='late' interface='" + service + "'/><service>"));
         }
-        ImageCopy image = ImageCopy.in(own);
-        image.deploy("rules.jar", Files.readAllBytes(jar));
-        Files.createFile(image.conf("invalid-rules"));
-        String log = TenonServer.logOfFailedStartFrom(image.home(), own.resolve("data"));
-        assertTrue(log.contains("the protection com.example.rules cannot run"), log);
-        assertFalse(log.contains("ready to serve client requests"), log);
+        return Files.readAllBytes(jar);
+    }
+
+    @Test
+    void filterThatWouldEndTheNextStartIsRolledBack(@TempDir Path own) throws IOException {
+        start();
+        member.deploy("rules.jar", rulesThatNeed("io.tenon.api.ClientAddresses", Quality.GOOD, own));
+        member.process().awaitPrinted("make that reference optional");
+        member.awaitFolder();
+        restart();
+        assertEquals("absent", state(RULES));
+    }
+
+    @Test
+    void stopDuringADeploymentGoesThroughTheSupervisor() {
+        start();
+        deploy(RULES, Quality.SLOW);
+        Await.until("the installation", () -> !state(RULES).equals("absent"));
+        member.ok("stop " + RULES.shortName);
+        member.awaitFolder();
+        assertEquals("Stopped " + FIX, state(RULES));
+        String bundles = member.ok("bundles");
+        assertTrue(bundles.contains("temporary choice"), bundles);
+    }
+
+    @Test
+    void resetThatUncoversABrokenJarKeepsTheProtectionUntilItIsRepeated() throws IOException {
+        start();
+        member.ok("update " + RULES.shortName + " " + member.offer(new JarVariant(RULES, FIX, Quality.GOOD)) + " --keep");
+        deploy(RULES, Quality.THROWING);
+        member.awaitFolder();
+        String answer = member.shell().run("choices reset " + RULES.shortName).output();
+        assertTrue(answer.contains("the choice is still kept"), answer);
+        assertFalse(member.accepts(GuardedWrite.FILTERED_PUT));
+        member.ok("choices reset " + RULES.shortName);
+        assertEquals("absent", state(RULES));
     }
 
     @Test

@@ -293,6 +293,9 @@ final class BundleUpdater {
             node.stayAfterUpdate();
             awaitsMember = check.awaitsMember(update.bundle);
             complaint = check.complaint(update.bundle, update.before);
+            if (update.next.guards() && !awaitsMember) {
+                complaint = complaint.or(() -> check.components().lateProtection(update.bundle));
+            }
         } catch (RuntimeException gone) {
             // The bundle was stopped or removed meanwhile.
             return failed(update, new BundleException("it cannot be checked", gone));

@@ -62,12 +62,18 @@ record ComponentCheck(BundleContext bundles) {
         }
     }
 
-    /** As {@link #failure}, for a protection. A filter or check that needs the open client ports would start after the first call. */
+    /** As {@link #failure}, for a protection. */
     Optional<String> failureBeforeClients(Bundle bundle) {
-        return failure(bundle).or(() -> components(bundle).stream()
+        return failure(bundle).or(() -> lateProtection(bundle));
+    }
+
+    /** A filter or check that needs the open client ports would miss the first calls after each start, and after each update of the listener. */
+    Optional<String> lateProtection(Bundle bundle) {
+        return components(bundle).stream()
                 .filter(component -> Stream.of(component.serviceInterfaces).anyMatch(type -> type.matches("io\\.tenon\\.spi\\.(call|kv)\\..*")))
                 .flatMap(component -> Stream.of(component.references)).filter(one -> one.interfaceName.equals(OF_MEMBER.getLast()))
-                .filter(one -> one.cardinality.startsWith("1")).findFirst().map(_ -> "it requires ClientAddresses, which exist only when clients are served"));
+                .filter(one -> one.cardinality.startsWith("1")).findFirst()
+                .map(_ -> "it requires ClientAddresses, which exist only when clients are served; make that reference optional");
     }
 
     private static String reason(ComponentConfigurationDTO failed) {

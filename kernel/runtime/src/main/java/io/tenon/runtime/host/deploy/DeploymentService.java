@@ -211,8 +211,16 @@ public final class DeploymentService implements Deployments, BundleChoices, Auto
             List<Choice> before = state.stored.all();
             state.stored = state.stored.reset(name);
             return before.stream().filter(choice -> !state.stored.all().contains(choice)).findFirst()
-                    .map(choice -> carryOut(choice.subject(), name + " is reset")).orElseGet(() -> new DeployOutcome.Refused("no choice is kept for " + name));
+                    .map(choice -> carryOutReset(choice.subject(), name)).orElseGet(() -> new DeployOutcome.Refused("no choice is kept for " + name));
         });
+    }
+
+    /** The operator expects the jar that the choice has hidden. If that fails, the next one may be older or absent, so the operator decides again. */
+    private DeployOutcome carryOutReset(String bundle, String name) {
+        String uncovered = state.plan().digest(bundle);
+        DeployOutcome outcome = carryOut(bundle, name + " is reset");
+        return outcome.isDone() || state.plan().digest(bundle).equals(uncovered) ? outcome
+                : new DeployOutcome.Refused(outcome.text() + "; the choice is still kept: replace that jar, or reset again to go on without it");
     }
 
     @Override
