@@ -9,20 +9,18 @@ import io.tenon.api.config.NodeConfig;
 import io.tenon.cli.command.BuildInfo;
 import io.tenon.cli.command.StartupAction;
 import io.tenon.cli.compat.CompatChoice;
+import io.tenon.cli.file.FileText;
 import io.tenon.cli.process.FileStamps;
 import io.tenon.cli.process.ProcessRestart;
 import io.tenon.runtime.plan.Plan;
 import io.tenon.tls.TlsFileCheck;
 import io.tenon.tls.TlsFlags;
-import io.tenon.tls.TlsSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -78,6 +76,9 @@ final class RestartCheck {
         if (running.isOn("force-new-cluster")) {
             return Optional.of("--force-new-cluster would remove all other members");
         }
+        if (Stream.concat(arguments.stream().map(word -> word.replaceFirst("^-[^=]*=", "")), environment.values().stream()).anyMatch(FileText::wasPipe)) {
+            return Optional.of("the configuration came from a pipe, which cannot be read again");
+        }
         try {
             Optional<Path> changed = files.changed();
             if (changed.isPresent()) {
@@ -86,7 +87,7 @@ final class RestartCheck {
             requireSameSettings(settingsFor(running.compat().clusterVersion()));
             NodeConfig next = settingsFor(clusterVersion);
             requireLogFiles(next);
-            requireTlsFiles(next);
+            TlsFileCheck.requireUsable(new TlsFlags(next.flags(), next.dataDirectory()));
             return Plan.of(image.inputs(next.dataDirectory()), Plan.Request.of(next, List.of())).errors().stream().findFirst();
         } catch (IOException | BadFlagException refused) {
             return Optional.of(String.valueOf(refused.getMessage()));
@@ -121,24 +122,5 @@ final class RestartCheck {
                 throw new IOException("the log file " + file + " cannot be opened");
             }
         }
-    }
-
-    /** A start always reads the files for peers, and those for clients only if a port needs them. */
-    private static void requireTlsFiles(NodeConfig config) throws IOException {
-        var flags = new TlsFlags(config.flags(), config.dataDirectory());
-        TlsSettings peers = flags.ofPeers(List.of());
-        TlsFileCheck.requireReadable(peers);
-        if (hasTls(config, "listen-peer-urls")) {
-            TlsFileCheck.requireCurrent(peers, Instant.now());
-        }
-        if (hasTls(config, "listen-client-urls", "listen-client-http-urls", "listen-metrics-urls")) {
-            TlsSettings clients = flags.ofClients(List.of());
-            TlsFileCheck.requireReadable(clients);
-            TlsFileCheck.requireCurrent(clients, Instant.now());
-        }
-    }
-
-    private static boolean hasTls(NodeConfig config, String... urlFlags) {
-        return Stream.of(urlFlags).map(flag -> config.text(flag).toLowerCase(Locale.ROOT)).anyMatch(urls -> urls.contains("https:") || urls.contains("unixs:"));
     }
 }

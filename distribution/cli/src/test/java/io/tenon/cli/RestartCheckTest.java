@@ -83,6 +83,15 @@ class RestartCheckTest {
     }
 
     @Test
+    void configurationFromAPipeIsRefused() throws Exception {
+        String pipe = home.resolve("pipe").toString();
+        assertEquals(0, ChildProcess.builder("mkfifo", pipe).start().waitFor());
+        ChildProcess.builder("sh", "-c", "echo 'name: piped' > \"$0\"", pipe).start();
+        assertRefused(checkOf("--config-file=" + pipe), "came from a pipe");
+        assertRefused(checkOf("--config-file", pipe), "came from a pipe");
+    }
+
+    @Test
     void addedBundleIsRefused() throws IOException {
         RestartCheck check = started();
         Files.copy(home.resolve("bundles/1-kernel/tenon-runtime-1.jar"), home.resolve("bundles/1-kernel/tenon-runtime-2.jar"));

@@ -42,6 +42,11 @@ public final class FileText {
         }
     }
 
+    /** True if this process has read a pipe of this name, which another process would find empty. */
+    public static boolean wasPipe(String file) {
+        return PIPES.containsKey(file);
+    }
+
     private static byte[] readBytes(String file) throws IOException {
         try (InputStream in = Files.newInputStream(Path.of(file))) {
             byte[] bytes = in.readNBytes(BYTES_MAX + 1);
