@@ -48,6 +48,8 @@ final class ExpectedBundle {
     private boolean folderJarHasRun;
     private Optional<Version> temporaryJar = Optional.empty();
     private boolean temporaryJarMayHaveEnded;
+    /** True if a temporary update found the bundle running. It has then selected only the version, and is no reason for the bundle to run. */
+    private boolean ranBeforeUpdate;
     private Optional<Boolean> keptState = Optional.empty();
     private Optional<Boolean> temporaryState = Optional.empty();
     private boolean flaggedWhenKept;
@@ -111,7 +113,8 @@ final class ExpectedBundle {
             case FELIX_LOG -> Optional.empty();
             case ROCKSDB, DELETE_LIMIT, TOP -> {
                 // A kept update selects only the version. A jar of the folder then adds the bundle only if it has run before.
-                boolean added = flagged || inProfile || (keptJar.isPresent() ? folderJarHasRun : !versions().contains(installed));
+                boolean selectsOnly = temporaryJar.isPresent() && ranBeforeUpdate && deployedJar().isEmpty();
+                boolean added = flagged || inProfile || (keptJar.isPresent() ? folderJarHasRun : !selectsOnly && !versions().contains(installed));
                 boolean folderMayAdd = keptJar.isPresent() ? deployedJar().isPresent() || !copies.isEmpty() : hasBrokenFile();
                 yield !added && (folderMayAdd || temporaryJar.isPresent() || keptJarHasYielded) ? Optional.empty() : Optional.of(added);
             }
@@ -164,6 +167,7 @@ final class ExpectedBundle {
             case StopBundle stop -> choose(Optional.of(false), stop.lifetime());
             case UpdateBundle update -> {
                 folderJarHasRun |= keptJar.isEmpty() && temporaryJar.isEmpty() && deployedJar().isPresent() && mustRun();
+                ranBeforeUpdate = temporaryJar.isPresent() ? ranBeforeUpdate : mustRun();
                 temporaryJar = Optional.of(update.jar().version());
                 temporaryJarMayHaveEnded = false;
                 if (update.lifetime() == Lifetime.KEPT) {
@@ -224,8 +228,15 @@ final class ExpectedBundle {
         temporaryState = Optional.empty();
     }
 
-    /** Called after each step, with the engine that has the data. */
+    /** Called after each step of a running member, with the engine that has the data. */
     void noteEngine(OperatedBundle engine) {
         withData = engine == bundle ? outcomes() : Set.of();
+    }
+
+    /** A stopped member still has its copy of the engine with the data. It sees a later jar only if it starts, or nearly starts, while that jar is there. */
+    void noteStepOfStoppedMember() {
+        Set<Version> possible = new TreeSet<>(withData);
+        possible.addAll(outcomes());
+        withData = possible;
     }
 }

@@ -28,6 +28,7 @@ final class ExpectedMember {
     private final Map<OperatedBundle, ExpectedBundle> bundles = new EnumMap<>(OperatedBundle.class);
     private UseFlags flags;
     private OperatedBundle engine;
+    private boolean isStopped;
     private Optional<String> keptSetting = Optional.empty();
     private Optional<String> temporarySetting = Optional.empty();
 
@@ -66,7 +67,12 @@ final class ExpectedMember {
                 bundles.values().forEach(ExpectedBundle::endTemporaryChoices);
             }
         }
-        bundles.values().forEach(bundle -> bundle.noteEngine(engine));
+        isStopped = step instanceof StopMember || (isStopped && !(step instanceof StartMember));
+        if (isStopped) {
+            of(engine).noteStepOfStoppedMember();
+        } else {
+            bundles.values().forEach(bundle -> bundle.noteEngine(engine));
+        }
     }
 
     ExpectedBundle of(OperatedBundle bundle) {

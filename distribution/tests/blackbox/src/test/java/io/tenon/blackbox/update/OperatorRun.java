@@ -4,6 +4,7 @@ import static io.tenon.blackbox.update.OperatedBundle.DELETE_LIMIT;
 import static io.tenon.blackbox.update.OperatedBundle.RULES;
 import static io.tenon.blackbox.update.OperatedBundle.V2;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.blackbox.update.OperatorJars.JarVariant;
 import io.tenon.blackbox.update.OperatorJars.Quality;
@@ -13,6 +14,7 @@ import io.tenon.blackbox.update.OperatorStep.FolderStep;
 import io.tenon.blackbox.update.OperatorStep.KillDuring;
 import io.tenon.blackbox.update.OperatorStep.RemoveJar;
 import io.tenon.blackbox.update.OperatorStep.RenameJar;
+import io.tenon.blackbox.update.OperatorStep.ResetBundle;
 import io.tenon.blackbox.update.OperatorStep.ResetSetting;
 import io.tenon.blackbox.update.OperatorStep.SetSetting;
 import io.tenon.blackbox.update.OperatorStep.ShellStep;
@@ -25,6 +27,7 @@ import io.tenon.blackbox.update.OperatorStep.UseFlags;
 import io.tenon.blackbox.update.OperatorStep.WriteJar;
 import io.tenon.harness.OperatorShell;
 import io.tenon.servers.Await;
+import io.tenon.servers.CommandResult;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -54,6 +57,7 @@ import org.osgi.framework.Version;
 final class OperatorRun {
     /** The engine that a swap has left is removed a moment after the swap. */
     private static final Duration SETTLE_TIMEOUT = Duration.ofSeconds(10);
+    private static final String LIBRARY = "io.tenon.lib.";
 
     private final OperatedMember member;
     private final OperatorJars jars;
@@ -162,6 +166,8 @@ final class OperatorRun {
             }
         } else if (step instanceof BundleStep change && before.of(change.bundle()).refuses(change)) {
             assertEquals(1, member.shell().run(line).exitCode(), "the exit code of " + line);
+        } else if (step instanceof ResetBundle reset && before.of(reset.bundle()).hasBrokenFile()) {
+            resetPastBrokenJars(line, before.of(reset.bundle()).files().values().stream().filter(jar -> !jar.works()).count());
         } else if (repeatsCommand) {
             // A second reset finds no choice.
             member.shell().run(line);
@@ -169,6 +175,21 @@ final class OperatorRun {
             member.ok(line);
         }
         repeatsCommand = false;
+    }
+
+    /** A reset fails once for each broken jar that it uncovers, and must then change nothing. */
+    private void resetPastBrokenJars(String line, long brokenJars) {
+        Map<String, String> before = member.bundles();
+        before.keySet().removeIf(name -> name.startsWith(LIBRARY));
+        CommandResult answer = member.shell().run(line);
+        for (int failed = 0; failed < brokenJars && answer.output().contains("the choice is still kept"); failed++) {
+            assertEquals(1, answer.exitCode());
+            Map<String, String> after = member.bundles();
+            after.keySet().removeIf(name -> name.startsWith(LIBRARY));
+            assertEquals(before, after, "the bundles after a failed reset");
+            answer = member.shell().run(line);
+        }
+        assertTrue(answer.exitCode() == 0 || (repeatsCommand && answer.output().contains("no choice is kept")), answer.output());
     }
 
     private void kill(KillDuring kill, ExpectedMember after) throws IOException {
@@ -210,6 +231,7 @@ final class OperatorRun {
     }
 
     private void check(ExpectedMember expected) {
+        member.endTrial();
         member.assertKeepsData();
         if (!hasKeys) {
             member.putProtectedKeys();
@@ -224,7 +246,7 @@ final class OperatorRun {
         if (!before.isEmpty()) {
             // A library comes with the first bundle that needs it, and may stay until the restart.
             Stream.concat(before.keySet().stream(), seen.keySet().stream())
-                    .filter(name -> !concerned.contains(name) && !name.equals(OperatorJars.MARKER) && !name.startsWith("io.tenon.lib."))
+                    .filter(name -> !concerned.contains(name) && !name.equals(OperatorJars.MARKER) && !name.startsWith(LIBRARY))
                     .forEach(name -> assertEquals(before.get(name), seen.get(name), () -> name + " has changed"));
         }
         concerned.clear();
