@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -15,6 +16,25 @@ import java.util.stream.Stream;
 public final class TlsFileCheck {
 
     private TlsFileCheck() {
+    }
+
+    /** Checks the files that a start reads: always those for peers, and those for clients only if a port needs them. */
+    public static void requireUsable(TlsFlags flags) throws IOException {
+        TlsSettings peers = flags.ofPeers(List.of());
+        requireReadable(peers);
+        if (hasTls(flags, "listen-peer-urls")) {
+            requireCurrent(peers, Instant.now());
+        }
+        if (hasTls(flags, "listen-client-urls", "listen-client-http-urls", "listen-metrics-urls")) {
+            TlsSettings clients = flags.ofClients(List.of());
+            requireReadable(clients);
+            requireCurrent(clients, Instant.now());
+        }
+    }
+
+    private static boolean hasTls(TlsFlags flags, String... urlFlags) {
+        return Stream.of(urlFlags).map(flag -> flags.values().getOrDefault(flag, "").toLowerCase(Locale.ROOT))
+                .anyMatch(urls -> urls.contains("https:") || urls.contains("unixs:"));
     }
 
     /**

@@ -1,23 +1,24 @@
 package io.tenon.cli;
 
 import io.tenon.api.config.NodeConfig;
+import io.tenon.api.deploy.BundleName;
 import io.tenon.api.deploy.PlannedBundle.RunState;
+import io.tenon.classpath.BundlePackages;
 import io.tenon.classpath.ClassPathConnector;
 import io.tenon.cli.command.BuildInfo;
 import io.tenon.cli.log.RuntimeLogLevels;
 import io.tenon.cli.process.Signals;
 import io.tenon.cli.process.SystemdNotifier;
-import io.tenon.cli.profile.MissingPackages;
 import io.tenon.launcher.framework.NodeFramework;
 import io.tenon.runtime.plan.BundleJar;
 import io.tenon.runtime.plan.Installation;
 import io.tenon.runtime.plan.Plan;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Hashtable;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +44,7 @@ import org.osgi.framework.SynchronousBundleListener;
 import org.osgi.framework.launch.Framework;
 import org.osgi.framework.startlevel.BundleStartLevel;
 import org.osgi.framework.startlevel.FrameworkStartLevel;
+import org.osgi.framework.wiring.BundleRevision;
 
 /**
  * The framework with the image's bundles. Levels 1 to 4 are the node and must all start; level 5 are tools, which start after the
@@ -151,7 +153,7 @@ record FrameworkLauncher(Framework framework, ClassPathConnector connector, Stop
         var failures = Collections.synchronizedList(new ArrayList<String>());
         framework.getBundleContext().addFrameworkListener(event -> {
             if (event.getType() == FrameworkEvent.ERROR && isOfNode(event.getBundle())) {
-                failures.add("bundle " + MissingPackages.name(event.getBundle()) + ": " + event.getThrowable().getMessage());
+                failures.add("bundle " + nameOf(event.getBundle()) + ": " + event.getThrowable().getMessage());
             }
         });
         for (BundleJar jar : installation.jars().stream().filter(each -> plan.state(each.symbolicName()) != RunState.ABSENT).toList()) {
@@ -165,7 +167,7 @@ record FrameworkLauncher(Framework framework, ClassPathConnector connector, Stop
         // The runtime installs the added jars before the bundles start that may need them.
         Set<String> deployed = Set.copyOf(plan.bundles().values().stream().map(Plan.Entry::jar).filter(jar -> !jar.isShipped())
                 .flatMap(jar -> jar.manifest().mandatory(Constants.EXPORT_PACKAGE).stream()).flatMap(clause -> clause.paths().stream()).toList());
-        List<String> missing = MissingPackages.missing(framework.getBundleContext().getBundles(), deployed, FrameworkLauncher::isOfNode);
+        List<String> missing = missingPackages(framework.getBundleContext().getBundles(), deployed);
         if (!missing.isEmpty()) {
             return missing;
         }
@@ -216,16 +218,6 @@ record FrameworkLauncher(Framework framework, ClassPathConnector connector, Stop
         }
     }
 
-    /** Ends the process even if the framework cannot begin its stop. A platform that allows days for the guard would not kill it. */
-    void limitStop() {
-        watchdog.start();
-    }
-
-    /** The process ends before the stop that began at this time has finished. */
-    void abandonStop(Instant begun) {
-        watchdog.removeSocketFiles(begun);
-    }
-
     /** Waits until the framework has stopped, for any reason. */
     void awaitEnd() throws InterruptedException {
         framework.waitForStop(0);
@@ -244,5 +236,37 @@ record FrameworkLauncher(Framework framework, ClassPathConnector connector, Stop
             stopped = framework.waitForStop(STOP_POLL_MILLIS).getType() != FrameworkEvent.WAIT_TIMEDOUT;
         }
         return framework.getState() != Bundle.STARTING;
+    }
+
+    /**
+     * A line for each bundle of the node that imports a package whose jar was removed.
+     *
+     * @param deployed packages that are exported later
+     */
+    private static List<String> missingPackages(Bundle[] bundles, Set<String> deployed) {
+        Set<String> exported = new HashSet<>(deployed);
+        for (Bundle bundle : bundles) {
+            BundlePackages.exportedBy(bundle, exported);
+        }
+        List<String> lines = new ArrayList<>();
+        for (Bundle bundle : bundles) {
+            List<String> missing = lacking(bundle, exported);
+            if (!missing.isEmpty() && isOfNode(bundle)) {
+                String more = missing.size() > 1 ? " and " + (missing.size() - 1) + " more" : "";
+                lines.add(nameOf(bundle) + " needs the package " + missing.getFirst() + more
+                        + ", and no bundle of this installation exports it: a jar is missing below bundles/");
+            }
+        }
+        return lines;
+    }
+
+    private static List<String> lacking(Bundle bundle, Set<String> exported) {
+        return bundle.adapt(BundleRevision.class).getDeclaredRequirements(BundleRevision.PACKAGE_NAMESPACE).stream().filter(BundlePackages::isMandatory)
+                .map(BundlePackages::nameOf).filter(name -> !exported.contains(name)).toList();
+    }
+
+    /** The name of a bundle for operators. */
+    private static String nameOf(Bundle bundle) {
+        return BundleName.of(bundle.getHeaders("")::get, bundle.getLocation()).text();
     }
 }

@@ -20,7 +20,7 @@ import io.tenon.cli.log.LogLine.Severity;
 import io.tenon.cli.log.LoggingSetup;
 import io.tenon.cli.process.CompilerPriority;
 import io.tenon.cli.process.HeapHeadroom;
-import io.tenon.cli.process.MemoryLock;
+import io.tenon.cli.process.Libc;
 import io.tenon.cli.process.ProcessRestart;
 import io.tenon.cli.process.Signals;
 import io.tenon.cli.process.SystemdNotifier;
@@ -266,7 +266,7 @@ public final class ServerMain {
         log(new LogLine(Severity.INFO, "starting").with("name", config.name()).with("data-dir", config.dataDirectory().toString())
                 .with("tenon-version", build.version()).with("git-sha", build.gitSha()).with("compat", config.compat().serverVersion()));
         if (config.isOn("memory-mlock")) {
-            MemoryLock.take();
+            Libc.lockMemory();
         }
         SystemdNotifier notifier = SystemdNotifier.at(Optional.ofNullable(System.getenv("NOTIFY_SOCKET")));
         FrameworkLauncher framework = FrameworkLauncher.create(config, bundles.flags.properties(bundles.lateFlags.given()), cache, notifier);
@@ -333,11 +333,12 @@ public final class ServerMain {
             return;
         }
         Instant begun = Instant.now();
-        framework.limitStop();
+        // Ends the process even if the framework cannot begin its stop. A platform that allows days for the guard would not kill it.
+        framework.watchdog().start();
         delay.end();
         try {
             if (!framework.stop(SIGNAL_STOP_MAX) || !DONE.await(CLEANUP_MAX.toMillis(), TimeUnit.MILLISECONDS)) {
-                framework.abandonStop(begun);
+                framework.watchdog().removeSocketFiles(begun);
                 log(new LogLine(Severity.INFO, "the process ends before all bundles have stopped; no data is lost"));
             }
         } catch (BundleException | InterruptedException e) {

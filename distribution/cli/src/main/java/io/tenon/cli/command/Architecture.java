@@ -2,8 +2,6 @@ package io.tenon.cli.command;
 
 import io.tenon.cli.log.LogLine;
 import io.tenon.cli.log.LogLine.Severity;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -32,8 +30,6 @@ record Architecture(String name) {
             return new StartupAction.Refuse(start.notices(), new LogLine(Severity.ERROR, "running etcd on unsupported architecture")
                     .with("architecture", name).with("use", VARIABLE + "=" + name));
         }
-        List<LogLine> notices = new ArrayList<>(start.notices());
-        notices.add(new LogLine(Severity.WARN, "running etcd on unsupported architecture since " + VARIABLE + " is set").with("architecture", name));
-        return new StartupAction.Start(start.config(), List.copyOf(notices), start.versionFixedBy());
+        return start.with(new LogLine(Severity.WARN, "running etcd on unsupported architecture since " + VARIABLE + " is set").with("architecture", name));
     }
 }

@@ -65,7 +65,7 @@ public sealed interface StartupAction {
             }
         }
 
-        private Start with(LogLine notice) {
+        Start with(LogLine notice) {
             return new Start(config, joined(notices, List.of(notice)), versionFixedBy);
         }
     }

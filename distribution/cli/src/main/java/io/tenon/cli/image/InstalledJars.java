@@ -79,31 +79,24 @@ public record InstalledJars(List<Path> shipped, List<Path> deployed, Map<Path, S
 
     /** A class loader that prefers the classes of the jar to those of the class path, which may have another version of its bundle. The caller closes it. */
     public static URLClassLoader loaderFor(Path jar) throws IOException {
-        return new JarFirstLoader(jar.toUri().toURL());
-    }
-
-    private static final class JarFirstLoader extends URLClassLoader {
-
-        JarFirstLoader(URL jar) {
-            super(new URL[] {jar}, InstalledJars.class.getClassLoader());
-        }
-
-        @Override
-        protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-            synchronized (getClassLoadingLock(name)) {
-                Class<?> loaded = findLoadedClass(name);
-                if (loaded != null) {
-                    return loaded;
+        return new URLClassLoader(new URL[] {jar.toUri().toURL()}, InstalledJars.class.getClassLoader()) {
+            @Override
+            protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+                synchronized (getClassLoadingLock(name)) {
+                    Class<?> loaded = findLoadedClass(name);
+                    if (loaded != null) {
+                        return loaded;
+                    }
+                    boolean isContract = name.startsWith("io.tenon.api.") || name.startsWith("io.tenon.spi.");
+                    return isContract || findResource(name.replace('.', '/') + ".class") == null ? super.loadClass(name, resolve) : findClass(name);
                 }
-                boolean isContract = name.startsWith("io.tenon.api.") || name.startsWith("io.tenon.spi.");
-                return isContract || findResource(name.replace('.', '/') + ".class") == null ? super.loadClass(name, resolve) : findClass(name);
             }
-        }
 
-        @Override
-        public URL getResource(String name) {
-            URL own = findResource(name);
-            return own == null ? super.getResource(name) : own;
-        }
+            @Override
+            public URL getResource(String name) {
+                URL own = findResource(name);
+                return own == null ? super.getResource(name) : own;
+            }
+        };
     }
 }

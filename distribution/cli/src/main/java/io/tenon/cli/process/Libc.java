@@ -1,5 +1,6 @@
 package io.tenon.cli.process;
 
+import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
@@ -12,9 +13,13 @@ import java.lang.invoke.VarHandle;
 import java.util.Optional;
 
 /** Functions of the C library that the JDK does not offer. */
-final class Libc {
+public final class Libc {
     private static final StructLayout CALL_STATE = Linker.Option.captureStateLayout();
     private static final VarHandle ERRNO = CALL_STATE.varHandle(MemoryLayout.PathElement.groupElement("errno"));
+    private static final int MCL_CURRENT = 1;
+    private static final int MCL_FUTURE = 2;
+    /** Locks each page when it is first used: a JVM reserves much more than it ever uses. */
+    private static final int MCL_ONFAULT = 4;
 
     private Libc() {
     }
@@ -69,5 +74,21 @@ final class Libc {
     static String text(int errno) {
         MethodHandle strerror = function("strerror", FunctionDescriptor.of(ValueLayout.ADDRESS, ValueLayout.JAVA_INT));
         return call(() -> (MemorySegment) strerror.invokeExact(errno)).reinterpret(Long.MAX_VALUE).getString(0);
+    }
+
+    /**
+     * {@code --memory-mlock}: keeps this process's memory out of swap, so that a node responds quickly even after it was idle.
+     *
+     * @throws IOException if the system does not allow it; the message says how to allow it
+     */
+    public static void lockMemory() throws IOException {
+        MethodHandle lock = failingFunction("mlockall", FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT));
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment callState = callState(arena);
+            if (call(() -> (int) lock.invokeExact(callState, MCL_CURRENT | MCL_FUTURE | MCL_ONFAULT)) != 0) {
+                throw new IOException("--memory-mlock: cannot lock the process's memory (" + text(errno(callState))
+                        + "); allow it by ulimit -l unlimited, or LimitMEMLOCK=infinity in the service's unit");
+            }
+        }
     }
 }
