@@ -168,7 +168,7 @@ final class InProcessMember implements DeployedProviders {
             proposals.node(Optional.of(made));
             return made;
         });
-        seats = new Seats(new MemberSeats(node, parts, config.timing(),
+        seats = new Seats(MemberSeats.of(node, parts, config.timing(),
                 new MemberSeats.Host(this, new ElectionOptions(), new Transports(), BlockingWaitStrategy.INSTANCE, leaving -> { })).with(List.of()));
     }
 

@@ -87,7 +87,7 @@ class LaggingMemberTest {
     /** Asks for a snapshot as consensus does, and returns the snapshots that reach the transport. */
     private List<OutgoingSnapshot> sendSnapshot(InProcessMember from, InProcessMember to, long term) {
         cluster.snapshotsHeld = true;
-        from.parts.snapshots().send(snapshotMessage(from, to, term, Snapshot.EMPTY));
+        from.parts.snapshots().sender().send(snapshotMessage(from, to, term, Snapshot.EMPTY));
         cluster.fill("later", 5);
         return List.copyOf(cluster.snapshots);
     }

@@ -121,13 +121,8 @@ public final class JsonReader {
 
     private Fields fields(int depth) {
         Fields fields = new Fields();
-        at++;
-        for (char next = ','; next == ','; next = separator('}')) {
+        for (boolean more = opens('}'); more; more = continues('}')) {
             blank();
-            if (fields.values.isEmpty() && peek() == '}') {
-                at++;
-                break;
-            }
             String name = string();
             blank();
             expect(':');
@@ -138,26 +133,28 @@ public final class JsonReader {
 
     private List<Object> list(int depth) {
         List<Object> list = new ArrayList<>();
-        at++;
-        for (char next = ','; next == ','; next = separator(']')) {
-            blank();
-            if (list.isEmpty() && peek() == ']') {
-                at++;
-                break;
-            }
+        for (boolean more = opens(']'); more; more = continues(']')) {
             list.add(value(depth + 1));
         }
         return list;
     }
 
-    private char separator(char end) {
+    /** Reads an opening bracket. If the closing one follows, reads that too, and returns false. */
+    private boolean opens(char end) {
+        at++;
+        blank();
+        return peek() != end || continues(end);
+    }
+
+    /** Reads a comma, or the closing bracket. */
+    private boolean continues(char end) {
         blank();
         char next = peek();
         if (next != ',' && next != end) {
             throw bad("',' or '" + end + "'");
         }
         at++;
-        return next;
+        return next == ',';
     }
 
     private String string() {

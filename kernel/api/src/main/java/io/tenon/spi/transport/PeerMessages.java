@@ -18,6 +18,7 @@ import java.util.List;
  */
 public final class PeerMessages {
     private static final int ENTRY_TYPE_FIELD = 1;
+    private static final MessageType[] TYPES = MessageType.values();
 
     private PeerMessages() {
     }
@@ -148,25 +149,13 @@ public final class PeerMessages {
         return io.tenon.wire.raftpb.MessageType.forNumber(type.number());
     }
 
-    private static MessageType typeFromWire(io.tenon.wire.raftpb.MessageType type) throws MalformedMessageException {
-        return switch (type) {
-            case MsgProp -> MessageType.PROPOSE;
-            case MsgApp -> MessageType.APPEND;
-            case MsgAppResp -> MessageType.APPEND_RESPONSE;
-            case MsgVote -> MessageType.VOTE;
-            case MsgVoteResp -> MessageType.VOTE_RESPONSE;
-            case MsgSnap -> MessageType.SNAPSHOT;
-            case MsgHeartbeat -> MessageType.HEARTBEAT;
-            case MsgHeartbeatResp -> MessageType.HEARTBEAT_RESPONSE;
-            case MsgTransferLeader -> MessageType.TRANSFER_LEADER;
-            case MsgTimeoutNow -> MessageType.TIMEOUT_NOW;
-            case MsgReadIndex -> MessageType.READ_INDEX;
-            case MsgReadIndexResp -> MessageType.READ_INDEX_RESPONSE;
-            case MsgPreVote -> MessageType.PRE_VOTE;
-            case MsgPreVoteResp -> MessageType.PRE_VOTE_RESPONSE;
-            case MsgHup, MsgBeat, MsgUnreachable, MsgSnapStatus, MsgCheckQuorum, MsgStorageAppend, MsgStorageAppendResp, MsgStorageApply,
-                    MsgStorageApplyResp, MsgForgetLeader -> throw new MalformedMessageException("message of type " + type + " from a peer");
-        };
+    private static MessageType typeFromWire(io.tenon.wire.raftpb.MessageType wire) throws MalformedMessageException {
+        for (MessageType type : TYPES) {
+            if (type.number() == wire.getNumber()) {
+                return type;
+            }
+        }
+        throw new MalformedMessageException("message of type " + wire + " from a peer");
     }
 
     /** Bytes as they travel. */

@@ -88,7 +88,7 @@ public final class NodeParts {
                 new ChangeBuffer(identity, changeFeedBytes(config, heapBytes), environment.wallMillis()));
         damage = new DamageRecorder(environment.engines(), environment.wallMillis(), onFailure);
         storage.onDamage(damage::recordAndStop);
-        messageRouter = new MessageRouter(message -> snapshots().send(message), (append, entry) -> snapshots().sendInstead(append, entry),
+        messageRouter = new MessageRouter(message -> snapshots().sender().send(message), (append, entry) -> snapshots().sender().sendInstead(append, entry),
                 member -> snapshots().inbox().unreachable(member), environment.peerAddresses()::admits);
         PeerCompatibility peers = new PeerCompatibility(identity.memberId(), environment.peerAddresses(), messageRouter::version);
         // The rows count against the quota, not the space that the engine will reuse. A learner raises no alarm, which would stop the cluster.

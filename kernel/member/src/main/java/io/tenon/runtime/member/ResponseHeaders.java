@@ -5,25 +5,19 @@ import io.tenon.wire.etcdserverpb.ResponseHeader;
 
 /** Response headers: which member answers, in which term. Thread-safe. */
 public final class ResponseHeaders {
-    private final NodeIdentity identity;
     private volatile ResponseHeader template;
 
     public ResponseHeaders(NodeIdentity identity) {
-        this.identity = identity;
-        template = of(0);
-    }
-
-    private ResponseHeader of(long term) {
-        return ResponseHeader.newBuilder().setClusterId(identity.clusterId()).setMemberId(identity.memberId()).setRaftTerm(term).build();
+        template = ResponseHeader.newBuilder().setClusterId(identity.clusterId()).setMemberId(identity.memberId()).build();
     }
 
     void term(long term) {
         if (template.getRaftTerm() != term) {
-            template = of(term);
+            template = template.toBuilder().setRaftTerm(term).build();
         }
     }
 
-    public ResponseHeader of(Long revision) {
+    public ResponseHeader of(long revision) {
         ResponseHeader now = template;
         return revision == 0 ? now : now.toBuilder().setRevision(revision).build();
     }

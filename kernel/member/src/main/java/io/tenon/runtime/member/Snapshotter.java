@@ -89,7 +89,7 @@ final class Snapshotter {
 
     private void cutLog(Snapshot snapshot) {
         trigger.cut(snapshot.index());
-        long forget = Math.min(snapshot.index() - entriesKept, node.snapshots().oldestNeeded(node.host().nowNanos()) - 1);
+        long forget = Math.min(snapshot.index() - entriesKept, node.snapshots().sender().oldestNeeded(node.host().nowNanos()) - 1);
         if (forget > 0) {
             node.consensus().get().ifPresent(consensus -> forgetIn(consensus, forget));
         }

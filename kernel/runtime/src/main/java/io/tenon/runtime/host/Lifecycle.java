@@ -130,6 +130,7 @@ final class Lifecycle implements ProviderTracker.Listener {
         peerUrlsChecked = startKind.updatesPeerUrls();
         node = new Node(config, new Node.Environment(services.loopsOfMember(), new LocalEngineDirectory(DataDirectory.of(config)),
                 System::currentTimeMillis, new Random()::nextLong, startKind, services.peerAddresses(), services.databaseFiles(), shutdown::fail));
+        shutdown.adviseOnFailure(() -> node.trialAdvice().map(advice -> ". " + advice).orElse(""));
         gate = new StartGate(node, providerTracker, new StartGate.Inputs(startKind, services.databaseFiles(), services.options()));
         status = new StatusService(config, services, this::startLacks);
         authRequirement = new AuthRequirement(config, services.slots().service(Gate.class));
@@ -313,16 +314,16 @@ final class Lifecycle implements ProviderTracker.Listener {
 
     private NodeState.Running wire(NodeParts now) {
         shutdown.memberOf(now.identity().clusterId());
-        MemberSeats member = new MemberSeats(node, now, config.timing(),
+        MemberSeats member = MemberSeats.of(node, now, config.timing(),
                 new MemberSeats.Host(providerTracker, services.options(), services.transports(), BlockingWaitStrategy.INSTANCE, this::endUseOf));
         List<Seat<?>> inOrder = new ArrayList<>(registries);
         inOrder.addAll(member.with(services.slots().seats(providerTracker, provider -> providerTracker.isBesideMachine(provider, member.machines()::isInUse))));
-        Seats seats = new Seats(inOrder);
+        var running = new NodeState.Running(now, member, new Seats(inOrder));
         now.messageRouter().transports(services.transports().inOrder());
         services.proposals().node(Optional.of(now));
         services.maintenance().started(now);
         services.slots().inbox(Optional.of(now.snapshots().inbox()));
-        status.started(now, seats);
+        status.started(running);
         engineSwaps.started(now);
         now.applyLoop().onTick(time -> versions.look());
         now.applyLoop().onTick(new StartupDefragment(now, DefragmentChoice.of(config.flags()).bytesAtStart())::look);
@@ -334,7 +335,7 @@ final class Lifecycle implements ProviderTracker.Listener {
                 () -> !providerTracker.all(Lack.class).isEmpty()), new Hashtable<>());
         // Transports connect to peers while the state is restored; consensus takes their messages once it runs.
         bundles.registerService(LocalMember.class, new LocalMember(now.identity().memberId(), now.identity().clusterId()), new Hashtable<>());
-        return new NodeState.Running(now, member, seats);
+        return running;
     }
 
     /** Ends a swap to or from a stopping engine, and a check that reads it. */

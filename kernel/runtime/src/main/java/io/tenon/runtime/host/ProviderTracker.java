@@ -14,7 +14,6 @@ import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceReference;
 import org.osgi.util.tracker.ServiceTracker;
-import org.osgi.util.tracker.ServiceTrackerCustomizer;
 
 /**
  * Tracks the services that bundles provide for the contracts, without the kernel's own slots. The listener is called on the thread that
@@ -43,8 +42,29 @@ final class ProviderTracker implements DeployedProviders {
     void track(Collection<? extends Class<?>> contracts) throws org.osgi.framework.InvalidSyntaxException {
         StringBuilder filter = new StringBuilder("(&(!(").append(Slot.PROPERTY).append("=true))(|");
         contracts.forEach(contract -> filter.append("(objectClass=").append(contract.getName()).append(')'));
-        ServiceTracker<Object, Object> tracker = new ServiceTracker<>(bundles, bundles.createFilter(filter.append("))").toString()),
-                new Customizer());
+        ServiceTracker<Object, Object> tracker = new ServiceTracker<>(bundles, bundles.createFilter(filter.append("))").toString()), null) {
+            @Override
+            public Object addingService(ServiceReference<Object> reference) {
+                Object service = bundles.getService(reference);
+                if (service != null) {
+                    synchronized (ProviderTracker.this) {
+                        present.put(service, reference.getBundle());
+                    }
+                    listener.added(service, reference.getBundle());
+                }
+                return service;
+            }
+
+            @Override
+            public void removedService(ServiceReference<Object> reference, Object service) {
+                Bundle bundle;
+                synchronized (ProviderTracker.this) {
+                    bundle = present.remove(service);
+                }
+                listener.removed(service, bundle);
+                bundles.ungetService(reference);
+            }
+        };
         trackers.add(tracker);
         tracker.open();
     }
@@ -80,35 +100,5 @@ final class ProviderTracker implements DeployedProviders {
 
     void close() {
         trackers.forEach(ServiceTracker::close);
-    }
-
-    private final class Customizer implements ServiceTrackerCustomizer<Object, Object> {
-
-        @Override
-        public Object addingService(ServiceReference<Object> reference) {
-            Object service = bundles.getService(reference);
-            if (service != null) {
-                synchronized (ProviderTracker.this) {
-                    present.put(service, reference.getBundle());
-                }
-                listener.added(service, reference.getBundle());
-            }
-            return service;
-        }
-
-        @Override
-        public void modifiedService(ServiceReference<Object> reference, Object service) {
-            // Properties of providers are not used.
-        }
-
-        @Override
-        public void removedService(ServiceReference<Object> reference, Object service) {
-            Bundle bundle;
-            synchronized (ProviderTracker.this) {
-                bundle = present.remove(service);
-            }
-            listener.removed(service, bundle);
-            bundles.ungetService(reference);
-        }
     }
 }

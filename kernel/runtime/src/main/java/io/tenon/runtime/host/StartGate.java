@@ -13,13 +13,13 @@ import io.tenon.spi.log.LogStore;
 import io.tenon.spi.state.StateMachine;
 import io.tenon.spi.storage.StorageEngine;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Checks that all parts are there that a node needs to start, and the information that a first start needs. Used by the lifecycle thread. */
 final class StartGate {
@@ -47,7 +47,10 @@ final class StartGate {
         List<StateMachine> machines = providerTracker.all(StateMachine.class);
         Set<String> ids = machines.stream().map(StateMachine::id).collect(Collectors.toSet());
         // Providers arrive on other threads at any time, so this has to judge the ones found above, and must not look again.
-        List<Lack> missing = missing(List.of(Map.entry("a log", log), Map.entry("consensus", consensus), Map.entry("storage engine " + engineId, engine)), ids);
+        Stream<String> providers = Stream.of(Map.entry("a log", log), Map.entry("consensus", consensus), Map.entry("storage engine " + engineId, engine))
+                .filter(found -> found.getValue().isEmpty()).map(found -> found.getKey());
+        List<Lack> missing = Stream.concat(providers, StateMachines.REQUIRED.stream().filter(id -> !ids.contains(id)).map(id -> "state machine " + id))
+                .map(StartKind::lack).toList();
         lacks = () -> missing;
         if (!missing.isEmpty()) {
             return Optional.empty();
@@ -57,28 +60,16 @@ final class StartGate {
             lacks = () -> List.of(awaited.get().get());
             return Optional.empty();
         }
-        if (awaitsDatabaseForm()) {
+        // A data directory of etcd cannot be opened before its database can be read.
+        if (!known.databaseFiles().available() && node.needsDatabaseForm()) {
             lacks = () -> List.of(StartKind.lack("a reader of etcd's database file"));
             return Optional.empty();
         }
         return Optional.of(new Node.Providers(log.get(), engine.get(), consensus.get(), machines, known.options().rules()));
     }
 
-    /** @param providers the name of each, and what was found */
-    private static List<Lack> missing(List<Map.Entry<String, Optional<?>>> providers, Set<String> machines) {
-        List<Lack> missing = new ArrayList<>();
-        providers.stream().filter(provider -> provider.getValue().isEmpty()).forEach(provider -> missing.add(StartKind.lack(provider.getKey())));
-        StateMachines.REQUIRED.stream().filter(id -> !machines.contains(id)).forEach(id -> missing.add(StartKind.lack("state machine " + id)));
-        return List.copyOf(missing);
-    }
-
     /** What the start waits for, as of the last check. Thread-safe. */
     List<Lack> lacks() {
         return lacks.get();
-    }
-
-    /** A data directory of etcd cannot be opened before its database can be read. */
-    private boolean awaitsDatabaseForm() throws IOException {
-        return !known.databaseFiles().available() && node.needsDatabaseForm();
     }
 }

@@ -7,7 +7,6 @@ import io.tenon.api.status.NodeStatus;
 import io.tenon.api.status.StatusBoard;
 import io.tenon.api.status.StorageStatus;
 import io.tenon.runtime.member.NodeParts;
-import io.tenon.runtime.member.seat.Seats;
 import io.tenon.spi.storage.EngineSize;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,10 +18,7 @@ final class StatusService implements StatusBoard {
     private final NodeConfig config;
     private final Lifecycle.Services services;
     private final Supplier<List<Lack>> startLacks;
-    private volatile Optional<Booted> booted = Optional.empty();
-
-    private record Booted(NodeParts parts, Seats seats) {
-    }
+    private volatile Optional<NodeState.Running> booted = Optional.empty();
 
     /** @param startLacks parts that the start waits for; called on any thread */
     StatusService(NodeConfig config, Lifecycle.Services services, Supplier<List<Lack>> startLacks) {
@@ -31,13 +27,13 @@ final class StatusService implements StatusBoard {
         this.startLacks = startLacks;
     }
 
-    void started(NodeParts parts, Seats seats) {
-        booted = Optional.of(new Booted(parts, seats));
+    void started(NodeState.Running running) {
+        booted = Optional.of(running);
     }
 
     /** The node while it runs. Thread-safe. */
     Optional<NodeParts> parts() {
-        return booted.map(Booted::parts);
+        return booted.map(NodeState.Running::parts);
     }
 
     void stopped() {
@@ -52,7 +48,7 @@ final class StatusService implements StatusBoard {
 
     @Override
     public List<Lack> lacks() {
-        Optional<Booted> now = booted;
+        Optional<NodeState.Running> now = booted;
         if (now.isEmpty()) {
             return startLacks.get();
         }
@@ -65,7 +61,7 @@ final class StatusService implements StatusBoard {
         return lacks;
     }
 
-    private NodeStatus.Running running(Booted now) {
+    private NodeStatus.Running running(NodeState.Running now) {
         NodeParts parts = now.parts();
         EngineSize size = parts.storage().size();
         StorageStatus storage = new StorageStatus(parts.generations().engineId(),

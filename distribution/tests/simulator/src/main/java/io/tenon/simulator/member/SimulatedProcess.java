@@ -124,7 +124,7 @@ public final class SimulatedProcess implements SimulatedNetwork.Receiver {
         parts = made;
         proposals.node(Optional.of(made));
         made.messageRouter().transports(transports.inOrder());
-        MemberSeats ofMember = new MemberSeats(node, made, member.config().timing(),
+        MemberSeats ofMember = MemberSeats.of(node, made, member.config().timing(),
                 new MemberSeats.Host(bundles, options, transports, lifecycle, leaving -> { }));
         leadership = ofMember.leadership();
         return new Seats(ofMember.with(slots.seats(bundles, provider -> provider instanceof StateMachine state && ofMember.machines().isInUse(state))));
@@ -382,7 +382,6 @@ public final class SimulatedProcess implements SimulatedNetwork.Receiver {
     public void call(Runnable work) {
         host.after(0, work);
     }
-
 
     /** All election options that a simulated process has, as one. */
     private record AllElectionRules(Set<ElectionRule> rules) implements ElectionOption {

@@ -349,12 +349,13 @@ public final class ApplyLoop implements Loop, CommitSink {
      * this loop only, which waits for the disk then.
      */
     public void catchUp(LogSession log, Snapshot snapshot) {
-        var missed = new EntryReplay(machines.inOrder(), mark -> applier.between(mark, nowNanos));
-        if (!missed.isWanted()) {
+        List<SnapshotFollower> behind = machines.inOrder().stream().filter(SnapshotFollower.class::isInstance).map(SnapshotFollower.class::cast)
+                .filter(SnapshotFollower::isBehind).toList();
+        if (behind.isEmpty()) {
             return;
         }
         lend("missed-entries", () -> {
-            missed.show(log, snapshot.index(), applied);
+            new EntryReplay(behind, mark -> applier.between(mark, nowNanos)).show(log, snapshot.index(), applied);
             stale = true;
         });
     }

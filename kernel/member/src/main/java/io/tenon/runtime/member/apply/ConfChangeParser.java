@@ -48,4 +48,14 @@ public final class ConfChangeParser {
     private static ConfChange.Step step(ConfChangeType type, long member) {
         return new ConfChange.Step(ConfChange.Kind.values()[type.getNumber()], member);
     }
+
+    /** The payload of a change, with the id of its request or 0. etcd writes the first three fields even when they are zero. */
+    public static ByteString encode(long id, ConfChange.Step step, String context) {
+        var change = io.tenon.wire.raftpb.ConfChange.newBuilder().setId(id).setType(ConfChangeType.forNumber(step.kind().ordinal()))
+                .setNodeId(step.nodeId());
+        if (!context.isEmpty()) {
+            change.setContext(ByteString.copyFromUtf8(context));
+        }
+        return change.build().toByteString();
+    }
 }

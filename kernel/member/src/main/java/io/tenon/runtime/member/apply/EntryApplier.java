@@ -210,12 +210,13 @@ final class EntryApplier {
 
     /** Answers of one step of the apply loop, which are sent once readers see the state that they report. */
     private static final class ReplyBatch {
-        private final List<Reply<?>> waiting = new ArrayList<>();
+        private final List<Reply<Object>> waiting = new ArrayList<>();
         private final List<Object> answers = new ArrayList<>();
 
         /** @param answer of the type that the reply takes, or a {@link Refusal} */
+        @SuppressWarnings("unchecked") // The reply takes the type that the machine answers with: the contract of Proposals.
         void add(Reply<?> reply, Object answer) {
-            waiting.add(reply);
+            waiting.add((Reply<Object>) reply);
             answers.add(answer);
         }
 
@@ -225,17 +226,12 @@ final class EntryApplier {
                 if (answers.get(at) instanceof Refusal refusal) {
                     waiting.get(at).refuse(refusal);
                 } else {
-                    accept(waiting.get(at), answers.get(at));
+                    waiting.get(at).accept(answers.get(at));
                 }
             }
             waiting.clear();
             answers.clear();
             return count;
-        }
-
-        @SuppressWarnings("unchecked") // The reply takes the type that the machine answers with: the contract of Proposals.
-        private static void accept(Reply<?> reply, Object answer) {
-            ((Reply<Object>) reply).accept(answer);
         }
     }
 

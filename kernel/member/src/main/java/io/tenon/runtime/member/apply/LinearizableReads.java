@@ -5,8 +5,6 @@ import io.tenon.api.Reply;
 import io.tenon.api.consensus.Consensus;
 import io.tenon.api.consensus.ReadIndexReply;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -44,11 +42,10 @@ public final class LinearizableReads {
 
     private final class PendingRead implements ReadIndexReply {
         private final Reply<Long> reply;
-        private final long deadlineNanos;
+        private final long deadlineNanos = clockNanos.getAsLong() + timeoutNanos;
 
-        PendingRead(Reply<Long> reply, long deadlineNanos) {
+        PendingRead(Reply<Long> reply) {
             this.reply = reply;
-            this.deadlineNanos = deadlineNanos;
         }
 
         /** True if it has timed out: then it is refused. */
@@ -102,7 +99,7 @@ public final class LinearizableReads {
             reply.refuse(Refusals.TOO_MANY_REQUESTS);
             return;
         }
-        PendingRead pendingRead = new PendingRead(reply, clockNanos.getAsLong() + timeoutNanos);
+        PendingRead pendingRead = new PendingRead(reply);
         if (consensus.isPresent()) {
             consensus.get().readIndex(pendingRead);
         } else {
@@ -159,11 +156,9 @@ public final class LinearizableReads {
     void tick(Optional<Consensus> consensus, long nowNanos) {
         // Reads can wait long: nothing is applied while an engine or a machine is away.
         confirmed.removeIf(wait -> wait.pendingRead.endedBy(nowNanos));
-        List<PendingRead> retry = new ArrayList<>();
-        for (PendingRead pendingRead = again.poll(); pendingRead != null; pendingRead = again.poll()) {
-            retry.add(pendingRead);
-        }
-        for (PendingRead pendingRead : retry) {
+        // A read that fails again is queued behind these, and waits for the next tick.
+        for (int left = again.size(); left > 0; left--) {
+            PendingRead pendingRead = again.remove();
             if (pendingRead.endedBy(nowNanos)) {
                 continue;
             }

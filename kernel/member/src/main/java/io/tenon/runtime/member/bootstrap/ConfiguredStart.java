@@ -1,16 +1,12 @@
 package io.tenon.runtime.member.bootstrap;
 
-import io.tenon.api.cluster.ClusterMember;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.status.Lack;
 import io.tenon.runtime.member.Node;
 import io.tenon.spi.discovery.ClusterDiscovery;
-import io.tenon.spi.log.LogBeginning;
-import io.tenon.spi.log.LogIdentity;
 import io.tenon.spi.log.LogStore;
 import io.tenon.spi.transport.PeerCalls;
 import java.io.IOException;
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
@@ -20,20 +16,17 @@ import java.util.function.Supplier;
  * The start of a member whose flags name the members of a new cluster, or of the cluster that it joins. With a {@link ClusterDiscovery}, the member first
  * learns these flags from that. A {@link ManagedStart} ends with the same steps.
  */
-final class ConfiguredStart implements StartKind {
+final class ConfiguredStart extends FirstStart implements StartKind {
     private static final long PEERS_AWAITED_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    private final Supplier<NodeConfig> config;
     private final Optional<DiscoveryTask> discovery;
     private final Host host;
-    private final FirstStart firstStart;
     private OptionalLong peersAwaitedSinceNanos = OptionalLong.empty();
 
     ConfiguredStart(NodeConfig given, Optional<DiscoveryTask> discovery, Host host) {
-        config = () -> discovery.map(DiscoveryTask::config).orElse(given);
+        super(() -> discovery.map(DiscoveryTask::config).orElse(given), () -> host.providers().first(PeerCalls.class), host.peerAddresses());
         this.discovery = discovery;
         this.host = host;
-        firstStart = new FirstStart(config, () -> host.providers().first(PeerCalls.class), host.peerAddresses());
     }
 
     @Override
@@ -49,7 +42,7 @@ final class ConfiguredStart implements StartKind {
      * clusters without one.
      */
     private boolean awaitsPeers() {
-        if (!FirstStart.asks(config.get()) || host.providers().first(PeerCalls.class).isPresent()) {
+        if (!asks(configured.get()) || host.providers().first(PeerCalls.class).isPresent()) {
             return false;
         }
         if (peersAwaitedSinceNanos.isEmpty()) {
@@ -60,28 +53,8 @@ final class ConfiguredStart implements StartKind {
     }
 
     @Override
-    public LogBeginning decide() throws StartRefusedException {
-        return firstStart.decide();
-    }
-
-    /** Checks the version of the cluster that has added this member, and tells the transport where its members are. */
-    void prepareJoin(long self, List<ClusterMember> members) throws StartRefusedException {
-        firstStart.prepareJoin(config.get(), self, members);
-    }
-
-    @Override
-    public void resume(LogIdentity identity) {
-        firstStart.resume(identity);
-    }
-
-    @Override
     public void left(ClusterDiscovery provider) {
         discovery.ifPresent(task -> task.left(provider));
-    }
-
-    @Override
-    public void giveUp() {
-        firstStart.giveUp();
     }
 
     @Override

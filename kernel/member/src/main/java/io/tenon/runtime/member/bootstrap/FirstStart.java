@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * Decides the first entries of a member without a log, and asks the other members if necessary: a joining member learns its id, and every
  * member makes sure that it has not run before with data that is lost (ADR 45).
  */
-public final class FirstStart implements Bootstrap {
+public sealed class FirstStart implements Bootstrap permits ConfiguredStart {
     /** Lets a member start without a log under an id that has run. */
     static final String REJOIN_FLAG = "tenon-unsafe-rejoin";
     private static final Logger LOG = LoggerFactory.getLogger(FirstStart.class);
@@ -28,7 +28,7 @@ public final class FirstStart implements Bootstrap {
      */
     private static final Duration BOOTSTRAPPED_LIMIT = Duration.ofSeconds(5);
 
-    private final Supplier<NodeConfig> configured;
+    final Supplier<NodeConfig> configured;
     private final BlockingPeerCalls peerCalls;
     private final PeerAddresses peerAddresses;
 
@@ -63,7 +63,7 @@ public final class FirstStart implements Bootstrap {
             if (joinResult.published().isPresent()) {
                 refuseLostData(config, joinResult.published().get());
             }
-            prepareJoin(config, joinResult.self(), joinResult.members());
+            prepareJoin(joinResult.self(), joinResult.members());
             return joinResult.beginning();
         }
         NewCluster cluster = new NewCluster(config);
@@ -75,8 +75,8 @@ public final class FirstStart implements Bootstrap {
     }
 
     /** Checks the version of the cluster that has added this member, and tells the transport where its members are. */
-    void prepareJoin(NodeConfig config, long self, List<ClusterMember> members) throws StartRefusedException {
-        new VersionCompatibility(config.compat(), peerCalls).check(members.stream().filter(member -> member.id() != self).toList());
+    void prepareJoin(long self, List<ClusterMember> members) throws StartRefusedException {
+        new VersionCompatibility(configured.get().compat(), peerCalls).check(members.stream().filter(member -> member.id() != self).toList());
         peerAddresses.found(self, members);
     }
 

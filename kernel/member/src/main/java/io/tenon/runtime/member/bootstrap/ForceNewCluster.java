@@ -11,10 +11,11 @@ import io.tenon.api.consensus.Entry;
 import io.tenon.api.consensus.EntryType;
 import io.tenon.api.consensus.HardState;
 import io.tenon.runtime.member.apply.ConfChangeParser;
+import io.tenon.runtime.member.apply.EntryReplay;
+import io.tenon.spi.log.InspectedLog;
 import io.tenon.spi.log.LogAppend;
 import io.tenon.spi.log.LogException;
 import io.tenon.spi.log.LogSession;
-import io.tenon.wire.raftpb.ConfChangeType;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +23,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,7 +34,6 @@ import org.slf4j.LoggerFactory;
  */
 public record ForceNewCluster(NodeConfig config, LogSession log) {
     private static final Logger LOG = LoggerFactory.getLogger(ForceNewCluster.class);
-    private static final long PAGE_BYTES = 1 << 20;
 
     /** True when the flag is given. */
     public static boolean isAskedFor(NodeConfig config) {
@@ -56,7 +55,7 @@ public record ForceNewCluster(NodeConfig config, LogSession log) {
                     + "use the flag on another member, or run \"tenon util recover\" (docs/recovery.md)");
         }
         Members members = new Members(applied, removed);
-        read(appliedIndex + 1, before.commit(), members::follow);
+        EntryReplay.read(InspectedLog.of(log), appliedIndex + 1, before.commit(), members::follow);
         // A removed id cannot be added again, so the removal of the others would leave no voter.
         if (members.removed.contains(self())) {
             throw new StartRefusedException(new MembershipAdvice(config).removed(MembershipAdvice.REMOVED));
@@ -74,18 +73,10 @@ public record ForceNewCluster(NodeConfig config, LogSession log) {
         return after;
     }
 
-    private void read(long first, long last, Consumer<Entry> reader) throws LogException {
-        for (long next = first; next <= last; ) {
-            List<Entry> page = log.read(next, last + 1, PAGE_BYTES);
-            page.forEach(reader);
-            next = page.getLast().index() + 1;
-        }
-    }
-
     /** The end of the log from the first change of members on, with each change replaced by an empty entry. */
     private List<Entry> withoutChanges(long first) throws LogException {
         List<Entry> rewritten = new ArrayList<>();
-        read(first, log.lastIndex(), entry -> {
+        EntryReplay.read(InspectedLog.of(log), first, log.lastIndex(), entry -> {
             if (entry.type() != EntryType.NORMAL) {
                 rewritten.add(new Entry(entry.term(), entry.index(), EntryType.NORMAL, ByteString.EMPTY));
             } else if (!rewritten.isEmpty()) {
@@ -110,20 +101,18 @@ public record ForceNewCluster(NodeConfig config, LogSession log) {
             List<String> peerUrls = config.urls().initialAdvertisePeer().stream().map(URI::toString).toList();
             String context = members.all.contains(self()) ? MemberJson.writePromotion(self())
                     : MemberJson.write(ClusterMember.ofBootstrap(self(), config.name(), peerUrls));
-            entries.add(entry(entries.size(), before, ConfChangeType.ConfChangeAddNode, self(), Optional.of(context)));
+            entries.add(entry(entries.size(), before, new ConfChange.Step(ConfChange.Kind.ADD_VOTER, self()), context));
         }
         for (long id : members.all) {
             if (id != self()) {
-                entries.add(entry(entries.size(), before, ConfChangeType.ConfChangeRemoveNode, id, Optional.empty()));
+                entries.add(entry(entries.size(), before, new ConfChange.Step(ConfChange.Kind.REMOVE, id), ""));
             }
         }
         return entries;
     }
 
-    private Entry entry(int place, HardState before, ConfChangeType type, long id, Optional<String> context) {
-        var change = io.tenon.wire.raftpb.ConfChange.newBuilder().setId(0).setType(type).setNodeId(id);
-        context.ifPresent(text -> change.setContext(ByteString.copyFromUtf8(text)));
-        return new Entry(before.term(), log.lastIndex() + 1 + place, EntryType.CONF_CHANGE, change.build().toByteString());
+    private Entry entry(int place, HardState before, ConfChange.Step step, String context) {
+        return new Entry(before.term(), log.lastIndex() + 1 + place, EntryType.CONF_CHANGE, ConfChangeParser.encode(0, step, context));
     }
 
     private void append(List<Entry> entries, HardState state) throws LogException {

@@ -5,11 +5,11 @@ import io.tenon.api.cluster.MemberIds;
 import io.tenon.api.cluster.MemberJson;
 import io.tenon.api.consensus.ConfChange;
 import io.tenon.api.consensus.ConfState;
-import io.tenon.api.consensus.Entry;
 import io.tenon.api.consensus.EntryType;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.api.consensus.Snapshot;
 import io.tenon.runtime.member.apply.ConfChangeParser;
+import io.tenon.runtime.member.apply.EntryReplay;
 import io.tenon.spi.log.InspectedLog;
 import java.io.IOException;
 import java.util.List;
@@ -26,7 +26,6 @@ import org.slf4j.LoggerFactory;
  * the database is not always right about which members vote, so that is taken from the log.
  */
 public final class ImportedConfState {
-    private static final long MOST_BYTES_AT_ONCE = 4L << 20;
     private static final Logger LOG = LoggerFactory.getLogger(ImportedConfState.class);
 
     private final InspectedLog log;
@@ -73,19 +72,14 @@ public final class ImportedConfState {
         learners.addAll(snapshot.confState().learners());
         certain.addAll(voters);
         certain.addAll(learners);
-        long next = snapshot.index() + 1;
-        while (next <= index) {
-            List<Entry> entries = log.read(next, index + 1, MOST_BYTES_AT_ONCE);
-            entries.stream().filter(entry -> entry.type() != EntryType.NORMAL).forEach(this::follow);
-            next += entries.size();
-        }
+        EntryReplay.read(log, snapshot.index() + 1, index, entry -> {
+            if (entry.type() != EntryType.NORMAL) {
+                ConfChange change = ConfChangeParser.parse(entry);
+                change.steps().forEach(step -> follow(step, change.context()));
+            }
+        });
         dropRefused();
         return new ConfState(List.copyOf(voters), List.copyOf(learners), List.of(), List.of(), false);
-    }
-
-    private void follow(Entry entry) {
-        ConfChange change = ConfChangeParser.parse(entry);
-        change.steps().forEach(step -> follow(step, change.context()));
     }
 
     private void follow(ConfChange.Step step, ByteString context) {

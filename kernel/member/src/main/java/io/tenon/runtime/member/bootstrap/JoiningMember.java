@@ -73,7 +73,7 @@ record JoiningMember(NodeConfig config, BlockingPeerCalls peerCalls) {
 
     private static List<RemoteCluster> ofVoters(List<RemoteCluster> answers) {
         return answers.stream().filter(answer -> answer.members().stream()
-                .anyMatch(member -> !member.learner() && resolveTexts(member.peerUrls()).contains(resolved(answer.source().toString())))).toList();
+                .anyMatch(member -> !member.learner() && resolve(member.peerUrls()).contains(resolved(answer.source().toString())))).toList();
     }
 
     /**
@@ -83,7 +83,7 @@ record JoiningMember(NodeConfig config, BlockingPeerCalls peerCalls) {
     private static void warnOfSilentQuorum(JoinResult result, List<BlockingPeerCalls.Response> responses) {
         Set<String> answered = resolve(responses.stream().map(BlockingPeerCalls.Response::base).toList());
         List<ClusterMember> voters = result.members().stream().filter(member -> !member.learner()).toList();
-        List<String> silent = voters.stream().filter(voter -> resolveTexts(voter.peerUrls()).stream().noneMatch(answered::contains))
+        List<String> silent = voters.stream().filter(voter -> resolve(voter.peerUrls()).stream().noneMatch(answered::contains))
                 .map(voter -> Long.toHexString(voter.id())).toList();
         if (silent.size() > voters.size() / 2 && silent.contains(Long.toHexString(result.self()))) {
             LOG.warn("too few members answer to be sure that this member has never run; if it has lost its data, stop it and replace it "
@@ -115,7 +115,7 @@ record JoiningMember(NodeConfig config, BlockingPeerCalls peerCalls) {
         Optional<ClusterMember> self = Optional.empty();
         for (var member : config.bootstrap().initialCluster().entrySet()) {
             Set<String> wanted = resolve(member.getValue());
-            ClusterMember match = left.stream().filter(other -> resolveTexts(other.peerUrls()).equals(wanted)).findFirst()
+            ClusterMember match = left.stream().filter(other -> resolve(other.peerUrls()).equals(wanted)).findFirst()
                     .orElseThrow(() -> mismatch(cluster, "no member of it has the peer URLs of " + member.getKey() + " " + member.getValue()));
             left.remove(match);
             self = member.getKey().equals(config.name()) ? Optional.of(match) : self;
@@ -140,15 +140,12 @@ record JoiningMember(NodeConfig config, BlockingPeerCalls peerCalls) {
 
     /** True if the URLs name the same addresses. Looks host names up only if the texts differ. */
     static boolean areSame(Collection<String> texts, Collection<URI> urls) {
-        return Set.copyOf(texts).equals(urls.stream().map(URI::toString).collect(Collectors.toSet())) || resolveTexts(texts).equals(resolve(urls));
+        return Set.copyOf(texts).equals(urls.stream().map(URI::toString).collect(Collectors.toSet())) || resolve(texts).equals(resolve(urls));
     }
 
-    private static Set<String> resolve(Collection<URI> urls) {
-        return resolveTexts(urls.stream().map(URI::toString).toList());
-    }
-
-    private static Set<String> resolveTexts(Collection<String> urls) {
-        return urls.stream().map(JoiningMember::resolved).collect(Collectors.toSet());
+    /** @param urls URIs, or their texts */
+    private static Set<String> resolve(Collection<?> urls) {
+        return urls.stream().map(Object::toString).map(JoiningMember::resolved).collect(Collectors.toSet());
     }
 
     /** A text that is no URL stays as it is. */

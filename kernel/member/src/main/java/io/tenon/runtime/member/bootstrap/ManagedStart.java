@@ -53,7 +53,7 @@ final class ManagedStart implements StartKind {
         }
         if (withdrawal.isEmpty()) {
             node.requireEmpty();
-            withdrawal = Optional.of(host.offer().apply(new WaitingMember(disk.memberId(), disk.formerClusterId())));
+            withdrawal = Optional.of(host.offer().apply(applicant(disk.memberId(), disk.formerClusterId())));
         }
         return Optional.of(() -> new Lack("a place in the cluster", "the start of the node", reason));
     }
@@ -106,43 +106,39 @@ final class ManagedStart implements StartKind {
         });
     }
 
-    private final class WaitingMember implements Applicant {
-        private final long formerClusterId;
-        private volatile long memberId;
+    private Applicant applicant(long firstId, long formerClusterId) {
+        return new Applicant() {
+            private volatile long memberId = firstId;
 
-        WaitingMember(long memberId, long formerClusterId) {
-            this.memberId = memberId;
-            this.formerClusterId = formerClusterId;
-        }
+            @Override
+            public long memberId() {
+                return memberId;
+            }
 
-        @Override
-        public long memberId() {
-            return memberId;
-        }
+            @Override
+            public synchronized void renewMemberId() throws IOException {
+                memberId = disk.newMemberId();
+            }
 
-        @Override
-        public synchronized void renewMemberId() throws IOException {
-            memberId = disk.newMemberId();
-        }
+            @Override
+            public long formerClusterId() {
+                return formerClusterId;
+            }
 
-        @Override
-        public long formerClusterId() {
-            return formerClusterId;
-        }
+            @Override
+            public void waitsFor(String text) {
+                reason = text;
+            }
 
-        @Override
-        public void waitsFor(String text) {
-            reason = text;
-        }
+            @Override
+            public void found(NodeIdentity self, List<ClusterMember> founders) {
+                settle(new Place(NewCluster.beginning(new LogIdentity(self.memberId(), self.clusterId()), founders), List.copyOf(founders)));
+            }
 
-        @Override
-        public void found(NodeIdentity self, List<ClusterMember> founders) {
-            settle(new Place(NewCluster.beginning(new LogIdentity(self.memberId(), self.clusterId()), founders), List.copyOf(founders)));
-        }
-
-        @Override
-        public void join(NodeIdentity self, List<ClusterMember> members) {
-            settle(new Place(LogBeginning.empty(new LogIdentity(self.memberId(), self.clusterId())), List.copyOf(members)));
-        }
+            @Override
+            public void join(NodeIdentity self, List<ClusterMember> members) {
+                settle(new Place(LogBeginning.empty(new LogIdentity(self.memberId(), self.clusterId())), List.copyOf(members)));
+            }
+        };
     }
 }

@@ -1,16 +1,16 @@
 package io.tenon.runtime.member.bootstrap;
 
-import com.google.protobuf.ByteString;
 import io.tenon.api.cluster.ClusterMember;
 import io.tenon.api.cluster.MemberIds;
 import io.tenon.api.cluster.MemberJson;
 import io.tenon.api.config.NodeConfig;
+import io.tenon.api.consensus.ConfChange;
 import io.tenon.api.consensus.Entry;
 import io.tenon.api.consensus.EntryType;
 import io.tenon.api.consensus.HardState;
+import io.tenon.runtime.member.apply.ConfChangeParser;
 import io.tenon.spi.log.LogBeginning;
 import io.tenon.spi.log.LogIdentity;
-import io.tenon.wire.raftpb.ConfChangeType;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,7 +53,8 @@ public record NewCluster(NodeConfig config) implements Bootstrap {
     public static LogBeginning beginning(LogIdentity identity, List<ClusterMember> members) {
         List<Entry> entries = new ArrayList<>();
         for (ClusterMember member : members) {
-            entries.add(new Entry(FIRST_TERM, entries.size() + 1, EntryType.CONF_CHANGE, addition(member)));
+            var addition = ConfChangeParser.encode(0, new ConfChange.Step(ConfChange.Kind.ADD_VOTER, member.id()), MemberJson.write(member));
+            entries.add(new Entry(FIRST_TERM, entries.size() + 1, EntryType.CONF_CHANGE, addition));
         }
         return new LogBeginning(identity, entries, new HardState(FIRST_TERM, 0, entries.size()));
     }
@@ -62,11 +63,5 @@ public record NewCluster(NodeConfig config) implements Bootstrap {
     @Override
     public void resume(LogIdentity identity) {
         // The log has all members.
-    }
-
-    /** The bytes of a change that adds a voter, without the id of a request. */
-    static ByteString addition(ClusterMember member) {
-        return io.tenon.wire.raftpb.ConfChange.newBuilder().setId(0).setType(ConfChangeType.ConfChangeAddNode).setNodeId(member.id())
-                .setContext(ByteString.copyFromUtf8(MemberJson.write(member))).build().toByteString();
     }
 }

@@ -3,7 +3,6 @@ package io.tenon.runtime.member.bootstrap;
 import io.tenon.api.cluster.ClusterMember;
 import io.tenon.api.cluster.JsonReader;
 import io.tenon.api.cluster.MemberIds;
-import io.tenon.spi.transport.PeerAnswer;
 import java.net.URI;
 import java.util.List;
 import java.util.Optional;
@@ -22,17 +21,13 @@ record RemoteCluster(URI source, long clusterId, List<ClusterMember> members) {
 
     private static Optional<RemoteCluster> read(BlockingPeerCalls.Response response) {
         try {
-            return Optional.of(parse(response.base(), response.answer()));
+            JsonReader.Fields list = JsonReader.object("{\"members\":" + response.answer().body().toStringUtf8() + "}");
+            List<ClusterMember> members = list.objects("members").stream().map(RemoteCluster::member).toList();
+            return Optional.of(new RemoteCluster(response.base(), MemberIds.parseHex(response.answer().header("X-Etcd-Cluster-ID")), members));
         } catch (IllegalArgumentException bad) {
             LOG.warn("peer sent an invalid list of members address={} reason=\"{}\"", response.base(), bad.getMessage());
             return Optional.empty();
         }
-    }
-
-    private static RemoteCluster parse(URI source, PeerAnswer answer) {
-        JsonReader.Fields list = JsonReader.object("{\"members\":" + answer.body().toStringUtf8() + "}");
-        List<ClusterMember> members = list.objects("members").stream().map(RemoteCluster::member).toList();
-        return new RemoteCluster(source, MemberIds.parseHex(answer.header("X-Etcd-Cluster-ID")), members);
     }
 
     private static ClusterMember member(JsonReader.Fields fields) {

@@ -137,7 +137,7 @@ final class LoopThread implements Runnable {
         next.sort((one, other) -> one.role.compareTo(other.role));
         loops = List.copyOf(next);
         wake();
-        return new Handle(attached);
+        return handleOf(attached);
     }
 
     private void detach(AttachedLoop attached) {
@@ -357,42 +357,38 @@ final class LoopThread implements Runnable {
         }
     }
 
-    private final class Handle implements LoopHandle {
-        private final AttachedLoop attached;
-
-        Handle(AttachedLoop attached) {
-            this.attached = attached;
-        }
-
-        @Override
-        public void wake() {
-            if (!attached.woken) {
-                attached.woken = true;
+    private LoopHandle handleOf(AttachedLoop attached) {
+        return new LoopHandle() {
+            @Override
+            public void wake() {
+                if (!attached.woken) {
+                    attached.woken = true;
+                }
+                LoopThread.this.wake();
             }
-            LoopThread.this.wake();
-        }
 
-        @Override
-        public void wakeSoon() {
-            if (!attached.woken) {
-                attached.woken = true;
+            @Override
+            public void wakeSoon() {
+                if (!attached.woken) {
+                    attached.woken = true;
+                }
+                if (asleep && !WakeUps.take(wakeUp)) {
+                    wakeUp.run();
+                }
             }
-            if (asleep && !WakeUps.take(wakeUp)) {
-                wakeUp.run();
-            }
-        }
 
-        @Override
-        public void lend(String name, Runnable work) {
-            if (Thread.currentThread() != attached.stepper || attached.loan.isPresent()) {
-                throw new IllegalStateException("loop " + attached.name + " is lent out by another thread or twice");
+            @Override
+            public void lend(String name, Runnable work) {
+                if (Thread.currentThread() != attached.stepper || attached.loan.isPresent()) {
+                    throw new IllegalStateException("loop " + attached.name + " is lent out by another thread or twice");
+                }
+                attached.loan = Optional.of(new Loan(name, work));
             }
-            attached.loan = Optional.of(new Loan(name, work));
-        }
 
-        @Override
-        public void close() {
-            detach(attached);
-        }
+            @Override
+            public void close() {
+                detach(attached);
+            }
+        };
     }
 }

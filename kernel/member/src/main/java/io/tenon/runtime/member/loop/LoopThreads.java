@@ -6,10 +6,8 @@ import io.tenon.api.loop.LoopHost;
 import io.tenon.api.loop.LoopRole;
 import io.tenon.api.metrics.MetricSink;
 import java.lang.management.ManagementFactory;
-import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -26,7 +24,8 @@ public final class LoopThreads implements LoopHost, AutoCloseable {
     private final ThreadPlan plan;
     private final long maxParkNanos;
     private final BiConsumer<String, Throwable> onFailure;
-    private final Map<String, LoopThread> threads = new HashMap<>();
+    /** Changed under this object's monitor, and read by any thread. */
+    private final Map<String, LoopThread> threads = new ConcurrentSkipListMap<>();
     /** Members on one machine start at different times, so their periodic work, and the elections that it starts, do not coincide. */
     private final long beatsSinceNanos = System.nanoTime();
     private final ExecutorService blocking = Executors.newCachedThreadPool(Thread.ofPlatform().name("tenon-blocking-", 0).daemon().factory());
@@ -60,12 +59,8 @@ public final class LoopThreads implements LoopHost, AutoCloseable {
      * @return false if all threads have slept since the last look; then the next one may come later
      */
     public boolean look() {
-        List<LoopThread> all;
-        synchronized (this) {
-            all = List.copyOf(threads.values());
-        }
         boolean active = false;
-        for (LoopThread thread : all) {
+        for (LoopThread thread : threads.values()) {
             active |= thread.look();
         }
         return active;
@@ -79,13 +74,9 @@ public final class LoopThreads implements LoopHost, AutoCloseable {
 
     /** Reports the threads, for which clients wait. Thread-safe. */
     public void report(MetricSink sink) {
-        Map<String, Long> ids = new TreeMap<>();
-        synchronized (this) {
-            threads.forEach((name, thread) -> ids.put(name, thread.id()));
-        }
-        ids.forEach((name, id) -> sink.counter("tenon_loop_cpu_seconds_total",
+        threads.forEach((name, thread) -> sink.counter("tenon_loop_cpu_seconds_total",
                 "CPU time of a thread that runs loops; near one second a second it is the bottleneck.",
-                Math.max(0, ManagementFactory.getThreadMXBean().getThreadCpuTime(id)) / NANOS, "thread", name));
+                Math.max(0, ManagementFactory.getThreadMXBean().getThreadCpuTime(thread.id())) / NANOS, "thread", name));
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.tenon.runtime.member.loop;
 
-import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -67,11 +66,7 @@ public final class PauseMonitor implements AutoCloseable {
     }
 
     private static long collectionMillis() {
-        long sum = 0;
-        for (GarbageCollectorMXBean collector : ManagementFactory.getGarbageCollectorMXBeans()) {
-            sum += Math.max(0, collector.getCollectionTime());
-        }
-        return sum;
+        return ManagementFactory.getGarbageCollectorMXBeans().stream().mapToLong(collector -> Math.max(0, collector.getCollectionTime())).sum();
     }
 
     /** Joins its thread. */

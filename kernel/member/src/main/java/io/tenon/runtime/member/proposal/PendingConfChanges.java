@@ -10,10 +10,8 @@ import io.tenon.api.consensus.ConfChange.Step;
 import io.tenon.api.consensus.EntryType;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.api.proposal.Precondition;
+import io.tenon.runtime.member.apply.ConfChangeParser;
 import io.tenon.runtime.member.consensus.CurrentConsensus;
-import io.tenon.wire.raftpb.ConfChange;
-import io.tenon.wire.raftpb.ConfChangeType;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
@@ -73,23 +71,13 @@ public final class PendingConfChanges {
             return;
         }
         long id = ids.next();
-        Waiting change = new Waiting(id, encode(id, step, context), precondition, reply);
+        Waiting change = new Waiting(id, ConfChangeParser.encode(id, step, context), precondition, reply);
         waiting.put(id, change);
         if (stopped) {
             refuse(change, Refusals.SERVER_STOPPED);
         } else {
             change.send();
         }
-    }
-
-    /** etcd writes the first three fields even when they are zero. */
-    private static ByteString encode(long id, Step step, String context) {
-        ConfChange.Builder change = ConfChange.newBuilder().setId(id).setType(ConfChangeType.forNumber(step.kind().ordinal()))
-                .setNodeId(step.nodeId());
-        if (!context.isEmpty()) {
-            change.setContext(ByteString.copyFromUtf8(context));
-        }
-        return change.build().toByteString();
     }
 
     /**
@@ -119,11 +107,9 @@ public final class PendingConfChanges {
                 dropped.add(change);
             }
         }
-        List<Waiting> again = new ArrayList<>();
-        for (Waiting change = dropped.poll(); change != null; change = dropped.poll()) {
-            again.add(change);
-        }
-        for (Waiting change : again) {
+        // A change that is dropped again is queued behind these, and waits for the next tick.
+        for (int left = dropped.size(); left > 0; left--) {
+            Waiting change = dropped.remove();
             if (change.overLimit) {
                 refuse(change, Refusals.TOO_MANY_REQUESTS);
             } else if (nowNanos - change.deadlineNanos < 0) {

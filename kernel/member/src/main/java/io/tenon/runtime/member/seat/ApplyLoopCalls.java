@@ -6,6 +6,7 @@ import io.tenon.runtime.member.NodeParts;
 import io.tenon.runtime.member.loop.WaitStrategy;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Runs tasks on the apply loop and waits until they are done. Used by the lifecycle thread, never by a loop. */
@@ -15,9 +16,7 @@ record ApplyLoopCalls(NodeParts parts, WaitStrategy waits) {
     private static final Duration WHOLE_STORE_TIMEOUT = Duration.ofHours(6);
 
     void run(Runnable work) {
-        CompletableFuture<Void> done = new CompletableFuture<>();
-        parts.applyLoop().mustRun(() -> complete(done, work));
-        await(done, "the apply loop");
+        await("the apply loop", done -> complete(done, work));
     }
 
     <T> T ask(Supplier<T> question) {
@@ -38,38 +37,36 @@ record ApplyLoopCalls(NodeParts parts, WaitStrategy waits) {
      * either could begin again before another turn.
      */
     void runAtRest(Runnable work) {
-        CompletableFuture<Void> done = new CompletableFuture<>();
-        parts.applyLoop().mustRun(() -> parts.storage().whenEntryComplete(() -> parts.snapshots().whenIdle(() -> complete(done, work))));
-        await(done, "the apply loop or the installation of a snapshot");
+        await("the apply loop or the installation of a snapshot",
+                done -> parts.storage().whenEntryComplete(() -> parts.snapshots().whenIdle(() -> complete(done, work))));
     }
 
     /** True when an engine is in use. A snapshot that is being installed replaces engine and state itself, so its end is awaited first. */
     boolean hasEngine() {
-        CompletableFuture<Void> idle = new CompletableFuture<>();
-        parts.applyLoop().mustRun(() -> parts.snapshots().whenIdle(() -> idle.complete(null)));
-        await(idle, "the installation of a snapshot");
+        await("the installation of a snapshot", idle -> parts.snapshots().whenIdle(() -> idle.complete(null)));
         return ask(parts.storage()::attached);
     }
 
     /** Installs the snapshot that was received from a leader if the log names it. False if a bundle that it needs is missing. */
     boolean settle(Snapshot logged) {
-        CompletableFuture<Boolean> settled = new CompletableFuture<>();
-        parts.applyLoop().mustRun(() -> parts.snapshots().settle(logged, settled::complete));
-        return await(settled, "the installation of a snapshot");
+        return this.<Boolean>await("the installation of a snapshot", settled -> parts.snapshots().settle(logged, settled::complete));
     }
 
     /** Makes all applied entries durable in the engine. */
     void saveAll() {
         CompletableFuture<LogMark> durable = new CompletableFuture<>();
         run(() -> parts.storage().flush(parts.applyLoop().applied(), parts.host().nowNanos(), durable::complete));
-        await(durable, "the engine's flush");
+        waits.await(durable, LONGEST, "the engine's flush");
     }
 
-    private <T> T await(CompletableFuture<T> answer, String from) {
+    /** Starts work on the apply loop, and waits until it completes the future. */
+    private <T> T await(String from, Consumer<CompletableFuture<T>> work) {
+        CompletableFuture<T> answer = new CompletableFuture<>();
+        parts.applyLoop().mustRun(() -> work.accept(answer));
         return waits.await(answer, LONGEST, from);
     }
 
-    private static void complete(CompletableFuture<Void> done, Runnable work) {
+    private static void complete(CompletableFuture<?> done, Runnable work) {
         try {
             work.run();
             done.complete(null);

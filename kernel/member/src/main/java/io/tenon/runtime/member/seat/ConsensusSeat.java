@@ -1,12 +1,16 @@
 package io.tenon.runtime.member.seat;
 
+import io.tenon.api.config.NodeConfig.Timing;
 import io.tenon.api.consensus.Consensus;
+import io.tenon.api.consensus.ConsensusStatus;
+import io.tenon.api.consensus.Message;
+import io.tenon.api.consensus.MessageType;
 import io.tenon.api.consensus.Snapshot;
 import io.tenon.api.status.Lack;
 import io.tenon.runtime.member.Node;
 import io.tenon.runtime.member.NodeParts;
 import io.tenon.runtime.member.bootstrap.StartRefusedException;
-import io.tenon.runtime.member.leader.KnownLeader;
+import io.tenon.runtime.member.leader.LeadershipHandover;
 import io.tenon.spi.consensus.ConsensusProvider;
 import io.tenon.spi.log.LogSession;
 import io.tenon.spi.log.LogStore;
@@ -22,30 +26,30 @@ import org.slf4j.LoggerFactory;
  * the log, which hands its state from one session to the next. Meanwhile proposals and reads wait, within their timeouts, and nothing is applied.
  * Accepted proposals are in the log; dropped ones are proposed again.
  */
-final class ConsensusSeat implements Seat<ConsensusProvider> {
+final class ConsensusSeat extends Seat<ConsensusProvider> {
     private static final Logger LOG = LoggerFactory.getLogger(ConsensusSeat.class);
 
     private final Node node;
     private final NodeParts parts;
     private final ApplyLoopCalls applyLoop;
-    private final KnownLeader leader;
+    private final LeadershipHandover leadership;
+    private final long electionNanos;
     private final MemberSeats.Host host;
     private boolean detached;
     private long detachedAtNanos;
+    /** The last status of the closed consensus. */
+    private Optional<ConsensusStatus> last = Optional.empty();
     /** The state of the closed log. */
     private Optional<Handover> logState = Optional.empty();
 
-    ConsensusSeat(Node node, NodeParts parts, ApplyLoopCalls applyLoop, KnownLeader leader, MemberSeats.Host host) {
+    ConsensusSeat(Node node, ApplyLoopCalls applyLoop, LeadershipHandover leadership, Timing timing, MemberSeats.Host host) {
+        super(ConsensusProvider.class);
         this.node = node;
-        this.parts = parts;
+        parts = applyLoop.parts();
         this.applyLoop = applyLoop;
-        this.leader = leader;
+        this.leadership = leadership;
+        electionNanos = timing.election().toNanos();
         this.host = host;
-    }
-
-    @Override
-    public Class<ConsensusProvider> contract() {
-        return ConsensusProvider.class;
     }
 
     /** The seat of the log. */
@@ -90,10 +94,20 @@ final class ConsensusSeat implements Seat<ConsensusProvider> {
             return;
         }
         node.resumeConsensus(parts, provider, host.options().rules());
-        parts.consensus().get().ifPresent(leader::resume);
+        parts.consensus().get().ifPresent(this::rejoinLeader);
         detached = false;
         LOG.info("consensus started applied-index={} away-ms={}", parts.applyLoop().applied().index(),
                 (parts.host().nowNanos() - detachedAtNanos) / 1_000_000);
+    }
+
+    /**
+     * Consensus has started again. It would wait for the next heartbeat to know the leader, and proposals with it. So it gets the last one again, which Raft
+     * tolerates of every message; the leader then sends the entries that were missed. After an election timeout there may be another leader.
+     */
+    private void rejoinLeader(Consensus consensus) {
+        leadership.stay(LeadershipHandover.Reason.CONSENSUS);
+        last.filter(status -> status.leader() != 0 && !status.isLeader() && parts.host().nowNanos() - detachedAtNanos < electionNanos)
+                .ifPresent(follower -> consensus.receive(Message.of(MessageType.HEARTBEAT, follower.id(), follower.leader(), follower.term())));
     }
 
     @Override
@@ -103,7 +117,8 @@ final class ConsensusSeat implements Seat<ConsensusProvider> {
 
     private void detach() {
         if (!detached) {
-            leader.leave();
+            leadership.leave(LeadershipHandover.Reason.CONSENSUS);
+            last = parts.consensus().get().map(Consensus::status);
             detached = true;
             detachedAtNanos = parts.host().nowNanos();
             endConsensus();

@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The seat of the storage engine that the manifest names; other engines may be deployed beside it. Without it, rows wait in memory. */
-public final class EngineSeat implements Seat<StorageEngine> {
+public final class EngineSeat extends Seat<StorageEngine> {
     private static final Logger LOG = LoggerFactory.getLogger(EngineSeat.class);
 
     private final Node node;
@@ -26,15 +26,11 @@ public final class EngineSeat implements Seat<StorageEngine> {
 
     /** @param onLeaving ends other uses of an engine (a swap, a check of the store) before it leaves */
     EngineSeat(Node node, NodeParts parts, ApplyLoopCalls applyLoop, Consumer<StorageEngine> onLeaving) {
+        super(StorageEngine.class);
         this.node = node;
         this.parts = parts;
         this.applyLoop = applyLoop;
         this.onLeaving = onLeaving;
-    }
-
-    @Override
-    public Class<StorageEngine> contract() {
-        return StorageEngine.class;
     }
 
     @Override

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * The seat of the state machines. The apply loop is paused while a required one is missing, so the state does not change meanwhile. A machine
  * takes over the state of its predecessor, or reads the engine's rows again.
  */
-public final class MachineSeat implements Seat<StateMachine> {
+public final class MachineSeat extends Seat<StateMachine> {
     private static final Logger LOG = LoggerFactory.getLogger(MachineSeat.class);
 
     private final NodeParts parts;
@@ -33,14 +33,10 @@ public final class MachineSeat implements Seat<StateMachine> {
     private final Set<StateMachine> failed = Collections.newSetFromMap(new IdentityHashMap<>());
 
     MachineSeat(NodeParts parts, ApplyLoopCalls applyLoop, DeployedProviders deployed) {
+        super(StateMachine.class);
         this.parts = parts;
         this.applyLoop = applyLoop;
         this.deployed = deployed;
-    }
-
-    @Override
-    public Class<StateMachine> contract() {
-        return StateMachine.class;
     }
 
     /** Thread-safe. */

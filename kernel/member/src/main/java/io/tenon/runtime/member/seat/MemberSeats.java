@@ -5,7 +5,6 @@ import io.tenon.runtime.member.Node;
 import io.tenon.runtime.member.NodeParts;
 import io.tenon.runtime.member.consensus.CurrentConsensus;
 import io.tenon.runtime.member.consensus.ElectionOptions;
-import io.tenon.runtime.member.leader.KnownLeader;
 import io.tenon.runtime.member.leader.LeadershipHandover;
 import io.tenon.runtime.member.loop.WaitStrategy;
 import io.tenon.runtime.member.peer.Transports;
@@ -22,16 +21,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** The seats of a running member. */
-public final class MemberSeats {
+public record MemberSeats(EngineSeat engine, MachineSeat machines, Seat<EventPort> events, List<Seat<?>> others, LeadershipHandover leadership) {
     /** The contracts of a member's parts, in the order of their seats: state machines read the engine, and consensus hands them entries. */
     public static final List<Class<?>> CONTRACTS = List.of(StorageEngine.class, StateMachine.class, EventPort.class, ElectionOption.class,
             PeerTransport.class, LogStore.class, ConsensusProvider.class);
-
-    private final EngineSeat engine;
-    private final MachineSeat machines;
-    private final EventSeat events;
-    private final List<Seat<?>> others;
-    private final LeadershipHandover leadership;
 
     /**
      * What the seats need from outside the member.
@@ -42,15 +35,14 @@ public final class MemberSeats {
             Consumer<StorageEngine> onEngineLeaving) {
     }
 
-    public MemberSeats(Node node, NodeParts parts, Timing timing, Host host) {
+    public static MemberSeats of(Node node, NodeParts parts, Timing timing, Host host) {
         ApplyLoopCalls applyLoop = new ApplyLoopCalls(parts, host.waits);
-        leadership = new LeadershipHandover(parts, host.transports, timing, host.waits);
-        engine = new EngineSeat(node, parts, applyLoop, host.onEngineLeaving);
-        machines = new MachineSeat(parts, applyLoop, host.deployed);
-        ConsensusSeat consensus = new ConsensusSeat(node, parts, applyLoop, new KnownLeader(parts, leadership, timing), host);
-        events = new EventSeat(parts, host.deployed);
-        others = List.of(electionSeat(parts.consensus(), host.options),
-                new TransportSeat(parts, leadership, timing, host), consensus.ofLog(), consensus);
+        var leadership = new LeadershipHandover(parts, host.transports, timing, host.waits);
+        var engine = new EngineSeat(node, parts, applyLoop, host.onEngineLeaving);
+        var machines = new MachineSeat(parts, applyLoop, host.deployed);
+        ConsensusSeat consensus = new ConsensusSeat(node, applyLoop, leadership, timing, host);
+        return new MemberSeats(engine, machines, eventSeat(parts, host.deployed), List.of(electionSeat(parts.consensus(), host.options),
+                new TransportSeat(parts, leadership, timing, host), consensus.ofLog(), consensus), leadership);
     }
 
     /** Consensus follows the union of the rules of all options. They are read when a bundle starts, because it may be gone when its option arrives. */
@@ -62,19 +54,6 @@ public final class MemberSeats {
         });
     }
 
-    public EngineSeat engine() {
-        return engine;
-    }
-
-    public MachineSeat machines() {
-        return machines;
-    }
-
-    /** Handover of leadership by this member. */
-    public LeadershipHandover leadership() {
-        return leadership;
-    }
-
     /** @param services seats of the services for clients, which the bundles of state machines provide */
     public List<Seat<?>> with(List<Seat<?>> services) {
         List<Seat<?>> all = new ArrayList<>(List.of(engine, machines, events));
@@ -84,28 +63,24 @@ public final class MemberSeats {
     }
 
     /** The seat of the port that reports changes to watchers. Changes that they miss while it is empty are read from the history later. */
-    private record EventSeat(NodeParts parts, DeployedProviders deployed) implements Seat<EventPort> {
+    private static Seat<EventPort> eventSeat(NodeParts parts, DeployedProviders deployed) {
+        return new Seat<>(EventPort.class) {
+            @Override
+            public void arrive(EventPort port) {
+                parts.machines().events(Optional.of(port));
+                // It learns the newest revision at once, and not at the next change.
+                parts.applyLoop().mustRun(parts.applyLoop()::invalidate);
+            }
 
-        @Override
-        public Class<EventPort> contract() {
-            return EventPort.class;
-        }
+            @Override
+            public void settle() {
+                deployed.first(EventPort.class).ifPresent(this::arrive);
+            }
 
-        @Override
-        public void arrive(EventPort port) {
-            parts.machines().events(Optional.of(port));
-            // It learns the newest revision at once, and not at the next change.
-            parts.applyLoop().mustRun(parts.applyLoop()::invalidate);
-        }
-
-        @Override
-        public void settle() {
-            deployed.first(EventPort.class).ifPresent(this::arrive);
-        }
-
-        @Override
-        public void leave(EventPort port) {
-            parts.machines().events(Optional.empty());
-        }
+            @Override
+            public void leave(EventPort port) {
+                parts.machines().events(Optional.empty());
+            }
+        };
     }
 }

@@ -12,35 +12,36 @@ import java.util.function.Consumer;
  *
  * @param <P> the contract
  */
-public interface Seat<P> {
+public abstract class Seat<P> {
+    private final Class<P> contract;
 
-    Class<P> contract();
+    protected Seat(Class<P> contract) {
+        this.contract = contract;
+    }
+
+    public final Class<P> contract() {
+        return contract;
+    }
 
     /** Starts to use a provider. If something that it needs is missing, it waits for {@link #settle}. */
-    void arrive(P provider) throws IOException, StartRefusedException;
+    public abstract void arrive(P provider) throws IOException, StartRefusedException;
 
     /** The provider is not called any more when this returns. Also called for a provider that was never in use. */
-    void leave(P provider) throws IOException;
+    public abstract void leave(P provider) throws IOException;
 
     /** An earlier seat has changed: starts to use providers that waited for it. */
-    default void settle() throws IOException, StartRefusedException {
+    public void settle() throws IOException, StartRefusedException {
         // Most providers need nothing of other seats.
     }
 
     /** What is missing while no provider is in use. Thread-safe. */
-    default List<Lack> lacks() {
+    public List<Lack> lacks() {
         return List.of();
     }
 
     /** A seat that only passes its providers on. */
-    static <P> Seat<P> of(Class<P> contract, Consumer<P> arrive, Consumer<P> leave) {
-        return new Seat<>() {
-
-            @Override
-            public Class<P> contract() {
-                return contract;
-            }
-
+    public static <P> Seat<P> of(Class<P> contract, Consumer<P> arrive, Consumer<P> leave) {
+        return new Seat<>(contract) {
             @Override
             public void arrive(P provider) {
                 arrive.accept(provider);

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * The seat of the transports to other members. Without a transport, proposals wait in the member: a proposal that is lost on its way to the leader
  * looks like a logged one, so it would not be proposed again.
  */
-final class TransportSeat implements Seat<PeerTransport> {
+final class TransportSeat extends Seat<PeerTransport> {
     private static final Logger LOG = LoggerFactory.getLogger(TransportSeat.class);
 
     private final NodeParts parts;
@@ -29,16 +29,12 @@ final class TransportSeat implements Seat<PeerTransport> {
     private boolean held;
 
     TransportSeat(NodeParts parts, LeadershipHandover leadership, Timing timing, MemberSeats.Host host) {
+        super(PeerTransport.class);
         this.parts = parts;
         this.timing = timing;
         transports = host.transports();
         this.leadership = leadership;
         waits = host.waits();
-    }
-
-    @Override
-    public Class<PeerTransport> contract() {
-        return PeerTransport.class;
     }
 
     @Override

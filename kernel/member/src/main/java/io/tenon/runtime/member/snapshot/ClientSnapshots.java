@@ -47,32 +47,25 @@ public final class ClientSnapshots {
 
     /** @param view the state to write, on a reserved place; closed with the snapshot */
     public DatabaseSnapshot of(EngineView view) {
-        return new Taken(new ViewReader(view, databaseFiles, onCorruption));
-    }
+        ViewReader reader = new ViewReader(view, databaseFiles, onCorruption);
+        return new DatabaseSnapshot() {
+            @Override
+            public long sizeBytes() throws IOException {
+                return reader.database().sizeBytes();
+            }
 
-    private final class Taken implements DatabaseSnapshot {
-        private final ViewReader reader;
+            @Override
+            public void writeTo(OutputStream stream) throws IOException {
+                DatabaseForm.DatabaseFile whole = reader.database();
+                long startNanos = System.nanoTime();
+                reader.read(view -> whole.writeTo(stream));
+                times.snapshots().record(System.nanoTime() - startNanos);
+            }
 
-        Taken(ViewReader reader) {
-            this.reader = reader;
-        }
-
-        @Override
-        public long sizeBytes() throws IOException {
-            return reader.database().sizeBytes();
-        }
-
-        @Override
-        public void writeTo(OutputStream stream) throws IOException {
-            DatabaseForm.DatabaseFile whole = reader.database();
-            long startNanos = System.nanoTime();
-            reader.read(view -> whole.writeTo(stream));
-            times.snapshots().record(System.nanoTime() - startNanos);
-        }
-
-        @Override
-        public void close() {
-            reader.close(ClientSnapshots.this::cancel);
-        }
+            @Override
+            public void close() {
+                reader.close(ClientSnapshots.this::cancel);
+            }
+        };
     }
 }

@@ -2,6 +2,7 @@ package io.tenon.runtime.member.snapshot;
 
 import io.tenon.api.consensus.ConfState;
 import io.tenon.api.consensus.LogMark;
+import io.tenon.runtime.member.snapshot.IncomingState.IncomingDatabase;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineCorruptException;
 import io.tenon.spi.storage.EngineSession;

@@ -1,12 +1,22 @@
 package io.tenon.runtime.member.snapshot;
 
+import io.tenon.api.cluster.ClusterMember;
+import io.tenon.api.cluster.ConfStateJson;
+import io.tenon.api.cluster.MemberIds;
+import io.tenon.api.cluster.MemberJson;
+import io.tenon.api.consensus.ConfState;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.BucketTally;
 import io.tenon.spi.storage.export.CanonicalReader;
+import io.tenon.spi.storage.export.DatabaseForm;
 import io.tenon.spi.storage.export.ExportedRows;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.EnumMap;
 import java.util.Map;
 
 /** A complete state for an empty store. */
@@ -47,6 +57,46 @@ interface IncomingState {
                     });
             LogPositionRows.require(position.mark(), expected);
             return new Summary(expected, tallies);
+        }
+    }
+
+    /**
+     * A state as etcd's database file. It has no checksums, so counts and digests are computed from the rows that were read.
+     *
+     * @param configuration finds the configuration at the file's log position, or refuses the position. The configuration in the file is ignored:
+     *                      etcd leaves an old one there when a cluster was restored from a backup
+     * @param tree          the v2 store that belongs to it, as JSON; empty without one
+     */
+    record IncomingDatabase(DatabaseForm form, Path file, EtcdDatabaseImport.Configuration configuration, String tree) implements IncomingState {
+        private static final byte[] CONF_STATE = "confState".getBytes(StandardCharsets.US_ASCII);
+
+        @Override
+        public Summary read(ExportedRows rows) throws IOException {
+            LogPositionRows position = new LogPositionRows();
+            MemberRows members = new MemberRows(tree);
+            Map<Bucket, BucketTally> tallies = new EnumMap<>(Bucket.class);
+            ExportedRows counted = (bucket, key, value) -> {
+                tallies.merge(bucket, BucketTally.EMPTY.plus(key, value), (before, one) -> before.plus(key, value));
+                rows.row(bucket, key, value);
+            };
+            form.read(file, (bucket, key, value) -> {
+                position.see(bucket, key, value);
+                if (bucket == Bucket.MEMBERS) {
+                    members.row(key, value);
+                } else if (bucket != Bucket.META || !Arrays.equals(key, CONF_STATE)) {
+                    counted.row(bucket, key, value);
+                }
+            });
+            ConfState settled = configuration.at(position.mark(), members.ids());
+            counted.row(Bucket.META, CONF_STATE, utf8(ConfStateJson.write(settled)));
+            for (ClusterMember member : members.of(settled).values()) {
+                counted.row(Bucket.MEMBERS, utf8(MemberIds.hex(member.id())), utf8(MemberJson.write(member)));
+            }
+            return new Summary(position.mark(), tallies);
+        }
+
+        private static byte[] utf8(String text) {
+            return text.getBytes(StandardCharsets.UTF_8);
         }
     }
 }

@@ -6,6 +6,7 @@ import io.tenon.api.consensus.LogMark;
 import io.tenon.api.consensus.Message;
 import io.tenon.api.consensus.MessageType;
 import io.tenon.api.consensus.Snapshot;
+import io.tenon.runtime.member.snapshot.IncomingState.IncomingDatabase;
 import io.tenon.runtime.member.storage.EngineGenerations;
 import io.tenon.runtime.member.storage.Manifest;
 import io.tenon.spi.storage.EngineCorruptException;
@@ -155,7 +156,7 @@ final class SnapshotInbox implements PeerInbox {
         }
         // Consensus announces an accepted snapshot before it calls this back.
         to.afterReceived(() -> parts.applyLoop().mustRun(() -> {
-            if (!state.isWanted()) {
+            if (!state.wanted) {
                 LOG.info("consensus refused a received snapshot snapshot-index={}", state.mark().index());
                 throwAway(state);
             }
@@ -198,7 +199,7 @@ final class SnapshotInbox implements PeerInbox {
 
     /** Discards a state that consensus has not accepted, because consensus has ended. Called on the apply loop. */
     void throwUnwantedAway() {
-        received.filter(state -> !state.isWanted()).ifPresent(this::throwAway);
+        received.filter(state -> !state.wanted).ifPresent(this::throwAway);
     }
 
     /** The state was installed. Called on the apply loop. */
@@ -254,10 +255,6 @@ final class SnapshotInbox implements PeerInbox {
         /** The log names it now, so it must not be discarded. */
         void want() {
             wanted = true;
-        }
-
-        boolean isWanted() {
-            return wanted;
         }
 
         /** Hands the session over, if it is still open. */

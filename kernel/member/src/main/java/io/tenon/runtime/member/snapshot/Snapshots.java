@@ -1,8 +1,6 @@
 package io.tenon.runtime.member.snapshot;
 
-import io.tenon.api.consensus.Entry;
 import io.tenon.api.consensus.LogMark;
-import io.tenon.api.consensus.Message;
 import io.tenon.api.consensus.Snapshot;
 import io.tenon.api.loop.LoopHost;
 import io.tenon.runtime.member.apply.ApplyLoop;
@@ -63,14 +61,9 @@ public final class Snapshots {
         forClients = new ClientSnapshots(parts.databaseFiles, parts.storage.times(), parts.onFailure);
     }
 
-    /** Sends a snapshot message with the current state. Thread-safe. */
-    public void send(Message message) {
-        sender.send(message);
-    }
-
-    /** Sends the current state to a member that cannot apply this entry of an append. Thread-safe. */
-    public void sendInstead(Message append, Entry entry) {
-        sender.sendInstead(append, entry);
+    /** Sends the state to other members. Thread-safe. */
+    public SnapshotSender sender() {
+        return sender;
     }
 
     /** Takes what transports receive for this node. Thread-safe. */
@@ -81,11 +74,6 @@ public final class Snapshots {
     /** Snapshots that clients take. Thread-safe. */
     public ClientSnapshots forClients() {
         return forClients;
-    }
-
-    /** @see SnapshotSender#oldestNeeded */
-    public long oldestNeeded(long nowNanos) {
-        return sender.oldestNeeded(nowNanos);
     }
 
     /**

@@ -11,18 +11,11 @@ import java.util.Optional;
  * {@code --tenon-require-auth}: ends the start if authentication is off when all start checks have passed (ADR 58). The kernel judges this itself, so that
  * the protection needs no optional bundle. Thread-safe.
  */
-public final class AuthRequirement {
-    private final boolean required;
-    private final Gate gate;
-
-    public AuthRequirement(NodeConfig config, Gate gate) {
-        required = config.isOn("tenon-require-auth");
-        this.gate = gate;
-    }
+public record AuthRequirement(NodeConfig config, Gate gate) {
 
     /** Called after a linearizable read, so that the gate is current. */
     public void check() throws StartRefusedException {
-        if (required && gate.isOpen()) {
+        if (restartRefusal().isPresent()) {
             String remedy = DeclaredFlags.with(Trait.ENABLES_AUTH).stream().findFirst().map(flag -> "To enable authentication in the whole cluster, name a "
                     + "file with root's password by --" + flag + " (in the configuration file, if there is one). ").orElse("");
             throw new StartRefusedException("authentication is off, but --tenon-require-auth asks for it; ETCD_ROOT_PASSWORD, ETCD_ROOT_PASSWORD_FILE and "
@@ -32,6 +25,7 @@ public final class AuthRequirement {
 
     /** Why the member must not restart by itself: after {@code auth disable}, a start would end. */
     public Optional<String> restartRefusal() {
-        return required && gate.isOpen() ? Optional.of("authentication is off, so --tenon-require-auth would end the start") : Optional.empty();
+        return config.isOn("tenon-require-auth") && gate.isOpen()
+                ? Optional.of("authentication is off, so --tenon-require-auth would end the start") : Optional.empty();
     }
 }

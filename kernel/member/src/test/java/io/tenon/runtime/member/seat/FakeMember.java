@@ -99,7 +99,7 @@ final class FakeMember implements WaitStrategy, DeployedProviders {
         Node node = new Node(config, new Node.Environment(host, new LocalEngineDirectory(DataDirectory.of(config)), () -> 1_000, () -> 1,
                 new Alone(), new PeerAddresses(), EtcdDatabaseFiles.none(), happened::add));
         Made made = node.start(new Node.Providers(log, engine, consensus, all(StateMachine.class), Set.of()), started -> new Made(started,
-                new MemberSeats(node, started, config.timing(), new MemberSeats.Host(this, options, transports, this,
+                MemberSeats.of(node, started, config.timing(), new MemberSeats.Host(this, options, transports, this,
                         leaving -> happened.add("engine " + leaving.id() + " leaves")))));
         parts = made.parts();
         seats = new Seats(made.seats().with(List.of()));

@@ -13,13 +13,7 @@ class SeatsTest {
 
     private <P> Seat<P> seat(Class<P> contract) {
         String name = contract.getSimpleName();
-        return new Seat<>() {
-
-            @Override
-            public Class<P> contract() {
-                return contract;
-            }
-
+        return new Seat<>(contract) {
             @Override
             public void arrive(P provider) {
                 happened.add(name + " gets " + provider);

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.api.consensus.ConfState;
 import io.tenon.api.consensus.LogMark;
+import io.tenon.runtime.member.snapshot.IncomingState.IncomingDatabase;
 import io.tenon.runtime.member.storage.FakeEngineSession;
 import io.tenon.runtime.member.storage.ImportBatch;
 import io.tenon.spi.storage.Bucket;

@@ -26,10 +26,8 @@ import io.tenon.api.watch.WatcherList;
 import io.tenon.api.watch.Watches;
 import io.tenon.runtime.member.seat.DeployedProviders;
 import io.tenon.runtime.member.seat.Seat;
-import io.tenon.spi.transport.PeerAnswer;
 import io.tenon.spi.transport.PeerCalls;
 import io.tenon.spi.transport.PeerInbox;
-import io.tenon.spi.transport.PeerRequest;
 import io.tenon.spi.watch.WatchEngine;
 import io.tenon.wire.etcdserverpb.AuthUserAddRequest;
 import io.tenon.wire.etcdserverpb.AuthUserAddResponse;
@@ -74,8 +72,6 @@ import io.tenon.wire.etcdserverpb.TxnRequest;
 import io.tenon.wire.etcdserverpb.TxnResponse;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.URI;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -89,7 +85,8 @@ import java.util.stream.Stream;
 public final class Slots {
     private final KeyHistorySlot keyHistory = new KeyHistorySlot();
     private final ClusterSlot cluster = new ClusterSlot();
-    private final PeerCallsSlot peerCalls = new PeerCallsSlot();
+    private final SlotQueue<PeerCalls> peerQueue = new SlotQueue<>("the transport to peers");
+    private final PeerCalls peerCalls = (base, request, limit, reply) -> peerQueue.call(calls -> calls.call(base, request, limit, reply), reply);
     private final WatchesSlot watches = new WatchesSlot();
     private final PeerInboxSlot inbox = new PeerInboxSlot();
     /** Slots of the services that bundles of state machines provide. */
@@ -135,23 +132,23 @@ public final class Slots {
     public List<Seat<?>> seats(DeployedProviders deployed, Predicate<Object> mayServe) {
         List<Seat<?>> seats = new ArrayList<>();
         ofState.forEach(slot -> seats.add(slot.seat(deployed, mayServe)));
-        seats.add(new WatchesSlot.WatchSeat(watches, deployed));
+        seats.add(watches.seat(deployed));
         return seats;
     }
 
     /** What members' calls to one another miss; a member may have no transport that offers them. Thread-safe. */
     public Optional<Lack> peerCallsLack() {
-        return peerCalls.slotQueue.lack();
+        return peerQueue.lack();
     }
 
     /** The seat of calls to peer ports, which a member makes before it runs, too. A member may have no transport that offers them. */
     public Seat<PeerCalls> peerCallsSeat() {
-        return Seat.of(PeerCalls.class, peerCalls.slotQueue::provide, peerCalls.slotQueue::withdraw);
+        return Seat.of(PeerCalls.class, peerQueue::provide, peerQueue::withdraw);
     }
 
     /** Sets the inbox for transports, while a member runs. */
     public void inbox(Optional<PeerInbox> now) {
-        inbox.node(now);
+        inbox.node = now;
     }
 
     public Cluster cluster() {
@@ -168,7 +165,7 @@ public final class Slots {
      */
     public void expire(long nowNanos) {
         ofState.forEach(slot -> slot.slotQueue().expire(nowNanos));
-        peerCalls.slotQueue.expire(nowNanos);
+        peerQueue.expire(nowNanos);
     }
 
     /** Ends the streams: the node stops. */
@@ -299,10 +296,6 @@ public final class Slots {
     private static final class PeerInboxSlot implements PeerInbox {
         private volatile Optional<PeerInbox> node = Optional.empty();
 
-        void node(Optional<PeerInbox> now) {
-            node = now;
-        }
-
         @Override
         public boolean receive(Message message) {
             Optional<PeerInbox> now = node;
@@ -339,13 +332,7 @@ public final class Slots {
 
         /** @param mayServe false for a provider whose state is not in use yet */
         Seat<T> seat(DeployedProviders deployed, Predicate<Object> mayServe) {
-            return new Seat<>() {
-
-                @Override
-                public Class<T> contract() {
-                    return contract;
-                }
-
+            return new Seat<>(contract) {
                 @Override
                 public void arrive(T provider) {
                     if (mayServe.test(provider)) {
@@ -499,16 +486,6 @@ public final class Slots {
         @Override
         public List<CompactionHash> compactionHashes() {
             return slotQueue.provider().map(KeyValues::compactionHashes).orElse(List.of());
-        }
-    }
-
-    /** The slot of the calls to peer ports. */
-    private static final class PeerCallsSlot implements PeerCalls {
-        final SlotQueue<PeerCalls> slotQueue = new SlotQueue<>("the transport to peers");
-
-        @Override
-        public void call(URI base, PeerRequest request, Duration limit, Reply<PeerAnswer> reply) {
-            slotQueue.call(calls -> calls.call(base, request, limit, reply), reply);
         }
     }
 

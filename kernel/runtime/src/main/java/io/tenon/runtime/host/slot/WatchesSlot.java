@@ -44,7 +44,32 @@ final class WatchesSlot implements Watches, WatcherList {
         long stream = ++lastStream;
         sinks.put(stream, sink);
         pass(engineNow -> engineNow.open(stream, sink));
-        return new Stream(stream);
+        return new WatchStream() {
+            @Override
+            public void create(WatchCreateRequest request) {
+                pass(engineNow -> engineNow.create(stream, request));
+            }
+
+            @Override
+            public void cancel(WatchCancelRequest request) {
+                pass(engineNow -> engineNow.cancel(stream, request));
+            }
+
+            @Override
+            public void requestProgress() {
+                pass(engineNow -> engineNow.requestProgress(stream));
+            }
+
+            @Override
+            public void writable() {
+                pass(engineNow -> engineNow.writable(stream));
+            }
+
+            @Override
+            public void close() {
+                forget(stream);
+            }
+        };
     }
 
     @Override
@@ -56,9 +81,8 @@ final class WatchesSlot implements Watches, WatcherList {
         now.ifPresentOrElse(serving -> serving.watchers(most, reply), () -> reply.refuse(AWAY));
     }
 
-    synchronized Optional<Lack> lack() {
-        return engine.isPresent() ? Optional.empty()
-                : Optional.of(new Lack("the watch service", sinks.size() + " streams", SlotQueue.AWAY));
+    private synchronized List<Lack> missing() {
+        return engine.isPresent() ? List.of() : List.of(new Lack("the watch service", sinks.size() + " streams", SlotQueue.AWAY));
     }
 
     private synchronized void pass(Consumer<WatchEngine> request) {
@@ -107,79 +131,36 @@ final class WatchesSlot implements Watches, WatcherList {
         sinks.clear();
     }
 
-    private final class Stream implements WatchStream {
-        private final long number;
-
-        Stream(long number) {
-            this.number = number;
-        }
-
-        @Override
-        public void create(WatchCreateRequest request) {
-            pass(engineNow -> engineNow.create(number, request));
-        }
-
-        @Override
-        public void cancel(WatchCancelRequest request) {
-            pass(engineNow -> engineNow.cancel(number, request));
-        }
-
-        @Override
-        public void requestProgress() {
-            pass(engineNow -> engineNow.requestProgress(number));
-        }
-
-        @Override
-        public void writable() {
-            pass(engineNow -> engineNow.writable(number));
-        }
-
-        @Override
-        public void close() {
-            forget(number);
-        }
-    }
-
     /** The seat of the watch engine, which hands its watchers over to its successor. */
-    static final class WatchSeat implements Seat<WatchEngine> {
-        private final WatchesSlot watches;
-        private final DeployedProviders deployed;
-        /** The engine that could not take over, and is not tried again. */
-        private Optional<WatchEngine> failed = Optional.empty();
+    Seat<WatchEngine> seat(DeployedProviders deployed) {
+        return new Seat<>(WatchEngine.class) {
+            /** The engine that could not take over, and is not tried again. */
+            private Optional<WatchEngine> failed = Optional.empty();
 
-        WatchSeat(WatchesSlot watches, DeployedProviders deployed) {
-            this.watches = watches;
-            this.deployed = deployed;
-        }
-
-        @Override
-        public Class<WatchEngine> contract() {
-            return WatchEngine.class;
-        }
-
-        @Override
-        public void arrive(WatchEngine engine) {
-            failed = Optional.of(engine);
-            watches.provide(engine);
-            failed = Optional.empty();
-        }
-
-        @Override
-        public void settle() {
-            if (watches.isEmpty()) {
-                deployed.first(WatchEngine.class).filter(engine -> !failed.equals(Optional.of(engine))).ifPresent(this::arrive);
+            @Override
+            public void arrive(WatchEngine provider) {
+                failed = Optional.of(provider);
+                provide(provider);
+                failed = Optional.empty();
             }
-        }
 
-        @Override
-        public void leave(WatchEngine engine) {
-            failed = Optional.empty();
-            watches.withdraw(engine);
-        }
+            @Override
+            public void settle() {
+                if (isEmpty()) {
+                    deployed.first(WatchEngine.class).filter(provider -> !failed.equals(Optional.of(provider))).ifPresent(this::arrive);
+                }
+            }
 
-        @Override
-        public List<Lack> lacks() {
-            return watches.lack().stream().toList();
-        }
+            @Override
+            public void leave(WatchEngine provider) {
+                failed = Optional.empty();
+                withdraw(provider);
+            }
+
+            @Override
+            public List<Lack> lacks() {
+                return missing();
+            }
+        };
     }
 }
