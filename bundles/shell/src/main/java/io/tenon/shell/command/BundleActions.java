@@ -25,7 +25,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleException;
 import org.osgi.service.component.annotations.Activate;
@@ -113,7 +112,7 @@ public final class BundleActions {
         if (BundleInfo.symbolicName(bundle).equals(GOGO)) {
             throw new BundleException(GOGO + " is not stopped, because it runs this command; 'stop shell' closes the shell");
         }
-        BundlePlan plan = plan();
+        BundlePlan plan = settledPlan(bundle);
         if (!stopWarning(bundle, plan, StopImpact.UNKNOWN_CLUSTER).isEmpty()) {
             arguments.confirm(stopWarning(bundle, plan, impact()));
         }
@@ -133,8 +132,10 @@ public final class BundleActions {
     }
 
     void start(Bundle bundle, Lifetime lifetime) throws BundleException {
-        if (!changeSupervised(bundle, lifetime, name -> choices.start(name, lifetime))) {
+        if (isUnsupervised(bundle, lifetime)) {
             bundle.start();
+        } else {
+            require(choices.start(BundleInfo.symbolicName(bundle), lifetime));
         }
     }
 
@@ -148,33 +149,32 @@ public final class BundleActions {
             }
             arguments.keepConnection();
         }
-        if (!changeSupervised(bundle, lifetime, name -> choices.stop(name, lifetime))) {
+        if (isUnsupervised(bundle, lifetime)) {
             bundle.stop();
+        } else {
+            require(choices.stop(BundleInfo.symbolicName(bundle), lifetime));
         }
     }
 
     void uninstall(Bundle bundle) throws BundleException {
-        if (!changeSupervised(bundle, Lifetime.UNTIL_RESTART, choices::uninstall)) {
+        if (isUnsupervised(bundle, Lifetime.UNTIL_RESTART)) {
             bundle.uninstall();
+        } else {
+            require(choices.uninstall(BundleInfo.symbolicName(bundle)));
         }
     }
 
-    /**
-     * Has the supervisor make a change. The plan is read afterwards, because it lacks a bundle whose deployment is still under way.
-     *
-     * @return false if the caller has to make the change, because the bundle is the framework, or other code has installed it
-     */
-    private boolean changeSupervised(Bundle bundle, Lifetime lifetime, Function<String, DeployOutcome> change) throws BundleException {
-        boolean isTemporary = lifetime == Lifetime.UNTIL_RESTART;
-        if (isTemporary && bundle.getBundleId() == 0) {
-            return false;
+    /** True for the framework, and for a bundle that other code has installed. */
+    private boolean isUnsupervised(Bundle bundle, Lifetime lifetime) throws BundleException {
+        return lifetime == Lifetime.UNTIL_RESTART && settledPlan(bundle).of(bundle).isEmpty() && bundle.getState() != Bundle.UNINSTALLED;
+    }
+
+    /** The plan for a decision about a bundle, whose deployment may be under way. The stop of the framework waits for nothing. */
+    private BundlePlan settledPlan(Bundle bundle) throws BundleException {
+        if (bundle.getBundleId() != 0) {
+            require(choices.awaitChanges());
         }
-        DeployOutcome outcome = change.apply(BundleInfo.symbolicName(bundle));
-        if (isTemporary && outcome instanceof DeployOutcome.Refused && bundle.getState() != Bundle.UNINSTALLED && plan().of(bundle).isEmpty()) {
-            return false;
-        }
-        require(outcome);
-        return true;
+        return plan();
     }
 
     /** Returns the text of a change that was made, and throws that of any other. */

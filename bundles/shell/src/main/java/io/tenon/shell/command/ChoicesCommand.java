@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.BundleException;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -53,7 +54,7 @@ public final class ChoicesCommand extends Command {
     }
 
     @Override
-    protected String run(CommandArguments arguments) throws InterruptedException {
+    protected String run(CommandArguments arguments) throws BundleException, InterruptedException {
         if (!arguments.flag(RESET)) {
             Table table = Table.of("name", "choice", "note");
             actions.choices().kept().forEach(kept -> table.row(Cell.of(kept.name()), Cell.of(kept.choice()), Cell.of(kept.note())));
@@ -61,6 +62,7 @@ public final class ChoicesCommand extends Command {
         }
         List<String> names = arguments.flag(ALL) ? names() : List.of(name(arguments));
         arguments.end();
+        BundleActions.require(actions.choices().awaitChanges());
         for (KeptChoice kept : actions.choices().kept()) {
             if (names.contains(kept.name())) {
                 confirm(arguments, kept);
@@ -102,11 +104,11 @@ public final class ChoicesCommand extends Command {
                     config.restore(name);
                 }
             }
-        } while (left.removeIf(name -> outcomes.get(name).isDone()));
+        } while (left.removeIf(name -> !(outcomes.get(name) instanceof DeployOutcome.Refused)));
         Table table = Table.of("name", RESET, "result");
         outcomes.forEach((name, outcome) -> table.row(Cell.of(name), outcome.isDone() ? Cell.yes() : Cell.no(), Cell.of(outcome.text())));
         String answer = arguments.answer(new Report().table("choices", table, "no choices are kept"));
-        if (!left.isEmpty()) {
+        if (!outcomes.values().stream().allMatch(DeployOutcome::isDone)) {
             throw new FailedCheck(answer);
         }
         return answer;

@@ -258,6 +258,7 @@ public final class FelixCommands {
     @Descriptor("refresh [BUNDLE...]: stops, rewires and starts these bundles and those that use their packages")
     public String refresh(CommandSession session, Object[] words) throws BundleException, InterruptedException {
         CommandArguments arguments = parse("refresh", session, words);
+        BundleActions.require(actions.choices().awaitChanges());
         List<Bundle> named = anyBundles(arguments);
         Collection<Bundle> targets = named.isEmpty() ? wiring().getRemovalPendingBundles() : named;
         List<Bundle> affected = Stream.concat(targets.stream(), wiring().getDependencyClosure(targets).stream().sorted()).distinct().toList();

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.BundleException;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -46,7 +47,7 @@ public final class UpdateCommand extends Command {
     }
 
     @Override
-    protected String run(CommandArguments arguments) {
+    protected String run(CommandArguments arguments) throws BundleException {
         Lifetime lifetime = arguments.lifetime();
         String word = BundleArgument.next(arguments);
         Optional<Path> jar = arguments.next().map(location -> JarArgument.local(arguments, location));
@@ -58,6 +59,7 @@ public final class UpdateCommand extends Command {
         // A bundle that is not installed yet is installed from the jar.
         String name = there.map(BundleInfo::symbolicName).orElse(word);
         if (jar.isEmpty() && lifetime == Lifetime.KEPT) {
+            BundleActions.require(choices.awaitChanges());
             jar = Optional.of(new BundlePlan(choices.bundles()).find(name).orElseThrow(() -> arguments.complaint("which jar?")).now().file());
         }
         // The shell may replace itself, and cannot look names up afterwards.

@@ -1,6 +1,7 @@
 package io.tenon.api.deploy;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.osgi.annotation.versioning.ProviderType;
 
@@ -37,6 +38,11 @@ public interface BundleChoices {
 
     /** Every bundle that has a usable jar, also those of the installation that are not installed in the framework. */
     List<PlannedBundle> bundles();
+
+    /** Blocks like a change until the changes that are under way have ended. Until then, queries describe the state before them. */
+    default DeployOutcome awaitChanges() {
+        return new DeployOutcome.Done("no change is under way", Duration.ZERO);
+    }
 
     /** One line for each conflict, outdated jar or change that waits. The log has each of them as a warning. */
     List<String> warnings();

@@ -16,7 +16,6 @@ import java.util.HexFormat;
 import java.util.Optional;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
-import java.util.stream.Stream;
 import java.util.zip.CRC32;
 import java.util.zip.CheckedInputStream;
 import org.osgi.framework.Version;
@@ -64,8 +63,6 @@ public record BundleJar(BundleManifest manifest, JarSource source, Path file, Pa
                 throw InvalidJarException.of("is a fragment, which a running node cannot use");
             } else if (manifest.header("Bundle-SymbolicName").isEmpty()) {
                 throw InvalidJarException.of("is not a bundle: its manifest has no Bundle-SymbolicName");
-            } else if (lacksAllComponents(jar, manifest.header("Service-Component"))) {
-                throw InvalidJarException.of("lacks the files that its header Service-Component names");
             }
             return new BundleJar(manifest, JarSource.FOLDER, copy, copy, digest, BundleFlags.read(manifest.name().text(), jar), guards);
         } catch (BadFlagException invalid) {
@@ -75,12 +72,6 @@ public record BundleJar(BundleManifest manifest, JarSource source, Path file, Pa
         } catch (IOException | SecurityException damaged) {
             throw InvalidJarException.yet("waits: the jar is incomplete (" + damaged.getMessage() + ")");
         }
-    }
-
-    /** Such a bundle would start, and do nothing. */
-    private static boolean lacksAllComponents(JarFile jar, String header) {
-        return !header.isBlank() && !header.contains("*")
-                && Stream.of(header.split("[,;]")).allMatch(path -> jar.getEntry(path.strip().replaceAll("^\"?/?|\"$", "")) == null);
     }
 
     /** Returns the beginning of the entry, with one character for each byte. */

@@ -177,6 +177,7 @@ final class ExpectedBundle {
             }
             case ResetBundle _ -> {
                 keptJar = Optional.empty();
+                temporaryState = temporaryState.equals(keptState) ? Optional.empty() : temporaryState;
                 keptState = Optional.empty();
             }
         }

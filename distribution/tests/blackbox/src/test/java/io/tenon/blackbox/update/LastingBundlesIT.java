@@ -240,11 +240,16 @@ class LastingBundlesIT {
     }
 
     @Test
-    void stopDuringADeploymentGoesThroughTheSupervisor() {
+    void commandsWaitForADeploymentThatIsUnderWay() {
         start();
+        deploy(OperatedBundle.TOP, Quality.SLOW);
+        Await.until("the update", () -> state(OperatedBundle.TOP).endsWith(FIX.toString()));
+        member.ok("update top");
+        assertEquals(FIX_RUNS, state(OperatedBundle.TOP));
         deploy(RULES, Quality.SLOW);
         Await.until("the installation", () -> !state(RULES).equals("absent"));
-        member.ok("stop " + RULES.shortName);
+        String answer = member.shell().run("stop " + RULES.shortName).output();
+        assertTrue(answer.contains("protect"), answer);
         member.awaitFolder();
         assertEquals("Stopped " + FIX, state(RULES));
         String bundles = member.ok("bundles");
@@ -257,7 +262,10 @@ class LastingBundlesIT {
         member.ok("update " + RULES.shortName + " " + member.offer(new JarVariant(RULES, FIX, Quality.GOOD)) + " --keep");
         deploy(RULES, Quality.THROWING);
         member.awaitFolder();
-        String answer = member.shell().run("choices reset " + RULES.shortName).output();
+        member.ok("start api-v2 --keep");
+        member.ok("refresh api-v2");
+        String answer = member.shell().run("choices reset --all").output();
+        assertFalse(member.accepts(GuardedWrite.V2_PUT));
         assertTrue(answer.contains("the choice is still kept"), answer);
         assertFalse(member.accepts(GuardedWrite.FILTERED_PUT));
         member.ok("choices reset " + RULES.shortName);
@@ -275,11 +283,14 @@ class LastingBundlesIT {
     }
 
     @Test
-    void updateWhoseComponentLacksItsClassIsRolledBack() throws IOException {
+    void updateWhoseComponentLacksItsClassOrDescriptionIsRolledBack() throws IOException {
         start();
         String before = state(OperatedBundle.TOP);
         String answer = member.shell().run("update top " + member.offer(new JarVariant(OperatedBundle.TOP, FIX, Quality.CLASS_MISSING))).output();
         assertTrue(answer.contains("ClassNotFoundException: io.tenon.top.TopComponent"), answer);
+        Files.write(member.offered(), ImageCopy.without(jars.bytes(new JarVariant(OperatedBundle.TOP, FIX, Quality.GOOD)), ".xml"));
+        answer = member.shell().run("update top " + member.offered()).output();
+        assertTrue(answer.contains("the description of its components"), answer);
         assertEquals(before, state(OperatedBundle.TOP));
     }
 }

@@ -34,8 +34,17 @@ record ComponentCheck(BundleContext bundles) {
     List<String> complaints(Bundle bundle, Set<String> excused) {
         List<String> complaints = components(bundle).stream().filter(component -> !excused.contains(component.name))
                 .flatMap(component -> complaint(bundle, component).stream()).toList();
-        Optional<String> barren = barrenService(bundle);
+        Optional<String> barren = barrenService(bundle).or(() -> missingDescriptions(bundle));
         return complaints.isEmpty() ? barren.stream().toList() : complaints;
+    }
+
+    /** SCR only logs a description that is missing or malformed. A bundle without an activator or exports then does nothing. */
+    private Optional<String> missingDescriptions(Bundle bundle) {
+        var headers = bundle.getHeaders("");
+        return Optional.ofNullable(headers.get("Service-Component"))
+                .filter(files -> !files.isBlank() && headers.get("Bundle-Activator") == null && headers.get("Export-Package") == null)
+                .filter(_ -> ask(runtime -> runtime.getComponentDescriptionDTOs(bundle)).isEmpty())
+                .map(files -> "the description of its components in " + files + UNAVAILABLE);
     }
 
     /** A failure that waiting does not fix. */

@@ -139,7 +139,15 @@ public final class DeploymentService implements Deployments, BundleChoices, Auto
     }
 
     @Override
+    public DeployOutcome awaitChanges() {
+        return supervisor.run(BundleChoices.super::awaitChanges);
+    }
+
+    @Override
     public DeployOutcome update(String bundle) {
+        if (awaitChanges() instanceof DeployOutcome.Refused refused) {
+            return refused;
+        }
         return bundles().stream().filter(planned -> planned.name().symbolicName().equals(bundle)).map(planned -> planned.now().file()).findFirst()
                 .or(() -> supervisor.framework.find(bundle).flatMap(FrameworkBundles::imageJar)).map(file -> update(bundle, file))
                 .orElseGet(() -> new DeployOutcome.Refused("no bundle " + bundle + " was installed from a file"));
@@ -210,7 +218,11 @@ public final class DeploymentService implements Deployments, BundleChoices, Auto
         return change(name, () -> {
             List<Choice> before = state.stored.all();
             state.stored = state.stored.reset(name);
-            return before.stream().filter(choice -> !state.stored.all().contains(choice)).findFirst()
+            List<Choice> removed = before.stream().filter(choice -> !state.stored.all().contains(choice)).toList();
+            // A refresh, or a stop and a start, has repeated the kept state as a temporary one.
+            state.temporary = state.temporary.without(choice -> choice.kind() == Kind.STATE
+                    && removed.stream().anyMatch(kept -> kept.subject().equals(choice.subject()) && kept.value().equals(choice.value())));
+            return removed.stream().findFirst()
                     .map(choice -> carryOutReset(choice.subject(), name)).orElseGet(() -> new DeployOutcome.Refused("no choice is kept for " + name));
         });
     }
@@ -220,7 +232,8 @@ public final class DeploymentService implements Deployments, BundleChoices, Auto
         String uncovered = state.plan().digest(bundle);
         DeployOutcome outcome = carryOut(bundle, name + " is reset");
         return outcome.isDone() || state.plan().digest(bundle).equals(uncovered) ? outcome
-                : new DeployOutcome.Refused(outcome.text() + "; the choice is still kept: replace that jar, or reset again to go on without it");
+                : new DeployOutcome.RolledBack(outcome.text() + "; the choice is still kept: replace that jar, or reset again to go on without it",
+                        Duration.ZERO);
     }
 
     @Override

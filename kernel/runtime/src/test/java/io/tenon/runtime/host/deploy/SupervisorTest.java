@@ -119,14 +119,6 @@ class SupervisorTest extends BundleUpdaterFixture {
         assertEquals(List.of(), news());
     }
 
-    @Test
-    void jarWithoutItsComponentFilesIsRefused() {
-        dropWith("org.a", "Service-Component", "OSGI-INF/a.xml, OSGI-INF/b.xml");
-        twoLooks();
-        assertEquals(List.of(), news());
-        assertEquals(new DeployedFile("org.a.jar", State.REFUSED, "lacks the files that its header Service-Component names"), only());
-    }
-
     private List<String> newsAfter(int steps) {
         for (int step = 0; step < steps; step++) {
             watch.step();
