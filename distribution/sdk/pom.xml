@@ -16,9 +16,24 @@
 
   <dependencies>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
+    <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId></dependency>
+    <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-engine</artifactId></dependency>
+    <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId></dependency>
+    <dependency><groupId>io.tenon</groupId><artifactId>tenon-testkit</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>org.osgi</groupId><artifactId>osgi.core</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.annotation.bundle</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.annotation.versioning</artifactId><scope>provided</scope></dependency>
+    <dependency>
+      <groupId>io.tenon</groupId><artifactId>tenon-offline</artifactId><version>${project.version}</version><scope>provided</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.tenon</groupId><artifactId>tenon-shell</artifactId><version>${project.version}</version><scope>provided</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
     <!-- Only copied into the image. -->
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-map-engine</artifactId><version>${project.version}</version><scope>provided</scope></dependency>
-    <dependency><groupId>io.tenon</groupId><artifactId>tenon-testkit</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
   </dependencies>
 
   <build>
@@ -34,7 +49,7 @@
             <configuration>
               <outputDirectory>${project.build.directory}/image/lib/sdk</outputDirectory>
               <!-- The rest is in the image already. -->
-              <includeArtifactIds>tenon-map-engine,tenon-testkit,tenon-servers</includeArtifactIds>
+              <includeArtifactIds>tenon-map-engine,tenon-testkit,tenon-servers,junit-jupiter-api,junit-jupiter-engine,junit-platform-commons,junit-platform-engine,junit-platform-launcher,opentest4j,apiguardian-api</includeArtifactIds>
             </configuration>
           </execution>
         </executions>

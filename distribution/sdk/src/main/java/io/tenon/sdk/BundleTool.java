@@ -1,13 +1,14 @@
 package io.tenon.sdk;
 
+import io.tenon.sdk.check.CheckJarCommand;
 import java.nio.file.AccessDeniedException;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
-/** {@code tenon bundle}. It ends with 2 for a wrong command line, and with 1 for any other failure. */
-@Command(name = "tenon bundle", synopsisSubcommandLabel = "COMMAND", subcommands = NewProjectCommand.class,
+/** {@code tenon bundle}. It ends with 2 for a wrong command line, and with 1 for a failure that the command does not handle. */
+@Command(name = "tenon bundle", synopsisSubcommandLabel = "COMMAND", subcommands = {NewProjectCommand.class, CheckJarCommand.class},
         description = "Commands for authors of bundles; see docs/extending.md. To manage the bundles of a node, use \"bundles\" in tenon shell.")
 public final class BundleTool {
     private static final int WIDTH = 100;

@@ -30,8 +30,8 @@ final class HelpText {
               tenon gateway start [flags]
                 Forward TCP connections to the members of a cluster; see "tenon gateway --help".
 
-              tenon bundle new KIND NAME
-                Write a Maven project for a bundle of your own; see "tenon bundle new --help".
+              tenon bundle new KIND NAME | check JAR
+                Write a Maven project for a bundle of your own, or test a bundle; see "tenon bundle --help".
 
               tenon --version | -h | --help
                 Show the version, or the flags.

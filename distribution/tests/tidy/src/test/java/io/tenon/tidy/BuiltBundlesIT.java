@@ -63,6 +63,19 @@ class BuiltBundlesIT {
         }
     }
 
+    /** Without this requirement, an older node would run the bundle until its first use of a newer contract (ADR 89). */
+    @Test
+    void replaceableBundlesRequireTheirMinorRelease() throws IOException {
+        var sourceTree = SourceTree.here();
+        for (String module : sourceTree.modules().stream().filter(name -> name.matches("bundles/(?!lib-).*")).toList()) {
+            try (var content = new JarFile(sourceTree.jar(module).orElseThrow().toFile())) {
+                var headers = content.getManifest().getMainAttributes();
+                String release = headers.getValue("Bundle-Version").replaceFirst("(\\d+\\.\\d+).*", "$1.0");
+                assertTrue(headers.getValue("Require-Capability").contains("tenon.release;filter:=\"(version>=" + release + ")\""), module);
+            }
+        }
+    }
+
     /** Maven cannot find out by itself what the image consists of. */
     @Test
     void imageContainsEveryBundle() throws IOException {
@@ -85,8 +98,9 @@ class BuiltBundlesIT {
         Path server = SourceTree.here().root().resolve("distribution/target/tenon");
         List<Path> jars;
         try (Stream<Path> files = Files.walk(server)) {
-            // The testkit is there for the projects of "tenon bundle new", and is on no class path of the installation.
-            jars = files.filter(file -> file.toString().endsWith(".jar") && !server.relativize(file).toString().startsWith("lib/sdk/tenon-testkit-")).toList();
+            // The testkit and JUnit are there for "tenon bundle", and are on no class path of a node.
+            jars = files.filter(file -> file.toString().endsWith(".jar")
+                    && !server.relativize(file).toString().matches("lib/sdk/(tenon-testkit|junit|opentest4j)-.*")).toList();
         }
         assertTrue(jars.stream().anyMatch(jar -> jar.getFileName().toString().startsWith("tenon-bench-")), "tenon-bench is not among " + jars);
         var found = new ArrayList<String>();
