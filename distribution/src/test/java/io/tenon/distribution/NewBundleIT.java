@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -83,6 +84,16 @@ class NewBundleIT {
         }
         // This folder deploy is not the installation's, so the engine comes from the copy in the data directory.
         CommandResult.of(TENON, "util", "hashkv", folder.resolve("m0").toString()).ok();
+    }
+
+    @Test
+    @Tag("long")
+    void projectsPassTheCheck() throws IOException {
+        buildAll();
+        for (String name : NAMES.values()) {
+            Path jar = folder.resolve(name + "/target/" + name + ".jar");
+            CommandResult.of(TENON, "bundle", "check", jar.toString(), "--prefix=/" + name + "/", "--timeout=900").ok();
+        }
     }
 
     /** One run of Maven builds all projects, which do not know of each other. */

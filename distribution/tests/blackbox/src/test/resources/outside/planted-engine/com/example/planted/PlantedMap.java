@@ -110,6 +110,7 @@ final class PlantedMap implements OrderedMap {
 
     @Override
     public void close() throws IOException {
+        sync();
         journal.close();
     }
 }
