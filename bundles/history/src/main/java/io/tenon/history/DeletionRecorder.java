@@ -204,7 +204,9 @@ final class DeletionRecorder implements Closeable {
             long startNanos = System.nanoTime();
             // Only recorded deletions are saved.
             var recorded = new CompleteRevisions.Span(Math.max(from, deletedGroups.droppedRevision() + 1), Math.min(revision, recordedRevision));
-            Due span = new Due(from, revision, earlier.new Saving(revision), changes().new Saving(recorded));
+            // A start may apply many compactions again, and join them. Values that they have saved must not displace others, or return after their removal.
+            long unsaved = bin.completeRevision() + 1;
+            Due span = new Due(from, revision, unsaved, earlier.new Saving(revision), changes().new Saving(recorded));
             try (RecycleBin.Writer writer = bin.new Writer()) {
                 long savedKeys = due.isEmpty() ? 0 : save(due, writer, span);
                 writer.finish();
@@ -213,7 +215,7 @@ final class DeletionRecorder implements Closeable {
                         .mapToLong(Group::keys).sum()) {
                     span.changes.giveUp();
                 } else {
-                    bin.markComplete(recorded.from(), recorded.to());
+                    bin.markComplete(Math.max(recorded.from(), unsaved), recorded.to());
                 }
                 mayBeRepeated = false;
                 span.finishVersions();
@@ -227,8 +229,19 @@ final class DeletionRecorder implements Closeable {
         expire(Instant.now());
     }
 
-    /** The revisions whose deletions a compaction removes, both included, and the collectors of earlier versions. */
-    private record Due(long from, long revision, EarlierVersions.Saving versions, SpecChanges.Saving changes) {
+    /**
+     * The revisions whose deletions a compaction removes, both included, and the collectors of earlier versions.
+     *
+     * @param unsaved the bin needs values from this revision on. The collectors get all, because a crash may have come before they finished
+     */
+    private record Due(long from, long revision, long unsaved, EarlierVersions.Saving versions, SpecChanges.Saving changes) {
+
+        void collect(KeyValue deleted, Group group) {
+            changes.add(deleted);
+            if (group.isOfSingleKeys()) {
+                versions.add(deleted);
+            }
+        }
 
         /** A compaction does not wait for ever, so the versions that an undelete needs come first. */
         void finishVersions() throws IOException {
@@ -263,15 +276,19 @@ final class DeletionRecorder implements Closeable {
             for (DeletedKey key : page.keys()) {
                 KeyValue kv = keyValue(key);
                 Optional<Group> group = index.find(key.place().revision(), kv.getKey());
-                savedKeys += group.isPresent() ? 1 : 0;
-                if (group.isPresent() && earlier.interpretation().isExpendable(kv)) {
+                if (group.isEmpty()) {
+                    continue;
+                }
+                savedKeys++;
+                boolean isExpendable = earlier.interpretation().isExpendable(kv);
+                boolean isUnsaved = key.place().revision() >= span.unsaved;
+                if (isUnsaved && isExpendable) {
                     writer.addExpendable(key, kv.getKey());
-                } else if (group.isPresent()) {
+                } else if (isUnsaved) {
                     writer.add(key);
-                    span.changes.add(kv);
-                    if (group.get().isOfSingleKeys()) {
-                        span.versions.add(kv);
-                    }
+                }
+                if (!isExpendable) {
+                    span.collect(kv, group.get());
                 }
             }
             place = page.next();

@@ -45,6 +45,7 @@ final class EarlierVersions {
     EarlierVersions(Interpretation interpretation, RecycleBin bin, RecycleBin ofChanges) {
         this.interpretation = interpretation;
         this.bin = bin;
+        savedRevision = bin.lastRevision();
         changes = new SpecChanges(interpretation, ofChanges);
     }
 

@@ -133,6 +133,11 @@ final class RecycleBin {
         return complete.gaps(fromRevision, toRevision);
     }
 
+    /** The last revision of any file; 0 if there is none. */
+    long lastRevision() {
+        return parts.stream().mapToLong(BinFile::lastRevision).max().orElse(0);
+    }
+
     /** The last revision that is no gap; 0 if there is none. */
     long completeRevision() {
         return complete.lastRevision();

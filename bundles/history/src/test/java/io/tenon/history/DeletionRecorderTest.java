@@ -178,6 +178,21 @@ class DeletionRecorderTest {
     }
 
     @Test
+    void expiredValuesStayAGapAfterAReplay() throws IOException {
+        try (DeletionRecorder recorder = recorder(bin())) {
+            deleteFourKeys(recorder);
+            recorder.save(6);
+            recorder.expire(Instant.now().plus(Duration.ofHours(2)));
+        }
+        RecycleBin bin = bin();
+        try (DeletionRecorder recorder = recorder(bin)) {
+            recorder.save(9);
+            assertEquals(0, bin.size().keys());
+            assertEquals(List.of(new CompleteRevisions.Span(1, 3)), bin.gaps(1, 9));
+        }
+    }
+
+    @Test
     void valuesThatWereReadInTimeAreSaved() throws IOException {
         RecycleBin bin = bin();
         try (DeletionRecorder recorder = recorder(bin)) {

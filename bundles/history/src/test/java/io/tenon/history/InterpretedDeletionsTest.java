@@ -195,6 +195,24 @@ class InterpretedDeletionsTest {
         assertEquals(List.of("clean until 4"), earlier());
     }
 
+    /** As after a revert of the storage engine, whose previous store has the rows that the compactions have removed since. */
+    @Test
+    void replayedCompactionsSaveNothingTwice() throws IOException {
+        for (String key : List.of("/app/a", "/app/b")) {
+            put(key, "clean");
+            delete(key, "marked one");
+            recorder.save(revision);
+        }
+        stop();
+        start();
+        put("/app/c", "clean");
+        delete("/app/c", "marked one");
+        compact();
+        assertEquals(List.of(3L, 3L), List.of(bin.size().keys(), recorder.earlier().bin().size().keys()));
+        assertEquals(List.of("clean until 3", "clean until 6", "clean until 9"), earlier());
+        assertEquals(List.of(), bin.gaps(1, revision));
+    }
+
     @Test
     void purgeRemovesCleanVersionsAndTitles() throws IOException {
         deleteInterleaved();
