@@ -56,12 +56,12 @@ public final class Engines {
         try {
             PlannedJars jars = PlannedJars.read(home, member, id);
             // Only another version of its own bundle replaces a shipped engine.
-            List<BundleJar> candidates = shipped.isPresent() ? jars.replacing("io.tenon.storage." + id) : jars.possibleEngines();
+            List<BundleJar> candidates = shipped.isPresent() ? jars.replacing(id) : jars.possibleEngines();
             Optional<StorageEngine> added = candidates.isEmpty() ? Optional.empty() : EngineFramework.of(jars).find(id, candidates, problems::add);
             if (added.isPresent()) {
                 return added.get();
             }
-            if (shipped.isEmpty()) {
+            if (shipped.isEmpty() || PlannedJars.offersPatch(home, member, id)) {
                 problems.addAll(jars.problems());
             }
         } catch (IOException | BundleException | BadFlagException unusable) {

@@ -22,6 +22,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.jar.JarFile;
+import java.util.stream.Stream;
 import org.osgi.framework.Constants;
 
 /**
@@ -31,6 +33,7 @@ import org.osgi.framework.Constants;
  * @param problems a sentence for each jar that is left out
  */
 record PlannedJars(Path home, List<BundleJar> added, List<String> problems) {
+    private static final String ENGINE_BUNDLE = "io.tenon.storage.";
     private static final String ROOT = "root";
     private static final int WRITABLE_FOR_OTHERS = 0b000_010_010;
     private static final int STICKY = 0b1_000_000_000;
@@ -114,9 +117,33 @@ record PlannedJars(Path home, List<BundleJar> added, List<String> problems) {
         return jar;
     }
 
-    /** The added version of a shipped bundle, if there is one. */
-    List<BundleJar> replacing(String symbolicName) {
-        return added.stream().filter(jar -> jar.symbolicName().equals(symbolicName)).toList();
+    /** True if the folder or the member has another version of a shipped engine, whether or not the plan uses it. */
+    static boolean offersPatch(Path home, Optional<MemberFolder> member, String engine) throws IOException {
+        InstalledJars installed = InstalledJars.of(home);
+        if (Stream.concat(installed.refused().keySet().stream(), installed.deployed().stream()).anyMatch(jar -> isOfEngine(jar, engine))) {
+            return true;
+        }
+        return member.isPresent() && hasChoices(member.get(), new ArrayList<>()) && ChoiceStore.ofMember(member.get().member()).read().all().stream()
+                .anyMatch(choice -> choice.kind() != Choices.Kind.STATE && choice.subject().equals(ENGINE_BUNDLE + engine));
+    }
+
+    /** The name of the file decides if its manifest cannot be read. */
+    private static boolean isOfEngine(Path file, String engine) {
+        // Opening a named pipe would block.
+        if (!Files.isRegularFile(file)) {
+            return false;
+        }
+        try (JarFile jar = new JarFile(file.toFile(), false)) {
+            return Optional.ofNullable(jar.getManifest()).map(manifest -> manifest.getMainAttributes().getValue(Constants.BUNDLE_SYMBOLICNAME))
+                    .filter(name -> name.split(";", -1)[0].strip().equals(ENGINE_BUNDLE + engine)).isPresent();
+        } catch (IOException unreadable) {
+            return file.getFileName().toString().contains(engine);
+        }
+    }
+
+    /** The added version of a shipped engine, if there is one. */
+    List<BundleJar> replacing(String engine) {
+        return added.stream().filter(jar -> jar.symbolicName().equals(ENGINE_BUNDLE + engine)).toList();
     }
 
     /** The bundles of other authors that can see the contract of engines. An activator does not declare its services. */

@@ -6,6 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.tenon.api.config.BundleFlags;
 import io.tenon.api.config.DeclaredFlags;
 import io.tenon.cli.image.InstalledJars;
@@ -28,6 +32,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.AfterEach;
@@ -37,6 +43,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.osgi.framework.BundleActivator;
 import org.osgi.framework.BundleContext;
+import org.slf4j.LoggerFactory;
 
 /** Commands on a data directory whose engine is in an added jar. The installation has the real Declarative Services. */
 @Tag("full")
@@ -261,5 +268,38 @@ class AddedEnginesTest {
         deploy(ACTIVATOR);
         UtilResult.of("snapshot", "restore", snapshot, "--data-dir", data).ok();
         assertRefused(UtilResult.of("convert", data, "--to", "3.5", "--engine", "my-own"), "storage swap my-own");
+    }
+
+    private String warningsForMvstore() throws IOException {
+        var events = new ListAppender<ILoggingEvent>();
+        Logger log = (Logger) LoggerFactory.getLogger(Engines.class);
+        events.start();
+        log.setLevel(Level.WARN);
+        log.addAppender(events);
+        try {
+            assertTrue(Engines.isShipped(Engines.of("mvstore", new MemberFolder(data, Optional.empty()))));
+            return events.list.stream().map(ILoggingEvent::getFormattedMessage).collect(Collectors.joining());
+        } finally {
+            log.detachAppender(events);
+        }
+    }
+
+    @Test
+    void refusedJarIsNamedOnlyIfItPatchesTheShippedEngine() throws IOException {
+        deploy(ACTIVATOR);
+        chmod(jar, "rw-rw-rw-");
+        assertEquals("", warningsForMvstore());
+        Files.write(jar, zip(Map.of("META-INF/MANIFEST.MF", manifest("io.tenon.storage.mvstore", "Bundle-Version: 9"))));
+        assertTrue(warningsForMvstore().startsWith("the installation's version of the storage engine mvstore is used; " + jar));
+        Path truncated = chmod(Files.writeString(Files.move(jar, jar.resolveSibling("storage-mvstore-9.jar")), "PK"), "rw-r--r--");
+        assertTrue(warningsForMvstore().contains(truncated.toString()));
+    }
+
+    @Test
+    void lostKeptPatchOfAShippedEngineIsReported() throws IOException {
+        UtilResult.of("snapshot", "restore", snapshot, "--data-dir", data).ok();
+        ChoiceStore.in(data).write(Choices.NONE.with(new Choices.Choice(Choices.Kind.UPDATE, "io.tenon.storage.mvstore", "ab".repeat(32),
+                Map.of(Choices.Fact.VERSION, "9.0.0"))));
+        assertTrue(warningsForMvstore().contains("a jar is left out"));
     }
 }
