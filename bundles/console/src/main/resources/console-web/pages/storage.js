@@ -19,6 +19,7 @@ export default class StoragePage extends Page {
     return html`
       ${facts({'Engine': storage.engine, 'In use': format.bytes(storage.inUseBytes), 'Keys': format.count(storage.keys),
         'Compacted at revision': storage.compactRevision ?? 'never', 'Recycle bin': format.bytes(storage.recycleBinBytes)})}
+      ${storage.previous ? this.trial(storage) : nothing}
       <div class="charts">
         <section class="card"><h2>Swap the engine</h2>${swap ? this.progress(swap) : nothing}${swap?.underWay ? nothing : this.form(storage)}</section>
         <tenon-chart .chart=${CHARTS.requests} .samples=${samples}></tenon-chart>
@@ -26,6 +27,12 @@ export default class StoragePage extends Page {
         <tenon-chart .chart=${CHARTS.commits} .samples=${samples}></tenon-chart>
       </div>
       ${this.dryRun ? this.dryRunDialog(this.dryRun) : nothing}`;
+  }
+
+  trial({engine, previous, trialSecondsLeft, trialLogBytesLeft}) {
+    return html`<p class="notice warning">The engine ${engine} is on trial. The store of ${previous} is kept for ${format.seconds(trialSecondsLeft)},
+      or until the log has grown by ${format.bytes(trialLogBytesLeft)}. In the shell, <code>storage revert</code> restarts the member with that store
+      and all later writes, and <code>storage accept</code> removes it.</p>`;
   }
 
   form({engine, deployed}) {

@@ -163,6 +163,7 @@ class NodePagesIT {
             browser.awaitText("Swap from mvstore to example?");
             browser.click("Begin the swap");
             browser.awaitText("Swapped from mvstore to example");
+            browser.awaitText("The engine example is on trial. The store of mvstore is kept for 23 h");
             browser.click("Example");
             browser.awaitText("The example bundle Engine example");
 
