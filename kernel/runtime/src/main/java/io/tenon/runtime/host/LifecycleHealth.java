@@ -75,6 +75,7 @@ record LifecycleHealth(Lifecycle lifecycle, ProviderTracker providerTracker, Lif
             // The swap is read first: once it is over, the member has its new engine.
             lifecycle.engineSwaps().progress().filter(swap -> swap.phase().isUnderWay()).ifPresent(swap -> engines.addAll(List.of(swap.from(), swap.to())));
             engines.add(running.parts().generations().engineId());
+            running.parts().generations().previous().ifPresent(kept -> engines.add(kept.store().engine()));
         }
         return engines;
     }

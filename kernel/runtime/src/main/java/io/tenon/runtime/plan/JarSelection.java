@@ -97,7 +97,8 @@ final class JarSelection {
         copy(provider, JarSource.COPY).ifPresent(jar -> {
             Set<String> unique = new TreeSet<>(jar.manifest().offers());
             jars.values().forEach(other -> unique.removeAll(other.manifest().offers()));
-            Optional<String> reason = hasData(provider) ? Optional.of("a swap has moved the data to another engine") : jars.values().stream()
+            String trial = in.engines().size() > 1 ? ", and no trial keeps its store" : "";
+            Optional<String> reason = hasData(provider) ? Optional.of("a swap has moved the data to another engine" + trial) : jars.values().stream()
                     .filter(user -> user.manifest().needs().stream().anyMatch(unique::contains)).findFirst().map(user -> user.name().text() + " is removed");
             reason.ifPresent(until -> {
                 select(jar);

@@ -37,7 +37,7 @@ public record Plan(Map<String, Entry> bundles, Map<String, String> warnings, Lis
      * @param folder  the content of each file of the folder {@code deploy}, by name, if it is a trusted bundle; empty if the folder cannot be used
      * @param copies  the trusted jars that choices name, by digest
      * @param failed  the reason for each jar that cannot be used, by digest
-     * @param engines the engine that has the data, and both engines of a running swap; none in a new directory
+     * @param engines the engine that has the data, both engines of a running swap, and after the boot that of a trial's previous store; none in a new directory
      */
     public record Inputs(Installation installation, Optional<Map<String, Optional<BundleJar>>> folder, Choices stored, Choices temporary,
                          Map<String, BundleJar> copies, Map<String, String> failed, Set<String> engines) {

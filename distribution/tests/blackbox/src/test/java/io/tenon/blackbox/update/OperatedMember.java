@@ -127,6 +127,24 @@ final class OperatedMember implements AutoCloseable {
         Await.until("the end of the swap", () -> process.log().indexOf("swap ended", logLength) >= 0);
     }
 
+    /** Accepts an engine that is on trial, so that the previous one no longer has to run. */
+    void endTrial() {
+        Await.until("the end of the trial", () -> !Files.readString(data.resolve("member/tenon/MANIFEST")).contains("previous-engine")
+                || shell().run("storage accept").exitCode() == 0);
+    }
+
+    /** Runs {@code storage revert}, and waits until the member has restarted. */
+    void revert() {
+        int logLength = process.log().length();
+        ok("storage revert");
+        Await.until("the restart", () -> Stream.of("ready to serve client requests", "shell is reached").allMatch(process.log().substring(logLength)::contains));
+        awaitShell();
+    }
+
+    String endpoint() {
+        return URI.create(url).getAuthority();
+    }
+
     String engine() {
         return OperatorShell.line(ok("status"), "storage");
     }

@@ -5,12 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.tenon.blackbox.EtcdClient;
 import io.tenon.blackbox.TenonUtil;
 import io.tenon.harness.OperatorShell;
 import io.tenon.servers.Await;
 import io.tenon.servers.CommandResult;
 import io.tenon.servers.FileTree;
-import java.io.IOException;
+import io.tenon.wire.etcdserverpb.DeleteRangeRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,8 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A sole member tries the template's engine, loses that engine's files, and returns to its previous store with all writes. */
 class StorageRevertIT {
-    /** Without the trial, a start would read only the last few entries. */
-    private static final List<String> FLAGS = List.of("--snapshot-count=3");
+    /** Without the trial, a start would read only the last few entries, and mvstore would not run after the swap. */
+    private static final List<String> FLAGS = List.of("--snapshot-count=3", "--tenon-bundles=-storage-mvstore");
 
     @TempDir
     Path folder;
@@ -45,20 +46,43 @@ class StorageRevertIT {
         assertFails("no previous store is kept", member.shell().run("storage revert"));
     }
 
+    private static void deleteAndCompact(EtcdClient client, String key) throws Exception {
+        long revision = client.putOk(key, EtcdClient.bytes(key));
+        client.ok("KV/DeleteRange", DeleteRangeRequest.newBuilder().setKey(EtcdClient.bytes(key)).build());
+        client.compact(revision + 1);
+    }
+
+    /** The recycle bin, the audit log and the backup have seen the entries that the member applies again. */
+    private void assertRevertRepeatsNoEffect(OperatedMember member) throws Exception {
+        Await.until("the recycle bin", () -> member.shell().run("deleted").exitCode() == 0);
+        try (EtcdClient client = new EtcdClient(member.endpoint())) {
+            deleteAndCompact(client, "/first/key");
+            deleteAndCompact(client, "/second/key");
+        }
+        member.revert();
+        try (EtcdClient client = new EtcdClient(member.endpoint())) {
+            deleteAndCompact(client, "/third/key");
+        }
+        String bin = OperatorShell.line(member.ok("storage"), "recycle bin");
+        assertTrue(bin.endsWith("values of 3 deleted keys"), bin);
+        assertEquals(1, member.ok("deleted").lines().filter(line -> line.contains("/first/")).count());
+        assertEquals(2, CommandResult.of("grep", "-r", "/first/key", folder.resolve("data/member/tenon/audit").toString()).ok().lines().count());
+        member.ok("backup save");
+        String backup = member.ok("backup --json");
+        assertTrue(backup.contains("\"from\":{\"revision\":1,") && backup.contains("\"gaps\":[]"), "the backup continues its timeline: " + backup);
+    }
+
     @Test
-    void runningAndStoppedMemberRevertWithoutLoss(@TempDir Path projects) throws IOException {
+    void runningAndStoppedMemberRevertWithoutLoss(@TempDir Path projects) throws Exception {
         Path data = folder.resolve("data");
         try (OperatedMember member = new OperatedMember(folder, new OperatorJars(projects))) {
             member.deploy("example.jar", ImageCopy.template());
-            member.start(FLAGS, Set.of());
+            member.start(Stream.concat(FLAGS.stream(), Stream.of("--tenon-audit", "--tenon-backup-url=" + folder.resolve("backup"))).toList(), Set.of());
+            Await.value("the first base of the backup", () -> member.shell().run("backup --json").output(), text -> text.contains("\"from\":"));
             member.assertKeepsData();
 
             tryAndWrite(member);
-            int logLength = member.process().log().length();
-            member.ok("storage revert");
-            Await.until("the restart", () -> Stream.of("ready to serve client requests", "shell is reached")
-                    .allMatch(member.process().log().substring(logLength)::contains));
-            member.awaitShell();
+            assertRevertRepeatsNoEffect(member);
             assertHasReverted(member);
 
             tryAndWrite(member);

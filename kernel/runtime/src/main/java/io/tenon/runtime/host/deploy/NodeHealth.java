@@ -46,7 +46,7 @@ public interface NodeHealth {
     /** Called once, before the member starts. */
     void supervise(StartListener listener);
 
-    /** The ids of the engine that has the data and of both engines of a running swap. Empty unless the member has booted. Returns at once. */
+    /** The ids of the engines of the data, of a running swap and of a trial's previous store. Empty unless the member has booted. Returns at once. */
     Set<String> engines();
 
     /** The ids of the engines that a bundle offers now. */
