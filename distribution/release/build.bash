@@ -152,9 +152,9 @@ build() {
     mkdir -p "$built" "$(dirname "$2")"
     [ -w "$(dirname "$2")" ] || fail "cannot write to $(dirname "$2")"
     build_chart
-    build_site
     pack_sources
     run_maven
+    build_site
     collect_packages
     collect_licenses
     build_plain_archive

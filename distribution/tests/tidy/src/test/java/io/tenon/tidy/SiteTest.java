@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,6 +27,7 @@ class SiteTest {
     private static final Map<String, String> MOVED = Map.of("../README.md", "quick-start.md", "../CONTRIBUTING.md", "contributing.md");
     private static final Pattern LOCAL_LINK = Pattern.compile("(?:href|src)=\"(?![a-z]+:)([^\"]+)\"");
     private static final Pattern REMOTE_RESOURCE = Pattern.compile("<(?:link|script|img)[^>]*=\"(?:https?:)?//");
+    private static final Pattern API_IMPORT = Pattern.compile("import (io\\.tenon\\.(?:api|spi|mapengine)\\.[\\w.]+);");
 
     @TempDir
     private static Path site;
@@ -44,6 +46,12 @@ class SiteTest {
         SourceTree tree = SourceTree.here();
         return tree.pages().stream().map(page -> tree.root().resolve("docs").relativize(page).toString())
                 .map(name -> MOVED.getOrDefault(name, name).replace(".md", ".html")).toList();
+    }
+
+    private static List<String> pagesWithJavadoc() throws IOException {
+        try (Stream<Path> files = Files.walk(site.resolve("javadoc"))) {
+            return Stream.concat(pages().stream(), files.map(file -> site.relativize(file).toString()).filter(name -> name.endsWith(".html"))).toList();
+        }
     }
 
     @Test
@@ -77,9 +85,30 @@ class SiteTest {
 
     @Test
     void pagesLoadNothingFromOtherHosts() throws IOException {
-        for (String page : pages()) {
+        for (String page : pagesWithJavadoc()) {
             assertFalse(REMOTE_RESOURCE.matcher(Files.readString(site.resolve(page))).find(), page);
         }
+    }
+
+    @Test
+    void tutorialLinksToJavadocWithWholeSignatures() throws IOException {
+        String page = "javadoc/io/tenon/api/kv/KeyValues.html";
+        assertTrue(Files.readString(site.resolve("extending.html")).contains("href=\"" + page + "\""));
+        assertTrue(Files.readString(site.resolve(page)).replaceAll("<[^>]*>", "").contains("Reply&lt;PutResponse&gt;"));
+    }
+
+    @Test
+    void javadocHasTheExamplesTypesAndNoInternalOnes() throws IOException {
+        List<String> types = new ArrayList<>();
+        for (Path source : SourceTree.here().sources()) {
+            if (source.toString().contains("/io/tenon/sdk/projects/")) {
+                API_IMPORT.matcher(Files.readString(source)).results().forEach(found -> types.add(found.group(1)));
+            }
+        }
+        assertTrue(types.contains("io.tenon.mapengine.OrderedMap"), types.toString());
+        types.removeIf(type -> Files.exists(site.resolve("javadoc/" + type.replace('.', '/') + ".html")));
+        assertEquals(List.of(), types, "list these in docs/java-api.md");
+        assertFalse(Files.exists(site.resolve("javadoc/io/tenon/api/config/FlagTable.html")));
     }
 
     @Test
