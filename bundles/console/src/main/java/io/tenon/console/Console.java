@@ -3,6 +3,7 @@ package io.tenon.console;
 import io.tenon.api.config.ConsoleChoice;
 import io.tenon.api.config.UrlAddress;
 import io.tenon.api.metrics.MetricSource;
+import io.tenon.api.status.BundleFaults;
 import io.tenon.console.http.Caller;
 import io.tenon.console.http.ConsolePort;
 import io.tenon.console.http.ConsolePort.Mode;
@@ -29,6 +30,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.apache.felix.service.command.CommandSession;
+import org.osgi.framework.ServiceReference;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
@@ -67,8 +69,11 @@ public final class Console {
 
     /** Those of the bundle {@code metrics} would load the JVM's management classes into every node, and no chart needs them. */
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC, target = "(!(component.name=io.tenon.metrics.*))")
-    void bindMetrics(MetricSource source) {
-        metricSources.add(source);
+    void bindMetrics(MetricSource source, ServiceReference<MetricSource> reference) {
+        // The charts show only Tenon's metrics, and the source of an added bundle might block.
+        if (Optional.ofNullable(reference.getBundle()).filter(bundle -> !BundleFaults.isAdded(bundle.getLocation())).isPresent()) {
+            metricSources.add(source);
+        }
     }
 
     void unbindMetrics(MetricSource source) {

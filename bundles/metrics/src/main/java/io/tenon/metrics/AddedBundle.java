@@ -1,6 +1,7 @@
 package io.tenon.metrics;
 
 import io.tenon.api.deploy.BundleName;
+import io.tenon.api.status.BundleFaults;
 import java.net.URL;
 import java.util.Collection;
 import java.util.HashSet;
@@ -18,8 +19,6 @@ import org.osgi.framework.wiring.BundleWiring;
  * @param classes the top-level classes of its jar
  */
 record AddedBundle(String name, Set<String> classes) {
-    /** The kernel installs each jar that is not part of the installation under such a location. */
-    private static final String LOCATION_PREFIX = "tenon-deploy:";
     private static final String TENON = "io.tenon.";
     /** Code in these packages works for its caller, as that of a library does. */
     private static final List<String> CONTRACTS = List.of("io.tenon.api.", "io.tenon.spi.", "io.tenon.wire.");
@@ -28,7 +27,7 @@ record AddedBundle(String name, Set<String> classes) {
     private static final int MAX_CAUSES = 16;
 
     static boolean isAdded(Bundle bundle) {
-        return bundle.getLocation().startsWith(LOCATION_PREFIX) && !bundle.getLocation().startsWith(LOCATION_PREFIX + TENON);
+        return BundleFaults.isAdded(bundle.getLocation());
     }
 
     /** The bundle that has loaded a class; empty for a class of the class path. */

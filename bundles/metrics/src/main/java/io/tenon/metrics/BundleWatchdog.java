@@ -25,6 +25,8 @@ import org.osgi.util.tracker.BundleTracker;
  */
 @Component(service = {BundleFaults.Recorder.class, MetricSource.class}, immediate = true)
 public final class BundleWatchdog implements BundleFaults.Recorder, MetricSource {
+    /** Framework property for tests: a blocked or leaked thread is reported after at most so many milliseconds. */
+    private static final String MAX_TIMEOUT_PROPERTY = "tenon.watchdog.millis";
     /** How often all threads of the node are sampled. Suspects are sampled more often. */
     private static final Duration SCAN_INTERVAL = Duration.ofSeconds(1);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(1);
@@ -34,13 +36,15 @@ public final class BundleWatchdog implements BundleFaults.Recorder, MetricSource
     private final BundleTracker<AddedBundle> tracker;
     private final Runnable unsubscribe;
     /** This field and the following ones are guarded by this object. */
-    private final ThreadWatch watch = new ThreadWatch();
+    private final ThreadWatch watch;
     private Optional<Thread> sampler = Optional.empty();
     private long scannedNanos = System.nanoTime();
     private boolean closed;
 
     @Activate
     public BundleWatchdog(BundleContext context) {
+        watch = new ThreadWatch(Optional.ofNullable(context.getProperty(MAX_TIMEOUT_PROPERTY)).map(Long::valueOf).map(Duration::ofMillis)
+                .orElse(ThreadWatch.WORKER_TIMEOUT));
         tracker = new BundleTracker<>(context, Bundle.STARTING | Bundle.ACTIVE | Bundle.STOPPING, null) {
             @Override
             public AddedBundle addingBundle(Bundle bundle, BundleEvent event) {

@@ -21,14 +21,15 @@ final class ThreadWatch {
     static final Duration INTERVAL = Duration.ofMillis(100);
     /** For a thread that must not block, and for a thread of a stopped bundle. */
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
-    private static final Duration WORKER_TIMEOUT = Duration.ofMinutes(1);
+    static final Duration WORKER_TIMEOUT = Duration.ofMinutes(1);
     /** When a thread with several loops is stuck, the kernel appends the name of the loop to its name. */
-    private static final Pattern NEVER_BLOCKS = Pattern.compile("tenon-(client-\\d.*|peer-port.*|core.*|raft|log|apply|watch.*|pauses|metrics|console-charts)");
+    private static final Pattern NEVER_BLOCKS = Pattern.compile("tenon-(client-\\d.*|peer-port.*|core.*|raft|log|apply|watch.*|pauses|metrics)");
     /** An upload of a backup has its own timeout. Discovery waits for the last member, and a command may wait for its operator. */
     private static final Pattern MAY_WAIT = Pattern.compile("tenon-(backup.*|discovery|shell-command)");
 
     /** By the ids of their threads. A reference to a thread would keep the bundle's class loader. */
     private final Map<Long, Suspect> suspects = new TreeMap<>();
+    private final Duration maxTimeout;
 
     /**
      * @param stack the innermost frame first
@@ -53,14 +54,19 @@ final class ThreadWatch {
         }
     }
 
-    private static final class Suspect {
+    private final class Suspect {
         private ThreadFault latest;
         private long leftNanos;
 
         Suspect(ThreadFault first, Duration timeout) {
             latest = first;
-            leftNanos = timeout.toNanos();
+            leftNanos = Math.min(timeout.toNanos(), maxTimeout.toNanos());
         }
+    }
+
+    /** @param maxTimeout shortens the timeouts that are longer */
+    ThreadWatch(Duration maxTimeout) {
+        this.maxTimeout = maxTimeout;
     }
 
     static boolean isWatched(String threadName) {

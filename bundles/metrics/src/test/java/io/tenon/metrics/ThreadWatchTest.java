@@ -18,7 +18,7 @@ class ThreadWatchTest {
     private static final List<StackTraceElement> OWN = stack("java.lang.Object", "mine.Mine", "java.lang.Thread");
     private static final int NEVER = -1;
 
-    private final ThreadWatch watch = new ThreadWatch();
+    private final ThreadWatch watch = new ThreadWatch(ThreadWatch.WORKER_TIMEOUT);
 
     private static List<StackTraceElement> stack(String... classes) {
         return Stream.of(classes).map(name -> new StackTraceElement(name, "run", "Source.java", 1)).toList();

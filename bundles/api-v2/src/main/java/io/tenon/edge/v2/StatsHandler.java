@@ -8,6 +8,7 @@ import io.tenon.api.consensus.ConsensusStatus;
 import io.tenon.api.metrics.Histogram;
 import io.tenon.api.metrics.MetricSink;
 import io.tenon.api.metrics.MetricSource;
+import io.tenon.api.status.BundleFaults;
 import io.tenon.api.status.NodeStatus;
 import io.tenon.api.text.JsonStrings;
 import io.tenon.api.v2.V2Tree;
@@ -29,6 +30,7 @@ import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
+import org.osgi.framework.ServiceReference;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -56,8 +58,11 @@ public final class StatsHandler extends Handler.Abstract {
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
-    void bindSource(MetricSource source) {
-        sources.add(source);
+    void bindSource(MetricSource source, ServiceReference<MetricSource> reference) {
+        // The statistics show only Tenon's metrics, and the source of an added bundle might block.
+        if (Optional.ofNullable(reference.getBundle()).filter(bundle -> !BundleFaults.isAdded(bundle.getLocation())).isPresent()) {
+            sources.add(source);
+        }
     }
 
     void unbindSource(MetricSource source) {

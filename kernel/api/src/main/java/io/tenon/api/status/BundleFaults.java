@@ -33,6 +33,11 @@ public final class BundleFaults {
     private BundleFaults() {
     }
 
+    /** Whether the bundle with this OSGi location is an added one: the kernel has deployed it, and it is not a version of one of Tenon's bundles. */
+    public static boolean isAdded(String location) {
+        return location.startsWith("tenon-deploy:") && !location.startsWith("tenon-deploy:io.tenon.");
+    }
+
     /** Passes all later reports to this recorder, until the caller runs the result. */
     public static Runnable subscribe(Recorder recorder) {
         RECORDERS.add(recorder);
