@@ -14,12 +14,14 @@ import io.tenon.api.deploy.BundleName;
 import io.tenon.api.metrics.MetricSink;
 import io.tenon.api.metrics.MetricSource;
 import io.tenon.api.request.RequestMemory;
+import io.tenon.api.status.BundleFaults;
 import io.tenon.grpc.call.NodeCalls;
 import io.tenon.grpc.port.KeptPorts;
 import io.tenon.grpc.port.WarmUp;
 import io.tenon.listener.grpc.CallCounts;
 import io.tenon.listener.grpc.ServiceRegistry;
 import io.tenon.listener.grpc.WaitingCalls;
+import io.tenon.listener.http.AddedHandler;
 import io.tenon.listener.http.HttpApiHandler;
 import io.tenon.listener.http.HttpApiLimits;
 import io.tenon.listener.http.HttpHandlers;
@@ -91,6 +93,7 @@ public final class Listener {
     private final ServiceRegistration<NodeCalls> calls;
     private final ServiceRegistration<MetricSource> metrics;
     private final ServiceRegistration<ClientDrain> drain;
+    private final ServiceRegistration<BundleFaults.Recorder> warnings;
     private volatile boolean stopping;
     private volatile Optional<WarmUp> warmUp = Optional.empty();
     /** Written only by the opener thread; null before the ports exist, when no client can call. */
@@ -112,6 +115,7 @@ public final class Listener {
                 "extensive".equals(config.flags().get("metrics")) ? CallCounts.Detail.EXTENSIVE : CallCounts.Detail.BASIC);
         this.metrics = context.registerService(MetricSource.class, this::report, new Hashtable<>());
         this.calls = context.registerService(NodeCalls.class, services, new Hashtable<>());
+        this.warnings = context.registerService(BundleFaults.Recorder.class, new GateWarning(context), new Hashtable<>());
         this.opener = Thread.ofPlatform().name("tenon-client-open").daemon().unstarted(this::open);
         this.drain = context.registerService(ClientDrain.class, keepWaiting -> endServing(open -> open.drain(keepWaiting)), new Hashtable<>());
     }
@@ -170,7 +174,8 @@ public final class Listener {
 
     private void report(MetricSink sink) {
         services.report(sink);
-        sink.counter("tenon_http_api_refused_total", "Requests that were refused because an added HTTP API had too many open ones.", apiLimits.refused().sum());
+        sink.counter("tenon_http_api_refused_total", "Requests that were refused because an added HTTP path had too many open ones.",
+                apiLimits.refused().sum());
         Optional.ofNullable(ports).ifPresent(open -> open.report(sink));
     }
 
@@ -239,7 +244,8 @@ public final class Listener {
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
-    void bindDefinition(ServerServiceDefinition definition) {
+    void bindDefinition(ServerServiceDefinition definition, ServiceReference<ServerServiceDefinition> reference) {
+        Optional.ofNullable(reference.getBundle()).ifPresent(GateWarning::check);
         services.addService(definition);
     }
 
@@ -269,7 +275,9 @@ public final class Listener {
     @Reference(service = Handler.class, target = "(" + HTTP_PATH + "=*)", cardinality = ReferenceCardinality.MULTIPLE,
             policy = ReferencePolicy.DYNAMIC)
     void bindHandler(ServiceReference<Handler> reference) {
-        addPaths(reference, () -> context.getService(reference));
+        Supplier<Handler> source = () -> context.getService(reference);
+        boolean isAdded = Optional.ofNullable(reference.getBundle()).map(Bundle::getLocation).filter(BundleFaults::isAdded).isPresent();
+        addPaths(reference, isAdded ? new AddedHandler(source, apiLimits) : source);
     }
 
     void unbindHandler(ServiceReference<Handler> reference) {
@@ -316,6 +324,7 @@ public final class Listener {
         // Last: handlers and services use it for calls within the process.
         calls.unregister();
         metrics.unregister();
+        warnings.unregister();
     }
 
     /** Only the first call has an effect; a later one waits for it. */

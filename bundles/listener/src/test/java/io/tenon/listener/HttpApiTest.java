@@ -11,8 +11,11 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.protobuf.ProtoUtils;
 import io.tenon.api.request.RequestMemory;
+import io.tenon.grpc.call.CertificateName;
+import io.tenon.listener.http.AddedHandler;
 import io.tenon.listener.http.HttpApiHandler;
 import io.tenon.listener.http.HttpApiLimits;
+import io.tenon.listener.http.HttpSettings;
 import io.tenon.listener.port.ListenAddress;
 import io.tenon.spi.http.ClientKeys;
 import io.tenon.spi.http.HttpApi;
@@ -26,15 +29,25 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.eclipse.jetty.server.Handler;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.util.Callback;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** An HTTP API behind the real port, with a KV service that the test controls. */
 @Timeout(60)
@@ -48,10 +61,12 @@ class HttpApiTest {
     private final HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final CountDownLatch held = new CountDownLatch(1);
     private final CountDownLatch cancelled = new CountDownLatch(1);
+    private volatile Optional<String> certificateOfCall = Optional.empty();
     private ClientPorts ports;
 
     /** The limit of a range is the size of its answer. A range without one gets no answer. */
     private ServerCall.Listener<RangeRequest> range(ServerCall<RangeRequest, RangeResponse> call) {
+        certificateOfCall = Optional.ofNullable(call.getAttributes().get(CertificateName.KEY));
         call.request(1);
         return new ServerCall.Listener<>() {
             @Override
@@ -79,7 +94,8 @@ class HttpApiTest {
 
     private void serve(HttpApi api, ListenAddress.Services services, int maxBodyBytes) throws Exception {
         var address = new ListenAddress(TestSettings.ANY_PORT, ListenAddress.Encryption.CLEAR, services);
-        ports = new ClientPorts(new PortSettings(List.of(address), TestSettings.LIMITS, 1, TestSettings.NEVER, TestSettings.HTTP));
+        ports = new ClientPorts(new PortSettings(List.of(address), TestSettings.LIMITS, 1, TestSettings.NEVER,
+                new HttpSettings(HttpSettings.IDLE_TIMEOUT, Set.of("*", "https://named.example"), Set.of())));
         MethodDescriptor<RangeRequest, RangeResponse> range = MethodDescriptor
                 .newBuilder(ProtoUtils.marshaller(RangeRequest.getDefaultInstance()), ProtoUtils.marshaller(RangeResponse.getDefaultInstance()))
                 .setType(MethodDescriptor.MethodType.UNARY).setFullMethodName("etcdserverpb.KV/Range").build();
@@ -192,5 +208,79 @@ class HttpApiTest {
         });
         assertEquals(200, post("/1", "").statusCode());
         assertEquals(503, post("/1", "").statusCode());
+    }
+
+    private CompletableFuture<Integer> status(String path, String header, String value) {
+        return client.sendAsync(HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + ports.addresses().getFirst().getPort() + path)).header(header, value)
+                .build(), HttpResponse.BodyHandlers.discarding()).thenApply(HttpResponse::statusCode);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Accept, */*, bob", "Origin, https://named.example, bob", "Origin, https://other.example, ''", "Sec-Fetch-Site, cross-site, ''"})
+    void wildcardOfCorsGivesNoPageTheCertificate(String header, String value, String user) throws Exception {
+        serve((_, _) -> OK);
+        Handler api = HttpApiHandler.of(HttpApiTest::readBytes, ports.calls(), new HttpApiLimits(MAX_BODY_BYTES, memory), "test");
+        ports.http().addHandler("/1", () -> new Handler.Wrapper(api) {
+            @Override
+            public boolean handle(Request request, Response response, Callback callback) throws Exception {
+                request.getConnectionMetaData().setAttribute(CertificateName.ATTRIBUTE, "bob");
+                return super.handle(request, response, callback);
+            }
+        });
+        assertEquals(200, status("/1", header, value).get());
+        assertEquals(user, certificateOfCall.orElse(""));
+    }
+
+    @Test
+    void disconnectionInterruptsABlockedApi() throws Exception {
+        serve((_, _) -> {
+            held.countDown();
+            while (!Thread.interrupted()) {
+                LockSupport.park();
+            }
+            cancelled.countDown();
+            return OK;
+        });
+        try (var socket = new Socket(InetAddress.getLoopbackAddress(), ports.addresses().getFirst().getPort())) {
+            ByteString.copyFromUtf8("GET / HTTP/1.1\r\nHost: test\r\n\r\n").writeTo(socket.getOutputStream());
+            held.await();
+            assertEquals(429, post("/", "").statusCode());
+            assertEquals(1, cancelled.getCount());
+        }
+        cancelled.await();
+    }
+
+    @Test
+    void blockedAddedHandlerDelaysOnlyItsOwnPath() throws Exception {
+        serve((_, _) -> OK);
+        var limits = new HttpApiLimits(MAX_BODY_BYTES, 1, memory, new LongAdder());
+        var blocked = new CountDownLatch(16);
+        var release = new CountDownLatch(1);
+        ports.http().addHandler("/added", new AddedHandler(() -> new Handler.Abstract() {
+            @Override
+            public boolean handle(Request request, Response response, Callback callback) throws InterruptedException {
+                blocked.countDown();
+                release.await();
+                return false;
+            }
+        }, limits));
+        BlockingQueue<Integer> answers = new LinkedBlockingQueue<>();
+        try {
+            // Sixteen requests get a thread, one is queued, and one is refused.
+            for (int request = 0; request < 18; request++) {
+                var _ = status("/added", "Accept", "*/*").thenAccept(answers::add);
+            }
+            assertEquals(503, answers.take());
+            assertEquals(200, post("/", "").statusCode());
+            assertEquals(1, limits.refused().sum());
+            blocked.await();
+            ports.http().addHandler("/added", TestSettings.EchoHandler::new);
+            assertEquals(503, answers.take(), "the queued request ends with its handler");
+        } finally {
+            release.countDown();
+        }
+        for (int request = 0; request < 16; request++) {
+            assertEquals(404, answers.take());
+        }
     }
 }

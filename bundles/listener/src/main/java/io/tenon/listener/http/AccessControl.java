@@ -1,6 +1,7 @@
 package io.tenon.listener.http;
 
 import io.tenon.api.http.BrowserRule;
+import io.tenon.grpc.call.CertificateName;
 import io.tenon.http.HttpResponses;
 import java.util.Objects;
 import java.util.Optional;
@@ -56,9 +57,19 @@ final class AccessControl extends Handler.Wrapper {
 
     /** What the user has allowed explicitly is not checked. */
     private BrowserRule.Verdict verdict(Request request) {
-        if (settings.origins().contains(HttpSettings.ANY)) {
-            return BrowserRule.Verdict.SERVED;
-        }
+        return settings.origins().contains(HttpSettings.ANY) ? BrowserRule.Verdict.SERVED : verdictWithoutWildcard(request);
+    }
+
+    /**
+     * The name in the client's certificate, unless a page sends the request that only {@code --cors='*'} admits. Prevents cross-site request forgery: a browser
+     * presents its user's certificate for any page.
+     */
+    Optional<String> certificateName(Request request) {
+        return Optional.ofNullable((String) request.getConnectionMetaData().getAttribute(CertificateName.ATTRIBUTE))
+                .filter(_ -> verdictWithoutWildcard(request) == BrowserRule.Verdict.SERVED);
+    }
+
+    private BrowserRule.Verdict verdictWithoutWildcard(Request request) {
         String authority = Optional.ofNullable(request.getHttpURI().getAuthority()).orElse("");
         BrowserRule.Verdict verdict = rule.verdict(new BrowserRule.Asked(authority, request.isSecure(), name ->
                 Optional.ofNullable(request.getHeaders().getField(name)).map(field -> Objects.requireNonNullElse(field.getValue(), ""))));

@@ -61,16 +61,14 @@ final class GrpcClientKeys implements ClientKeys {
     private volatile boolean closed;
 
     /** @param memory grows with the largest answer; the caller releases it after {@link #close} */
-    GrpcClientKeys(NodeCalls methods, Request request, RequestMemory.Share memory) {
+    GrpcClientKeys(NodeCalls methods, Request request, Optional<String> certificateName, RequestMemory.Share memory) {
         this.methods = methods;
         this.memory = memory;
         channel = (Channel) request.getConnectionMetaData().getConnection().getEndPoint().getTransport();
         loop = new RequestExecutor(channel.eventLoop());
         token = Optional.ofNullable(request.getHeaders().get(HttpHeader.AUTHORIZATION));
         Attributes.Builder known = Attributes.newBuilder().set(CallOrigin.KEY, CallOrigin.of(channel).forCall(CallOrigin.Protocol.JSON, OptionalLong.empty()));
-        if (request.getConnectionMetaData().getAttribute(CertificateName.ATTRIBUTE) instanceof String name) {
-            known.set(CertificateName.KEY, name);
-        }
+        certificateName.ifPresent(name -> known.set(CertificateName.KEY, name));
         client = known.build();
     }
 

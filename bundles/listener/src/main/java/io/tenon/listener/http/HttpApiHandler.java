@@ -184,7 +184,7 @@ public final class HttpApiHandler extends Handler.Abstract {
         }
 
         private HttpApi.Response ask(HttpApi.Request asked) {
-            var keys = new GrpcClientKeys(methods, request, answerMemory);
+            var keys = new GrpcClientKeys(methods, request, getServer().getDescendant(AccessControl.class).certificateName(request), answerMemory);
             Runnable stopWatching = DisconnectHandler.await(request, Thread.currentThread()::interrupt);
             try {
                 HttpApi.Response answer = Objects.requireNonNull(api.handle(asked, keys), "the API has returned null");

@@ -12,7 +12,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Queue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.eclipse.jetty.http.HttpStatus;
@@ -47,7 +50,7 @@ final class PathRouter extends Handler.Abstract {
     }
 
     /** A handler, which is created and started once. */
-    private final class Served implements Route {
+    private sealed class Served implements Route {
         private final Supplier<Handler> source;
         private final OpenRequests open = new OpenRequests();
         private Handler handler;
@@ -115,6 +118,58 @@ final class PathRouter extends Handler.Abstract {
         }
     }
 
+    /** A handler that has threads of its own. */
+    private final class Isolated extends Served {
+        private final ThreadPoolExecutor threads;
+        private final LongAdder refused;
+
+        Isolated(AddedHandler source) {
+            super(source);
+            threads = source.newThreads();
+            refused = source.limits().refused();
+        }
+
+        @Override
+        boolean handle(Request request, Response response, Callback callback) {
+            try {
+                threads.execute(() -> handleNow(request, response, callback));
+            } catch (RejectedExecutionException full) {
+                refused.increment();
+                sendUnavailable(response, callback);
+            }
+            return true;
+        }
+
+        private void handleNow(Request request, Response response, Callback callback) {
+            // As on a thread of Jetty, the request stays usable until the handler returns, even if it has been answered.
+            var outcome = new Callback.Completable(callback.getInvocationType());
+            try {
+                if (threads.isShutdown()) {
+                    sendUnavailable(response, outcome);
+                } else if (!super.handle(request, response, outcome)) {
+                    HttpResponses.notFound(response, outcome);
+                }
+            } catch (Exception | Error failure) {
+                outcome.failed(failure);
+            }
+            callback.completeWith(outcome);
+        }
+
+        /** Refuses the queued requests here, because all threads may be blocked. */
+        @Override
+        public synchronized void stop() {
+            threads.shutdown();
+            List<Runnable> queued = new ArrayList<>();
+            threads.getQueue().drainTo(queued);
+            queued.forEach(Runnable::run);
+            super.stop();
+        }
+    }
+
+    private static void sendUnavailable(Response response, Callback callback) {
+        HttpResponses.plain(response, HttpStatus.SERVICE_UNAVAILABLE_503, "503 service unavailable", callback);
+    }
+
     /** The handler was just removed: requests wait for its successor, in order, limited in number and time. Thread-safe. */
     private static final class WaitingRequests implements Route {
         private final Queue<Waiting> waiting = new ArrayDeque<>();
@@ -162,7 +217,7 @@ final class PathRouter extends Handler.Abstract {
         }
 
         private static void unavailable(Waiting one) {
-            HttpResponses.plain(one.response, HttpStatus.SERVICE_UNAVAILABLE_503, "503 service unavailable", one.callback);
+            sendUnavailable(one.response, one.callback);
         }
     }
 
@@ -172,7 +227,7 @@ final class PathRouter extends Handler.Abstract {
 
     void put(String path, Supplier<Handler> source) {
         drainDeadlineNanos = OptionalLong.empty();
-        var served = new Served(source);
+        Served served = source instanceof AddedHandler added ? new Isolated(added) : new Served(source);
         Optional<Route> before = replace(path, Optional.of(served));
         if (before.isPresent() && before.get() instanceof WaitingRequests waiting) {
             waiting.serve(this);

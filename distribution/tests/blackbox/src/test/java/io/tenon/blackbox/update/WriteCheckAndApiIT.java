@@ -177,5 +177,8 @@ class WriteCheckAndApiIT {
         deploy(ImageCopy.withManifest(notes, manifest -> manifest.replace("Bundle-Version:",
                 "Require-Capability: osgi.service;filter:=\"(objectClass=io.tenon.api.kv.KeyValues)\";effective:=active\r\nBundle-Version:")), "1.0.1");
         awaitNamed(WARNING);
+        assertContains("Warning: the bundle com.example.notes serves clients and " + WARNING, server.shell().run("diag").output());
+        deploy(notes, "1.0.2");
+        assertFalse(server.shell().run("diag").output().contains(WARNING));
     }
 }
