@@ -139,6 +139,8 @@ public final class GatewayHandler extends Handler.Abstract implements Graceful {
         calls.end();
         synchronized (this) {
             sockets.ifPresent(WebSocketCalls::close);
+            // This handler starts again when another one has had its path and is gone.
+            sockets = Optional.empty();
         }
         super.doStop();
     }

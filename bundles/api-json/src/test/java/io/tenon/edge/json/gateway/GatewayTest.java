@@ -37,6 +37,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.eclipse.jetty.server.Handler;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -180,7 +182,8 @@ class GatewayTest {
 
     private Client open(Compat compat) throws Exception {
         ports = new ClientPorts(PortSettings.of(FakeHealthNode.config(compat), 1));
-        ports.http().addHandler("/v3/*", () -> new GatewayHandler(FakeHealthNode.config(compat), ports.calls(), new AuthOff(), memory));
+        var gateway = new GatewayHandler(FakeHealthNode.config(compat), ports.calls(), new AuthOff(), memory);
+        ports.http().addHandler("/v3/*", () -> gateway);
         ports.addService(keys);
         ports.addService(watches);
         ports.open();
@@ -301,6 +304,29 @@ class GatewayTest {
             client.piece(text);
             client.send("0\r\n\r\n");
             assertEquals("429", client.status());
+        }
+    }
+
+    @Test
+    void webSocketsWorkAfterAnotherHandlerHadThePath() throws Exception {
+        open(Compat.V3_6).close();
+        assertWebSocketAnswers();
+        Supplier<Handler> other = Handler.Wrapper::new;
+        ports.http().addHandler("/v3/*", other);
+        ports.http().removeHandler(other);
+        assertWebSocketAnswers();
+    }
+
+    private void assertWebSocketAnswers() throws IOException {
+        try (Client client = new Client()) {
+            client.socket.setSoTimeout(20_000);
+            client.send("GET /v3/watch HTTP/1.1\r\nHost: test\r\nConnection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13\r\n"
+                    + "Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n\r\n");
+            assertEquals("101", client.status());
+            // A text frame with a mask of zeros. The frame of the answer has a head of two bytes.
+            client.socket.getOutputStream().write(new byte[] {(byte) 0x81, (byte) 0x82, 0, 0, 0, 0, '{', '}'});
+            assertEquals(2, client.in.skip(2));
+            assertEquals("{\"result\":{}}", client.answer(13));
         }
     }
 }
