@@ -81,7 +81,11 @@ record FrameworkLauncher(Framework framework, ClassPathConnector connector, Stop
         var launcher = new FrameworkLauncher(framework, connector, stopTimer, watchdog);
         launcher.offer("tenon.log.levels", BiFunction.class, new RuntimeLogLevels());
         launcher.offer("tenon.start.progress", Runnable.class, notifier::starting);
-        launcher.offer("tenon.stop.postpone", Consumer.class, (Consumer<Duration>) stopTimer::postpone);
+        // Felix calls the listeners of different bundles in no fixed order. If the kernel's comes first and hangs, the one below never runs.
+        launcher.offer("tenon.stop.postpone", Consumer.class, (Consumer<Duration>) delay -> {
+            stopTimer.postpone(delay);
+            watchdog.start();
+        });
         framework.getBundleContext().addBundleListener((SynchronousBundleListener) event -> {
             if (event.getBundle().getBundleId() == 0 && event.getType() == BundleEvent.STOPPING) {
                 // systemd never takes back the state "stopping", and would kill the restarted process when its timeout ends.

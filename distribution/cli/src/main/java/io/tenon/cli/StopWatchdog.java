@@ -16,6 +16,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +32,7 @@ final class StopWatchdog {
 
     private final StopTimer timer;
     private final NodeConfig config;
+    private final AtomicBoolean started = new AtomicBoolean();
     private volatile boolean served;
 
     StopWatchdog(StopTimer timer, NodeConfig config) {
@@ -43,8 +45,11 @@ final class StopWatchdog {
         served = true;
     }
 
-    /** A stop begins now. */
+    /** A stop begins now. Only the first call has an effect. */
     void start() {
+        if (started.getAndSet(true)) {
+            return;
+        }
         long begunNanos = System.nanoTime();
         Instant begun = Instant.now();
         Thread.ofPlatform().daemon().name("tenon-watchdog").start(() -> {

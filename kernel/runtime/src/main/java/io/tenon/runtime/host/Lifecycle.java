@@ -130,7 +130,7 @@ final class Lifecycle implements ProviderTracker.Listener {
         peerUrlsChecked = startKind.updatesPeerUrls();
         node = new Node(config, new Node.Environment(services.loopsOfMember(), new LocalEngineDirectory(DataDirectory.of(config)),
                 System::currentTimeMillis, new Random()::nextLong, startKind, services.peerAddresses(), services.databaseFiles(), shutdown::fail));
-        shutdown.adviseOnFailure(() -> node.trialAdvice().map(advice -> ". " + advice).orElse(""));
+        shutdown.adviseOnFailure(node::trialAdvice);
         gate = new StartGate(node, providerTracker, new StartGate.Inputs(startKind, services.databaseFiles(), services.options()));
         status = new StatusService(config, services, this::startLacks);
         authRequirement = new AuthRequirement(config, services.slots().service(Gate.class));
@@ -385,8 +385,8 @@ final class Lifecycle implements ProviderTracker.Listener {
             drainClients(leadership, System.nanoTime() + timeout.toNanos());
             postponeExit.accept(timeout);
             stopFilters.accept(System.nanoTime() + timeout.toNanos());
-            postponeExit.accept(Duration.ZERO);
         }
+        postponeExit.accept(Duration.ZERO);
         thread.inTurn(() -> {
             startKind.close();
             if (state instanceof NodeState.Running running) {
