@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,6 +28,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.ToIntFunction;
 import java.util.function.UnaryOperator;
 
 /** Three members, one clock, and a network that the test controls. */
@@ -44,6 +46,8 @@ final class ManualCluster {
     UnaryOperator<InputStream> wire = stream -> stream;
     /** Changes the message that announces a snapshot's state. */
     UnaryOperator<Message> announcement = message -> message;
+    /** How often the transport delivers a message. */
+    ToIntFunction<Message> deliveries = _ -> 1;
     /** The form of snapshots between members. */
     SnapshotForm form = SnapshotForm.EXPORT;
     /** Snapshots wait in {@link #snapshots} while this is set. */
@@ -341,7 +345,7 @@ final class ManualCluster {
 
         @Override
         public void send(List<Message> messages) {
-            mail.addAll(messages);
+            messages.forEach(message -> mail.addAll(Collections.nCopies(deliveries.applyAsInt(message), message)));
         }
 
         @Override

@@ -9,7 +9,8 @@ import org.osgi.annotation.versioning.ProviderType;
 /**
  * Carries messages to other members, and brings what comes from them to the {@link PeerInbox}. Several may be active: the kernel gives a
  * message to the first, in their {@link #order}, that reaches its member. Never blocks, never throws, and may drop messages: consensus
- * retries. A stopped transport drops messages, and reports their members unreachable.
+ * retries. A stopped transport drops messages, and reports their members unreachable. It must not deliver a message twice: the leader would log a
+ * forwarded proposal twice.
  */
 @ProviderType
 public interface PeerTransport {

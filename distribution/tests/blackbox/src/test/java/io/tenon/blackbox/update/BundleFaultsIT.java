@@ -2,15 +2,17 @@ package io.tenon.blackbox.update;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.protobuf.ByteString;
 import io.tenon.blackbox.EtcdClient;
 import io.tenon.blackbox.TenonServer;
 import io.tenon.harness.RawCalls;
 import io.tenon.servers.Await;
 import io.tenon.servers.FreePorts;
 import io.tenon.wire.etcdserverpb.MemberAddRequest;
+import io.tenon.wire.etcdserverpb.RangeRequest;
+import io.tenon.wire.etcdserverpb.RangeResponse;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -22,6 +24,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -34,15 +38,23 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** The outcomes in {@code docs/faults.md}, with the bundle in {@code src/test/resources/outside/faulty}. The last test ends the shared server. */
+/** The outcomes in {@code docs/faults.md}, with the bundle in {@code src/test/resources/outside/faulty}. The last tests restart the shared server. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class BundleFaultsIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final String READY = "ready to serve client requests";
     private static final String PUT = "etcdserverpb.KV/Put";
-    private static final byte[] PUT_REQUEST = EtcdClient.putOf("key", ByteString.EMPTY).toByteArray();
+    private static final String RANGE = "etcdserverpb.KV/Range";
+    private static final String DELETE = "etcdserverpb.KV/DeleteRange";
+    /** A request that has only a key has the same bytes for a put, a range and a delete. */
+    private static final byte[] KEY_REQUEST = RangeRequest.newBuilder().setKey(EtcdClient.bytes("key")).build().toByteArray();
+    private static final byte[] STORED_REQUEST = RangeRequest.newBuilder().setKey(EtcdClient.bytes("stored")).build().toByteArray();
 
     private static Path mistakes;
+    /** Version 2.0.0, whose start registers an election option. */
+    private static Path update;
     private static TenonServer server;
     private static RawCalls calls;
     private static HttpClient http;
@@ -55,13 +67,17 @@ class BundleFaultsIT {
         peerPort = FreePorts.next();
         consolePort = FreePorts.next();
         ImageCopy image = ImageCopy.in(folder);
-        image.deploy("faulty.jar", OutsideBundle.build(folder, "faulty"));
-        server = TenonServer.startFrom(image.home(), Map.of("MISTAKES", mistakes.toString()), folder.resolve("node.etcd"),
+        byte[] jar = OutsideBundle.build(folder, "faulty");
+        image.deploy("faulty.jar", jar);
+        update = Files.write(folder.resolve("update.jar"), ImageCopy.version(jar, "2.0.0"));
+        var environment = Map.of("MISTAKES", mistakes.toString(), "TENON_JAVA_OPTS", "-Dtenon.watchdog.millis=500");
+        server = TenonServer.startFrom(image.home(), environment, folder.resolve("node.etcd"), "--enable-v2",
                 "--listen-peer-urls=" + url(peerPort), "--tenon-console-url=" + url(consolePort), "--tenon-backup-url=faulty://target");
         calls = new RawCalls(server.endpoint(), TIMEOUT);
         http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
         server.awaitPrinted("serving the console");
         Await.value("a diag without warnings", BundleFaultsIT::diag, "nothing is missing\n"::equals);
+        assertTrue(calls.unary(PUT, STORED_REQUEST).isOk());
         // The leader sends heartbeats to this learner, which the bundle's transport drops.
         var learner = MemberAddRequest.newBuilder().setIsLearner(true).addPeerURLs(url(FreePorts.next())).build();
         assertTrue(calls.call("etcdserverpb.Cluster/MemberAdd", learner, "").isOk());
@@ -119,7 +135,8 @@ class BundleFaultsIT {
     /** Calls a service, and returns the status or the exit code. For the metrics, it returns whether the page has those of the bundle. */
     private static String use(String service) {
         Object outcome = switch (service) {
-            case "filter", "interceptor" -> calls.unary(PUT, PUT_REQUEST).code();
+            case "delete" -> calls.unary(DELETE, KEY_REQUEST).code();
+            case "filter", "interceptor", "write" -> calls.unary(PUT, KEY_REQUEST).code();
             case "grpc" -> calls.unary("faulty.Service/Ask", new byte[0]).code();
             case "http" -> get(server.port(), "/faulty").join().statusCode();
             case "peer" -> get(peerPort, "/faulty").join().statusCode();
@@ -133,7 +150,7 @@ class BundleFaultsIT {
 
     @ParameterizedTest
     @CsvSource({"filter, INTERNAL, OK", "interceptor, UNKNOWN, OK", "grpc, UNKNOWN, NOT_FOUND", "http, 500, 200", "peer, 500, 200", "page, 500, 200",
-        "title, 200, 200", "metrics, false, true", "option, 0, 0"})
+        "title, 200, 200", "metrics, false, true", "option, 0, 0", "write, INTERNAL, OK", "delete, INTERNAL, OK"})
     void exceptionOrErrorIsNamedAndFailsOnlyItsCall(String service, String failed, String healthy) throws IOException {
         for (String mistake : List.of(service + "-exception", service + "-error")) {
             plant(mistake);
@@ -179,17 +196,23 @@ class BundleFaultsIT {
         assertEquals("200", use("http"));
         Await.until("one series", () -> metrics().lines().filter("faulty_metric 1"::equals).count() == 1);
         assertLoggedAndCounted("second_answer");
+        plant("interceptor-twice");
+        assertEquals("NOT_FOUND", use("interceptor"));
     }
 
     @Test
     void missingAnswerOrBlockedWorkerDelaysOnlyItsCaller() throws Exception {
         plant("filter-silent", "grpc-silent", "http-silent", "peer-silent", "page-block", "metrics-block");
-        RawCalls.Pending put = calls.begin(PUT, PUT_REQUEST);
+        RawCalls.Pending put = calls.begin(PUT, KEY_REQUEST);
         List<CompletableFuture<?>> waiting = List.of(calls.begin("faulty.Service/Ask", new byte[0]).status(), get(server.port(), "/faulty"),
                 get(peerPort, "/faulty"), get(consolePort, "/api/pages/faulty"));
         assertEquals("false", use("metrics"));
         assertEquals("false", use("metrics"));
         assertEquals("200", use("title"));
+        long plantedMillis = System.currentTimeMillis();
+        Await.until("a new sample", () -> get(consolePort, "/api/charts?after=" + plantedMillis).join().body().contains("\"requests\""));
+        assertEquals(200, get(server.port(), "/v2/stats/self").join().statusCode());
+        awaitWarning("blocks the thread tenon-console.*Page.data");
         assertEquals(200, get(peerPort, "/version").join().statusCode());
         awaitWarning("blocks the thread tenon-metrics");
         awaitWarning("the call filter rules has not answered");
@@ -200,12 +223,66 @@ class BundleFaultsIT {
         assertLoggedAndCounted("no_answer");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"delete", "interceptor"})
+    void missingAnswerLetsTheClientWaitForItsDeadline(String service) throws IOException {
+        assertEquals("OK", use(service));
+        plant(service + "-silent");
+        try (RawCalls impatient = new RawCalls(server.endpoint(), Duration.ofMillis(500))) {
+            assertEquals("DEADLINE_EXCEEDED", impatient.unary(DELETE, KEY_REQUEST).code().toString());
+        }
+        correctMistakes();
+        assertEquals("OK", use(service));
+    }
+
+    @Test
+    void silentMetricSourceShowsNothing() throws IOException {
+        Await.value("the metric", () -> use("metrics"), "true"::equals);
+        plant("metrics-silent");
+        assertEquals("false", use("metrics"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"write, " + PUT + ", checkPut, OK", "delete, " + DELETE + ", admits, OK", "interceptor, " + PUT + ", Interceptor.interceptCall, OK",
+        "grpc, faulty.Service/Ask, Grpc.*onHalfClose, NOT_FOUND"})
+    void blockedEventLoopDelaysItsOtherCalls(String service, String method, String frame, String status) throws Exception {
+        plant(service + "-block");
+        RawCalls.Pending blocked = calls.begin(method, KEY_REQUEST);
+        awaitWarning("blocks the thread tenon-client.*" + frame);
+        RawCalls.Pending other = calls.begin(RANGE, KEY_REQUEST);
+        assertThrows(TimeoutException.class, () -> other.status().get(100, TimeUnit.MILLISECONDS));
+        correctMistakes();
+        assertEquals(status, blocked.end().getCode().toString());
+        assertTrue(other.end().isOk());
+    }
+
+    @Test
+    void blockedHandlerAndCommandDelayOnlyTheirCallers() throws IOException {
+        plant("http-block", "command-block");
+        var command = CompletableFuture.supplyAsync(() -> use("command"), Thread.ofPlatform().daemon()::start);
+        var requests = Stream.generate(() -> get(server.port(), "/faulty")).limit(20).toList();
+        Await.until("16 blocked threads", () -> diag().lines().filter(line -> line.contains("faulty blocks the thread tenon-http")).count() == 16);
+        assertEquals(200, get(server.port(), "/livez").join().statusCode());
+        assertFalse(command.isDone() || requests.stream().anyMatch(CompletableFuture::isDone));
+        correctMistakes();
+        assertEquals("0", command.join());
+        requests.forEach(request -> assertEquals(200, request.join().statusCode()));
+    }
+
+    @Test
+    void blockedElectionOptionFailsTheStartOfItsBundle() throws IOException {
+        plant("option-wait");
+        assertEquals(1, server.shell().run("update faulty " + update).exitCode());
+        server.awaitPrinted("bundle rolled back");
+        assertEquals("OK", use("filter"));
+    }
+
     @Test
     void blockedAndLeakedThreadsAreNamedWithTheirStacks() throws Exception {
         plant("thread-block");
         assertEquals(0, server.shell().runAll(List.of("faulty:thread", "update faulty")).exitCode());
         plant("filter-block", "peer-block", "transport-block");
-        RawCalls.Pending put = calls.begin(PUT, PUT_REQUEST);
+        RawCalls.Pending put = calls.begin(PUT, KEY_REQUEST);
         var peer = get(peerPort, "/faulty");
         awaitWarning("has leaked the thread forgotten.*FaultyServices");
         awaitWarning("blocks the thread tenon-client.*Filter.admit");
@@ -222,7 +299,7 @@ class BundleFaultsIT {
     }
 
     @Test
-    @Order(Integer.MAX_VALUE)
+    @Order(Integer.MAX_VALUE - 1)
     void fatalErrorNamesTheBundle() throws IOException {
         plant("transport-exception");
         assertEndsBy("transport-exception");
@@ -231,16 +308,51 @@ class BundleFaultsIT {
         int probePort = FreePorts.next();
         server.launch(List.of("--listen-metrics-urls=" + url(probePort)));
         Await.until("the bundle metrics", () -> get(probePort, "/metrics").thenApply(HttpResponse::statusCode).exceptionally(_ -> 0).join() == 200);
+        plant("start-block");
+        Await.value("the blocked start", server::log, log -> log.contains("the bundle faulty blocks the thread tenon-node"));
+        assertFalse(server.log().contains(READY));
         plant("start-error");
+        Files.delete(mistakes.resolve("start-block"));
         assertEndsBy("start-error");
 
         server.start();
         Await.value("the swap", () -> server.shell().run("storage swap faulty --wait"), result -> result.exitCode() == 0);
         plant("commit-exception");
         try (RawCalls fresh = new RawCalls(server.endpoint(), TIMEOUT)) {
-            fresh.unary(PUT, PUT_REQUEST);
+            fresh.unary(PUT, KEY_REQUEST);
         }
         assertEndsBy("commit-exception");
+    }
+
+    /** Continues with the engine of the previous test. After a start, a value that the engine has committed is in no cache. */
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void faultyEngineIsNamedAndRevertedDespiteAHangingStop() throws Exception {
+        server.start();
+        server.awaitPrinted("serving the console");
+        try (RawCalls fresh = new RawCalls(server.endpoint(), TIMEOUT)) {
+            for (String mistake : List.of("read-exception", "read-error")) {
+                plant(mistake);
+                var status = fresh.unary(RANGE, STORED_REQUEST).status();
+                assertEquals("UNKNOWN etcdserver: read failed: planted " + mistake + " (in the bundle faulty)",
+                        status.getCode() + " " + status.getDescription());
+                correctMistakes();
+            }
+            plant("read-block");
+            RawCalls.Pending read = fresh.begin(RANGE, STORED_REQUEST);
+            awaitWarning("blocks the thread tenon-(client|disk).*viewOf");
+            assertFalse(read.status().isDone());
+            correctMistakes();
+            assertTrue(read.end().isOk());
+            plant("commit-block", "stop-block");
+            assertTrue(fresh.call(PUT, EtcdClient.putOf("key", EtcdClient.bytes("acknowledged")), "").isOk());
+            awaitWarning("blocks the thread tenon-engine");
+        }
+        server.shell().run("storage revert").ok();
+        Await.value(TIMEOUT, "the restart", server::log, Pattern.compile("(?s)the stop has timed out.*" + READY).asPredicate());
+        try (RawCalls fresh = new RawCalls(server.endpoint(), TIMEOUT)) {
+            assertEquals("acknowledged", RangeResponse.parseFrom(fresh.unary(RANGE, KEY_REQUEST).messages().getFirst()).getKvs(0).getValue().toStringUtf8());
+        }
     }
 
     private void assertEndsBy(String mistake) throws IOException {

@@ -1,5 +1,6 @@
 package com.example.faulty;
 
+import com.google.protobuf.MessageLite;
 import io.grpc.BindableService;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -8,6 +9,8 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
+import io.tenon.api.CallContext;
+import io.tenon.api.Refusal;
 import io.tenon.api.Reply;
 import io.tenon.api.call.ClientCall;
 import io.tenon.api.consensus.Message;
@@ -19,16 +22,20 @@ import io.tenon.spi.call.CallPermit;
 import io.tenon.spi.console.PageSource;
 import io.tenon.spi.election.ElectionOption;
 import io.tenon.spi.election.ElectionRule;
+import io.tenon.spi.kv.DeleteCheck;
+import io.tenon.spi.kv.WriteCheck;
 import io.tenon.spi.node.StartCheck;
 import io.tenon.spi.storage.EngineException;
 import io.tenon.spi.storage.EngineOptions;
 import io.tenon.spi.storage.EngineSession;
+import io.tenon.spi.storage.EngineView;
 import io.tenon.spi.storage.StorageEngine;
 import io.tenon.spi.transport.OutgoingSnapshot;
 import io.tenon.spi.transport.PeerAnswer;
 import io.tenon.spi.transport.PeerEndpoint;
 import io.tenon.spi.transport.PeerRequest;
 import io.tenon.spi.transport.PeerTransport;
+import io.tenon.wire.etcdserverpb.PutRequest;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.InvocationHandler;
@@ -39,8 +46,10 @@ import java.nio.file.Path;
 import java.util.Hashtable;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
@@ -56,6 +65,11 @@ public final class FaultyServices implements BundleActivator {
     @Override
     public void start(BundleContext bundle) {
         context = bundle;
+        if (context.getBundle().getVersion().getMajor() == 2) {
+            option();
+        }
+        context.registerService(WriteCheck.class, new Checks(), null);
+        context.registerService(DeleteCheck.class, new Checks(), null);
         context.registerService(CallFilter.class, new Filter(), null);
         context.registerService(MetricSource.class, sink -> answer("metrics", () -> sink.gauge("faulty_metric", "", 1)), null);
         context.registerService(PeerEndpoint.class, new Endpoint(), null);
@@ -74,6 +88,7 @@ public final class FaultyServices implements BundleActivator {
     @Override
     public void stop(BundleContext bundle) {
         // It forgets its thread.
+        result("stop", "");
     }
 
     public String command() {
@@ -138,6 +153,18 @@ public final class FaultyServices implements BundleActivator {
             } else {
                 reply.accept(CallPermit.NONE);
             }
+        }
+    }
+
+    private static final class Checks implements WriteCheck, DeleteCheck {
+        @Override
+        public Optional<String> checkPut(PutRequest put, CallContext call) {
+            return result("write", Optional.empty());
+        }
+
+        @Override
+        public boolean admits(MessageLite request, KeyCount keys, CallContext call, Consumer<Refusal> refuse) {
+            return result("delete", !isPlanted("delete-silent"));
         }
     }
 
@@ -210,6 +237,12 @@ public final class FaultyServices implements BundleActivator {
     private static final class Interceptor implements ServerInterceptor {
         @Override
         public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+            if (isPlanted("interceptor-silent") || isPlanted("interceptor-twice")) {
+                var statuses = List.of(Status.NOT_FOUND, Status.ABORTED).iterator();
+                answer("interceptor", () -> call.close(statuses.next(), new Metadata()));
+                return new ServerCall.Listener<>() {
+                };
+            }
             return result("interceptor", next).startCall(call, headers);
         }
     }
@@ -268,6 +301,9 @@ public final class FaultyServices implements BundleActivator {
 
         @Override
         public Set<ElectionRule> rules() {
+            while (isPlanted("option-wait") && !Thread.currentThread().isInterrupted()) {
+                LockSupport.parkNanos(100_000_000);
+            }
             return result("option", Set.of());
         }
 
@@ -289,12 +325,21 @@ public final class FaultyServices implements BundleActivator {
             return 1;
         }
 
+        /** Makes mistakes only in the reads of clients. */
+        private Object viewOf(EngineView real) {
+            return Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {EngineView.class}, (_, method, arguments) -> {
+                boolean isRead = method.getName().matches("get|scan") && Thread.currentThread().getName().matches("tenon-(client|read|disk).*");
+                return (isRead ? result("read", method) : method).invoke(real, arguments);
+            });
+        }
+
         @Override
         public EngineSession open(Path folder, EngineOptions options) throws EngineException {
             try {
                 EngineSession real = context.getServiceReferences(StorageEngine.class, null).stream().map(context::getService)
                         .filter(engine -> engine.id().equals("mvstore")).findFirst().orElseThrow().open(folder, options);
-                InvocationHandler calls = (_, method, arguments) -> result(method.getName(), method).invoke(real, arguments);
+                InvocationHandler calls = (_, method, arguments) -> method.getName().equals("view") ? viewOf(real.view())
+                        : result(method.getName(), method).invoke(real, arguments);
                 return (EngineSession) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {EngineSession.class}, calls);
             } catch (InvalidSyntaxException impossible) {
                 throw new IllegalStateException(impossible);
