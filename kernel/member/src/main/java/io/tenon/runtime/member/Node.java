@@ -132,8 +132,8 @@ public final class Node {
     public <R> R start(Providers from, Function<NodeParts, R> wiring) throws IOException, StartRefusedException {
         environment.engines().prepare();
         environment.databaseFiles().removeLeftovers();
-        environment.engines().manifest().flatMap(engines.generations()::existingPrevious).ifPresent(kept -> LOG.warn(
-                "the storage engine is on trial hint=\"if this start fails, tenon util revert returns to {} without losing a write\"", kept.store().engine()));
+        engines.generations().readTrial();
+        trialAdvice().ifPresent(advice -> LOG.warn("the member keeps a previous store hint=\"{}\"", advice));
         boolean hadLog = !isNew(from.log());
         LogSession log;
         EngineOpener.CheckedStore store;
@@ -158,6 +158,13 @@ public final class Node {
         startApplying(parts, session instanceof SharedStore shared && shared.changedByOthers());
         startConsensus(parts, from.consensus(), from.rules(), hadLog ? restart(parts, store.hardState()) : firstStart(parts, store.hardState()));
         return wired;
+    }
+
+    /** The way back for a stopped member; empty unless its engine is on trial. Thread-safe, and does not use the disk. */
+    public Optional<String> trialAdvice() {
+        return engines.generations().previous().map(kept -> "The storage engine is on trial. If it fails, run 'tenon util revert --data-dir "
+                + config.dataDirectory().toAbsolutePath() + config.walDirectory().map(wal -> " --wal-dir " + wal.toAbsolutePath()).orElse("")
+                + "' on the stopped member, which returns to " + kept.store().engine() + " without losing a write");
     }
 
     private static boolean hasAppliedNothing(LogSession log, EngineSession session) {

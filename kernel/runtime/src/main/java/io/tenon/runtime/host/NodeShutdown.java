@@ -8,10 +8,13 @@ import io.tenon.api.status.BundleFaults;
 import io.tenon.runtime.host.deploy.Supervisor;
 import io.tenon.runtime.member.bootstrap.MembershipAdvice;
 import io.tenon.runtime.member.bootstrap.StartRefusedException;
+import io.tenon.runtime.member.swap.EngineTrial;
 import io.tenon.spi.state.NewerClusterException;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
 import org.slf4j.Logger;
@@ -33,6 +36,7 @@ final class NodeShutdown implements NodeControl {
     private final AtomicBoolean finished = new AtomicBoolean();
     private volatile boolean served;
     private volatile long clusterId;
+    private volatile Supplier<Optional<String>> trialAdvice = Optional::empty;
 
     NodeShutdown(BundleContext bundles, NodeConfig config) {
         this.bundles = bundles;
@@ -44,7 +48,8 @@ final class NodeShutdown implements NodeControl {
     @Override
     public void fail(String message) {
         if (failed.compareAndSet(false, true)) {
-            LOG.error("fatal error, the node stops error=\"{}\"", message);
+            LOG.error("fatal error, the node stops error=\"{}\"",
+                    trialAdvice.get().map(wayBack -> EngineTrial.withoutRecoveryAdvice(message + ". " + wayBack)).orElse(message));
             System.setProperty(EXIT_CODE_PROPERTY, "1");
             Thread.ofPlatform().name("tenon-fail").start(this::stopFramework);
         }
@@ -75,6 +80,11 @@ final class NodeShutdown implements NodeControl {
             Thread.ofPlatform().name("tenon-outgrown").start(this::stopFramework);
         }
         return true;
+    }
+
+    /** @param wayBack from an engine on trial, for the message of a fatal error; it must not block */
+    void adviseOnFailure(Supplier<Optional<String>> wayBack) {
+        trialAdvice = wayBack;
     }
 
     /** The log is open. */

@@ -184,8 +184,13 @@ public final class EngineGenerations {
         directory.replaceManifest(store);
     }
 
+    /** Called before the engine is opened, so that a start that fails knows of the trial too. */
+    public void readTrial() throws IOException {
+        previous = directory.manifest().flatMap(this::existingPrevious);
+    }
+
     /** A release that knows no trials removes the folder, and leaves MANIFEST as it is. */
-    public Optional<Manifest.Previous> existingPrevious(Manifest current) {
+    private Optional<Manifest.Previous> existingPrevious(Manifest current) {
         return current.previous().filter(kept -> directory.exists(directory.folder(kept.store())));
     }
 

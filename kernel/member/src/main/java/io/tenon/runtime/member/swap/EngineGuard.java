@@ -104,7 +104,7 @@ final class EngineGuard {
     }
 
     private IllegalStateException failed(String problem, Throwable cause) {
-        LOG.warn("the new engine of a swap has failed or hangs engine={}", engine, cause);
-        return new IllegalStateException("engine " + engine + " " + problem.replaceAll("\\R", " ").replace('"', '\''), cause);
+        LOG.warn("the new engine of a swap has failed or hangs engine={} hint=\"the serving store is not affected, and needs no recovery\"", engine, cause);
+        return new IllegalStateException("engine " + engine + " " + EngineTrial.withoutRecoveryAdvice(problem).replaceAll("\\R", " ").replace('"', '\''), cause);
     }
 }

@@ -48,6 +48,11 @@ public final class EngineTrial {
         checkedNanos = beganNanos;
     }
 
+    /** Removes the advice of {@code StoreErrors} to replace or restore the member, which would discard a good store that exists beside the damaged one. */
+    public static String withoutRecoveryAdvice(String message) {
+        return message.replaceAll(": check the disk\\. .*? See docs/recovery\\.md", "");
+    }
+
     NodeParts node() {
         return node;
     }
@@ -120,7 +125,7 @@ public final class EngineTrial {
                 generations.lock().release();
             }
         } catch (IOException | SwapRefusedException | RuntimeException | LinkageError failure) {
-            return Optional.of("the previous store stays: " + failure.getMessage());
+            return Optional.of(withoutRecoveryAdvice("the previous store stays: " + failure.getMessage()));
         } finally {
             accepting.set(false);
         }
@@ -147,7 +152,7 @@ public final class EngineTrial {
             throw new SwapRefusedException(unknown.getMessage());
         } catch (IOException | RuntimeException failure) {
             generations.lock().release();
-            throw new SwapRefusedException("nothing was changed: " + failure.getMessage());
+            throw new SwapRefusedException(withoutRecoveryAdvice("nothing was changed: " + failure.getMessage()));
         }
     }
 }
