@@ -138,6 +138,16 @@ class ReleasedDirectoriesIT {
         }
     }
 
+    /** The process was killed during a trial of the template's engine, whose jar is missing here. Half of the writes came after the swap. */
+    @Test
+    void directoryWithAnEngineOnTrialIsReverted() throws Exception {
+        Path data = unpack(Path.of("src/test/resources/formats/engine-trial.tar.gz"), "trial");
+        TenonUtil.ok("revert", "--data-dir", data);
+        try (TenonServer server = TenonServer.start(data); EtcdClient client = new EtcdClient(server)) {
+            assertState(client, 15, 3345186658L);
+        }
+    }
+
     private static void assertManifest(Path data, String lines) throws IOException {
         String manifest = Files.readString(data.resolve("member/tenon/MANIFEST"));
         assertTrue(manifest.contains(lines), manifest);

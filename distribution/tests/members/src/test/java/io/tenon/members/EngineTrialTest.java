@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.tenon.api.disk.DurableFiles;
 import io.tenon.api.swap.SwapPlan;
 import io.tenon.api.swap.SwapRefusedException;
 import io.tenon.runtime.member.bootstrap.StartRefusedException;
@@ -262,5 +263,18 @@ class EngineTrialTest {
         assertThrows(SwapRefusedException.class, () -> swaps.trial().revert(new BoltEngine()));
         assertEquals("memory", Manifest.read(engines()).orElseThrow().engine());
         assertEquals(Optional.empty(), accept());
+    }
+
+    /** Releases up to 0.3.0 remove the previous store, and leave its lines in MANIFEST. */
+    @Test
+    void trialThatAnOlderReleaseEndedStaysOver() throws Exception {
+        start("mvstore");
+        tryEngine(new MemoryEngine());
+        DurableFiles.deleteTree(engines().resolve("1-mvstore"));
+        restart();
+        assertEquals(Optional.empty(), swaps.trial().status());
+        assertThrows(SwapRefusedException.class, () -> swaps.trial().revert(new MvStoreEngine()));
+        tryEngine(new MvStoreEngine());
+        assertEquals("memory", swaps.trial().status().orElseThrow().engine());
     }
 }
