@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collection;
@@ -35,17 +36,17 @@ final class AnonymousReadProbe {
             String folder = path.replace("*", "");
             String item = path.endsWith("*") ? folder + NAME : path + "?key=" + NAME;
             requests.addAll(List.of(folder, item, folder + "?key=" + NAME));
-            member.visit("PUT", item, "{}");
+            member.visit("PUT", item, "{}", ScratchMember.VISIT_TIMEOUT);
             storeSecret(folder.replaceFirst("/?$", "/") + NAME);
         }
-        List<String> reading = revealing(requests);
+        List<String> reading = revealing(requests, ScratchMember.VISIT_TIMEOUT);
         if (reading.isEmpty()) {
             return false;
         }
         require(member.call("auth/user/add", ROOT));
         require(member.call("auth/user/grant", Map.of("user", "root", "role", "root")));
         require(member.call("auth/enable", Map.of()));
-        List<String> open = revealing(reading);
+        List<String> open = revealing(reading, ScratchMember.CALL_TIMEOUT);
         if (!open.isEmpty()) {
             throw new RejectedJarException("GET " + open.getFirst() + " serves keys to an anonymous client while authentication is on; use ClientKeys");
         }
@@ -76,10 +77,10 @@ final class AnonymousReadProbe {
         return "{\"secret\":\"" + secret + "\"}";
     }
 
-    private List<String> revealing(Collection<String> requests) throws InterruptedException {
+    private List<String> revealing(Collection<String> requests, Duration timeout) throws InterruptedException {
         List<String> found = new ArrayList<>();
         for (String request : requests) {
-            String body = member.visit("GET", request, "").map(ScratchMember.Answer::body).orElse("");
+            String body = member.visit("GET", request, "", timeout).map(ScratchMember.Answer::body).orElse("");
             if (body.contains(secret) || body.contains(ScratchMember.base64(value()))) {
                 found.add(request);
             }

@@ -69,28 +69,23 @@ public final class MemberInspector implements BundleActivator {
     }
 
     private Optional<Bundle> checked() {
-        return Stream.of(context.getBundles()).filter(MemberInspector::isCopy).findFirst();
-    }
-
-    private static boolean isCopy(Bundle bundle) {
-        try {
-            return bundle.getEntry(COPY_FILE) != null;
-        } catch (IllegalStateException uninstalled) {
-            return false;
-        }
+        return Stream.of(context.getBundles()).filter(bundle -> bundle.getEntry(COPY_FILE) != null).findFirst();
     }
 
     /** The number of the copy that runs, "none" after its removal, or "changing". */
     public synchronized String runningcopy() throws InvalidSyntaxException {
         Optional<DeployedFile> file = context.getService(context.getServiceReferences(Deployments.class, Slot.TARGET).iterator().next()).files().stream()
                 .filter(one -> one.name().equals(JAR_NAME)).findFirst();
-        Optional<Bundle> bundle = checked();
-        if (file.isEmpty() || bundle.isEmpty() || file.get().state() != DeployedFile.State.DEPLOYED) {
-            return file.isEmpty() && bundle.isEmpty() ? "none" : "changing";
-        }
-        try (InputStream number = bundle.get().getEntry(COPY_FILE).openStream()) {
-            return bundle.get().getState() == Bundle.ACTIVE ? new String(number.readAllBytes(), UTF_8) : "changing";
-        } catch (IOException | IllegalStateException replaced) {
+        try {
+            Optional<Bundle> bundle = checked();
+            if (file.isEmpty() || bundle.isEmpty() || file.get().state() != DeployedFile.State.DEPLOYED) {
+                return file.isEmpty() && bundle.isEmpty() ? "none" : "changing";
+            }
+            try (InputStream number = bundle.get().getEntry(COPY_FILE).openStream()) {
+                return bundle.get().getState() == Bundle.ACTIVE ? new String(number.readAllBytes(), UTF_8) : "changing";
+            }
+        } catch (IOException | RuntimeException replaced) {
+            // Felix throws various exceptions, also a NullPointerException, for the entries of a revision that it is closing.
             return "changing";
         }
     }

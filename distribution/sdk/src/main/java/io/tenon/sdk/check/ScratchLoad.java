@@ -78,7 +78,7 @@ final class ScratchLoad {
             repeat(PAUSE_MILLIS, () -> write(keys, rounds.getAndIncrement()));
         }
         for (String path : paths) {
-            repeat(VISIT_PAUSE_MILLIS, () -> member.visit("GET", path, ""));
+            repeat(VISIT_PAUSE_MILLIS, () -> member.visit("GET", path, "", ScratchMember.VISIT_TIMEOUT));
         }
         awaitRounds();
     }

@@ -39,8 +39,9 @@ import java.util.zip.ZipEntry;
 final class ScratchMember {
     private static final Pattern FAULT = Pattern.compile("an added bundle has a fault|fatal error|bundle rolled back|deploy .*state=(failed|refused)");
     /** Longer than the member takes to name a bundle that blocks or does not answer. */
-    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(25);
-    private static final long VISIT_TIMEOUT_SECONDS = 3;
+    static final Duration CALL_TIMEOUT = Duration.ofSeconds(25);
+    /** For a path of the bundle that may serve long polls. */
+    static final Duration VISIT_TIMEOUT = Duration.ofSeconds(5);
     private static final int MAX_BODY_BYTES = 8 << 20;
     private static final int MAX_SHOWN_LINES = 12;
     private static final long POLL_MILLIS = 100;
@@ -150,12 +151,12 @@ final class ScratchMember {
         }
     }
 
-    /** Sends an anonymous request to a path of the bundle. The result is empty without a prompt answer, because the path may serve long polls. */
-    Optional<Answer> visit(String method, String path, String body) throws InterruptedException {
+    /** Sends an anonymous request to a path of the bundle. The result is empty if no complete answer arrives in time. */
+    Optional<Answer> visit(String method, String path, String body, Duration timeout) throws InterruptedException {
         FutureTask<Answer> request = new FutureTask<>(() -> exchange(connect(method, path), body));
         Thread.startVirtualThread(request);
         try {
-            return Optional.of(request.get(VISIT_TIMEOUT_SECONDS, TimeUnit.SECONDS));
+            return Optional.of(request.get(timeout.toSeconds(), TimeUnit.SECONDS));
         } catch (ExecutionException | TimeoutException unanswered) {
             return Optional.empty();
         } finally {

@@ -120,7 +120,7 @@ class BundleCheckIT {
     @Tag("long")
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            Service-Component  | OSGI-INF/unsatisfied.xml                 | REJECTED.*Driver
+            Service-Component  | OSGI-INF/unsatisfied.xml                  | REJECTED.*Driver
             Require-Capability | tenon.release;filter:="(version>=99.0.0)" | REJECTED.*99.0.0
             """)
     void unmetRequirementIsRejected(String header, String value, String reason) throws IOException {
@@ -131,7 +131,7 @@ class BundleCheckIT {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             start-throws         | no configuration file
-            start-hangs          | REJECTED.*(start|blocked_thread)
+            start-hangs          | its start does not end
             start-exits          | has ended with the exit code 7
             command-misspelled   | nmae has no public method
             api-without-path     | lacks the property tenon.http.path
@@ -161,10 +161,10 @@ class BundleCheckIT {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             SAVES_NOTHING          | the map has 0 commits
-            IGNORES_DELETES        | StorageEngineContract.\\w+ fails
-            SIGNED_ORDER           | StorageEngineContract.\\w+ fails
-            SCAN_INCLUDES_END      | StorageEngineContract.\\w+ fails
-            VIEWS_NOT_ISOLATED     | StorageEngineContract.\\w+ fails
+            IGNORES_DELETES        | rows=9.*recorded is.*rows=8
+            SIGNED_ORDER           | rowsAreScannedInUnsignedByteOrder
+            SCAN_INCLUDES_END      | scanBoundsAreHalfOpen
+            VIEWS_NOT_ISOLATED     | viewDoesNotSeeLaterCommits
             TRUNCATES_LARGE_VALUES | hugeValuesSurvive
             THROWS_LATER           | the pool has no connection left
             """)

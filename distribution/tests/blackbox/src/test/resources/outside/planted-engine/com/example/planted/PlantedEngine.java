@@ -44,7 +44,11 @@ public final class PlantedEngine implements BundleActivator, StorageEngine {
     public EngineSession open(Path folder, EngineOptions options) throws EngineException {
         EngineSession session = new Adapter().open(folder, options);
         return proxy(EngineSession.class, (_, method, arguments) -> switch (mistake + " " + method.getName()) {
-            case "FLUSH_DOES_NOTHING flush" -> session.applied();
+            case "FLUSH_DOES_NOTHING flush" -> {
+                // A closed session still refuses the call, so only a crash shows the mistake.
+                session.view().close();
+                yield session.applied();
+            }
             case "VIEWS_NOT_ISOLATED view" -> latestView(session);
             default -> call(session, method, arguments);
         });
