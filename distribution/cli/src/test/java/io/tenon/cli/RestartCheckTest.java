@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.tenon.api.config.DataVersions;
 import io.tenon.cli.command.BuildInfo;
 import io.tenon.cli.command.StartupAction;
+import io.tenon.servers.ChildProcess;
 import io.tenon.tls.Tls;
 import io.tenon.tls.TlsFlags;
 import java.io.IOException;
