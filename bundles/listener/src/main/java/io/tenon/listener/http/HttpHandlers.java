@@ -79,7 +79,7 @@ public final class HttpHandlers {
         hidden.removeIf(entry -> entry.getValue() == handler);
         List<String> paths = handlers.keySet().stream().filter(path -> handlers.remove(path, handler)).toList();
         whenStarted(jetty -> jetty.router().remove(paths));
-        for (Map.Entry<String, Supplier<Handler>> entry : hidden) {
+        for (Map.Entry<String, Supplier<Handler>> entry : List.copyOf(hidden)) {
             if (!handlers.containsKey(entry.getKey()) && hidden.remove(entry)) {
                 addHandler(entry.getKey(), entry.getValue());
             }
