@@ -60,9 +60,9 @@ public final class ChoicesCommand extends Command {
             actions.choices().kept().forEach(kept -> table.row(Cell.of(kept.name()), Cell.of(kept.choice()), Cell.of(kept.note())));
             return arguments.end().answer(new Report().table("choices", table, "no choices are kept"));
         }
+        BundleActions.require(actions.choices().awaitChanges());
         List<String> names = arguments.flag(ALL) ? names() : List.of(name(arguments));
         arguments.end();
-        BundleActions.require(actions.choices().awaitChanges());
         for (KeptChoice kept : actions.choices().kept()) {
             if (names.contains(kept.name())) {
                 confirm(arguments, kept);

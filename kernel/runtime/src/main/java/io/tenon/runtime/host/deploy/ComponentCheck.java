@@ -38,11 +38,12 @@ record ComponentCheck(BundleContext bundles) {
         return complaints.isEmpty() ? barren.stream().toList() : complaints;
     }
 
-    /** SCR only logs a description that is missing or malformed. A bundle without an activator or exports then does nothing. */
+    /** SCR only logs a description that is missing or malformed. A bundle without an activator then does nothing. Libraries often have a pattern. */
     private Optional<String> missingDescriptions(Bundle bundle) {
         var headers = bundle.getHeaders("");
         return Optional.ofNullable(headers.get("Service-Component"))
-                .filter(files -> !files.isBlank() && headers.get("Bundle-Activator") == null && headers.get("Export-Package") == null)
+                .filter(files -> !files.isBlank() && headers.get("Bundle-Activator") == null)
+                .filter(files -> !files.contains("*") || headers.get("Export-Package") == null)
                 .filter(_ -> ask(runtime -> runtime.getComponentDescriptionDTOs(bundle)).isEmpty())
                 .map(files -> "the description of its components in " + files + UNAVAILABLE);
     }

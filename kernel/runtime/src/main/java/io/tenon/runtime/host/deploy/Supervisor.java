@@ -270,8 +270,13 @@ public final class Supervisor implements NodeHealth.StartListener, AutoCloseable
     private void onBundleEvent(BundleEvent event) {
         changed.set(true);
         if (event.getType() == BundleEvent.STOPPING && event.getBundle().getBundleId() == 0) {
-            thread.shutdownNow().forEach(waiting -> ((Future<?>) waiting).cancel(false));
+            cancelChanges();
         }
+    }
+
+    /** Also ends the wait of the commands in the queue. */
+    private void cancelChanges() {
+        thread.shutdownNow().forEach(waiting -> ((Future<?>) waiting).cancel(false));
     }
 
     /** Starts no more deployments and interrupts the running one, because the node or the kernel's bundle stops. */
@@ -279,7 +284,7 @@ public final class Supervisor implements NodeHealth.StartListener, AutoCloseable
     public void close() {
         bundles.removeFrameworkListener(frameworkListener);
         bundles.removeBundleListener(bundleListener);
-        thread.shutdownNow();
+        cancelChanges();
         try {
             if (!thread.awaitTermination(END_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
                 LOG.warn("a deployment does not end");
