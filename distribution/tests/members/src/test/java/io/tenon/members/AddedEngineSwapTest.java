@@ -1,6 +1,7 @@
 package io.tenon.members;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
@@ -32,6 +33,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -240,6 +242,20 @@ class AddedEngineSwapTest {
         }));
         release.complete(null);
         Await.until("the session is closed", () -> calls.contains("close"));
+    }
+
+    @Test
+    void cancelEndsASwapWhoseEngineHangsInOpen() {
+        CompletableFuture<Void> hangs = new CompletableFuture<>();
+        CompletableFuture<Boolean> cancelled = hangs.thenApplyAsync(_ -> swaps.end("cancelled")).orTimeout(15, TimeUnit.SECONDS);
+        StorageEngine engine = opening((store, options) -> {
+            hangs.complete(null);
+            release.join();
+            throw new IllegalStateException("opened too late");
+        });
+        assertThrows(SwapRefusedException.class, () -> swaps.beginTrial(engine, PLAN, System::nanoTime));
+        assertTrue(cancelled.join());
+        assertOldEngineServes();
     }
 
     @Test

@@ -201,6 +201,44 @@ class EngineTrialTest {
         assertEquals(List.of("1-mvstore", "2-memory"), member.folders());
     }
 
+    /** From now on the engine's commits reach no file. */
+    private void tryEngineThatStopsSaving() throws Exception {
+        start("mvstore");
+        AtomicBoolean stopped = new AtomicBoolean();
+        tryEngine(Interception.of(StorageEngine.class, new MemoryEngine(), (_, _, open) -> {
+            Object result = open.call();
+            return result instanceof EngineSession session ? Interception.of(EngineSession.class, session,
+                    (method, _, target) -> method.equals("flush") && stopped.get() ? session.applied() : target.call()) : result;
+        }));
+        stopped.set(true);
+    }
+
+    @Test
+    void engineThatStopsSavingIsNotAccepted() throws Exception {
+        tryEngineThatStopsSaving();
+        assertTrue(accept().orElseThrow().contains("the copy is at"));
+        assertEquals(List.of("1-mvstore", "2-memory"), member.folders());
+        assertReverts("mvstore");
+    }
+
+    @Test
+    void failedCheckAtTheLimitKeepsTheWayBack() throws Exception {
+        tryEngineThatStopsSaving();
+        tickAfter(EngineTrial.MAX_DURATION);
+        writeLongLog();
+        assertReverts("mvstore");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"mvstore", "bolt"})
+    void soundEngineWithOpenFilesIsAccepted(String added) throws Exception {
+        start("memory");
+        tryEngine(ENGINES.get(added));
+        assertEquals(Optional.empty(), accept());
+        assertTrialHasEnded("2-" + added);
+        restart();
+    }
+
     private static Object losingRows(Object result, AtomicBoolean isOn) {
         if (result instanceof EngineView view) {
             return Interception.of(EngineView.class, view, (method, _, target) -> method.equals("scanStored") && isOn.get() ? view : target.call());
@@ -260,7 +298,8 @@ class EngineTrialTest {
         tryEngine(new MemoryEngine());
         Path database = engines().resolve("1-bolt/db");
         Files.writeString(database, Files.readString(database, StandardCharsets.ISO_8859_1).replace("before17", "before71"), StandardCharsets.ISO_8859_1);
-        assertThrows(SwapRefusedException.class, () -> swaps.trial().revert(new BoltEngine()));
+        String refusal = assertThrows(SwapRefusedException.class, () -> swaps.trial().revert(new BoltEngine())).getMessage();
+        assertTrue(refusal.endsWith("'storage accept' if the added engine is sound, otherwise see docs/recovery.md"), refusal);
         assertEquals("memory", Manifest.read(engines()).orElseThrow().engine());
         assertEquals(Optional.empty(), accept());
     }

@@ -49,7 +49,8 @@ final class NodeShutdown implements NodeControl {
     public void fail(String message) {
         if (failed.compareAndSet(false, true)) {
             LOG.error("fatal error, the node stops error=\"{}\"",
-                    trialAdvice.get().map(wayBack -> EngineTrial.withoutRecoveryAdvice(message + ". " + wayBack)).orElse(message));
+                    trialAdvice.get().map(wayBack -> EngineTrial.withoutRecoveryAdvice(message + ". " + wayBack)
+                            + ". If that fails too, see docs/recovery.md").orElse(message));
             System.setProperty(EXIT_CODE_PROPERTY, "1");
             Thread.ofPlatform().name("tenon-fail").start(this::stopFramework);
         }

@@ -98,6 +98,11 @@ public final class EngineGenerations {
         return with.open(folder, options);
     }
 
+    /** Opens a copy of the store in use, and of etcd's database file if the engine keeps that. */
+    public EngineSession openCopy(Path folder, Path database) throws EngineException {
+        return present().openInUse(folder, database, options);
+    }
+
     /** As {@link #open(Manifest)}, for the generation that MANIFEST names. */
     public EngineSession openInUse(Manifest manifest) throws EngineException {
         Optional<Path> database = directory.etcdDatabase();
@@ -180,6 +185,9 @@ public final class EngineGenerations {
                 throw new IOException("the previous store ends at entry " + view.applied().index() + ", but the log has a snapshot at " + snapshotIndex);
             }
             RowCursor.checkAll(view);
+        } catch (IOException | EngineCorruptException unusable) {
+            throw new IOException(unusable.getMessage() + ". The previous store cannot be used: run 'storage accept' if the added engine is sound, "
+                    + "otherwise see docs/recovery.md", unusable);
         }
         directory.replaceManifest(store);
     }
@@ -212,7 +220,8 @@ public final class EngineGenerations {
         EngineSession open() throws EngineException;
     }
 
-    private StorageEngine present() throws EngineException {
+    /** The engine that keeps the data. Thread-safe. */
+    public StorageEngine present() throws EngineException {
         return engine.orElseThrow(() -> new EngineException("the storage engine's bundle is away"));
     }
 

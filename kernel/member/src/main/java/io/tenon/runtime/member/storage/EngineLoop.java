@@ -196,7 +196,8 @@ final class EngineLoop implements Loop {
     }
 
     private void perform(Task task) {
-        boolean rewrites = task instanceof Task.Defragment || task instanceof Task.Replace;
+        // The receiver of a view may copy the files. An engine that hangs is found by the commit before each view.
+        boolean rewrites = task instanceof Task.Defragment || task instanceof Task.Replace || task instanceof Task.View;
         work = new EngineWork(rewrites ? EngineWork.Kind.REWRITE : EngineWork.Kind.WRITE, work.finished());
         try {
             switch (task) {

@@ -8,11 +8,14 @@ import io.tenon.runtime.member.storage.Manifest;
 import io.tenon.runtime.member.storage.ManifestUndecidedException;
 import io.tenon.runtime.member.storage.RowCursor;
 import io.tenon.runtime.member.storage.StorageCoordinator;
+import io.tenon.spi.storage.EngineSession;
 import io.tenon.spi.storage.EngineView;
 import io.tenon.spi.storage.StorageEngine;
 import io.tenon.spi.storage.session.DiskSpace;
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -31,13 +34,15 @@ public final class EngineTrial {
     /** A start reads all of it, and a revert applies it. */
     private static final long MAX_LOG_GROWTH_BYTES = 1L << 30;
     private static final long CHECK_INTERVAL_NANOS = Duration.ofSeconds(10).toNanos();
-    /** Each attempt to end a trial reads the whole store. */
+    /** Each attempt to end a trial copies and reads the whole store. */
     private static final long RETRY_DELAY_NANOS = Duration.ofMinutes(5).toNanos();
     private static final Logger LOG = LoggerFactory.getLogger(EngineTrial.class);
 
     private final NodeParts node;
     private final EngineGenerations generations;
     private final AtomicBoolean accepting = new AtomicBoolean();
+    /** The folder for the last copy of the engine's files. It is named like an unfinished generation, so a start after a crash removes it. */
+    private volatile Optional<Manifest> scratch = Optional.empty();
     private volatile long beganNanos;
     private volatile long checkedNanos;
 
@@ -85,12 +90,13 @@ public final class EngineTrial {
 
     private void acceptAtLimit() {
         checkedNanos = node.host().nowNanos() + RETRY_DELAY_NANOS;
-        accept(refusal -> refusal.ifPresent(reason -> LOG.warn(
+        accept(refusal -> refusal.ifPresent(reason -> LOG.error(
                 "the trial has reached its limit, and the log keeps growing reason=\"{}\" hint=\"if this lasts, run storage revert\"", reason)));
     }
 
     /**
-     * Removes the previous store, once the new engine has saved all writes and has returned all its rows intact. So an engine that hangs keeps its trial.
+     * Removes the previous store, once the new engine has flushed all writes and has returned all its rows intact, also from a copy of its files. The
+     * serving session stays open, so the member goes on serving whatever the files contain. An engine that hangs keeps its trial.
      *
      * @param onDone gets the reason if the store stays, on any thread
      */
@@ -102,21 +108,54 @@ public final class EngineTrial {
                 refuse.run();
                 return;
             }
+            node.storage().flush(node.applyLoop().applied(), node.host().nowNanos(), _ -> { });
             node.storage().viewAt(node.applyLoop().applied(), node.host().nowNanos(), new StorageCoordinator.Outcome<>(
-                    view -> node.host().runBlocking("engine-trial", () -> onDone.accept(checkAndRemove(view))), () -> {
+                    view -> copyAndCheck(view, onDone), () -> {
                         accepting.set(false);
                         refuse.run();
                     }));
         });
     }
 
-    private Optional<String> checkAndRemove(EngineView view) {
+    /** Called on the engine's loop, which waits only for the copy. */
+    private void copyAndCheck(EngineView view, Consumer<Optional<String>> onDone) {
+        try {
+            Manifest serving = generations.directory().manifest().orElseThrow();
+            scratch = Optional.of(new Manifest("trial-copy", 0, serving.generation() + 1));
+            Path folder = generations.directory().folder(scratch.orElseThrow());
+            generations.directory().create(folder);
+            copy(generations.directory().folder(serving), folder.resolve("store"));
+            if (generations.present().keepsEtcdDatabase()) {
+                copy(generations.directory().etcdDatabase().orElseThrow(), folder.resolve("db"));
+            }
+            node.host().runBlocking("engine-trial", () -> onDone.accept(checkAndRemove(view, serving, folder)));
+        } catch (IOException | RuntimeException failure) {
+            view.close();
+            scratch.ifPresent(copy -> generations.discard(copy, Optional.empty()));
+            accepting.set(false);
+            onDone.accept(Optional.of("the previous store stays: cannot copy the engine's files: " + failure.getMessage()));
+        }
+    }
+
+    private void copy(Path from, Path to) throws IOException {
+        EngineProbe.copy(from, to, generations.directory().freeBytes() - SwapTarget.RESERVE_BYTES);
+        if (Files.notExists(to)) {
+            throw new IOException("the disk has no space for a copy of " + from + ", or the engine has removed a file meanwhile");
+        }
+    }
+
+    private Optional<String> checkAndRemove(EngineView view, Manifest checked, Path folder) {
         try (view) {
-            Optional<Manifest> checked = generations.directory().manifest();
             RowCursor.checkAll(view);
+            try (EngineSession copy = generations.openCopy(folder.resolve("store"), folder.resolve("db")); EngineView stored = copy.view()) {
+                SwapTarget.compare(view, stored);
+                RowCursor.checkAll(stored);
+            } catch (IOException | RuntimeException lost) {
+                throw new IOException("a copy of the engine's files fails its check, so run 'storage revert' if this repeats: " + lost.getMessage(), lost);
+            }
             lock();
             try {
-                Manifest now = generations.directory().manifest().filter(checked.orElseThrow()::equals)
+                Manifest now = generations.directory().manifest().filter(checked::equals)
                         .orElseThrow(() -> new IOException("the store was replaced meanwhile")).withPrevious(Optional.empty());
                 generations.directory().replaceManifest(now);
                 generations.removePrevious();
@@ -127,6 +166,7 @@ public final class EngineTrial {
         } catch (IOException | SwapRefusedException | RuntimeException | LinkageError failure) {
             return Optional.of(withoutRecoveryAdvice("the previous store stays: " + failure.getMessage()));
         } finally {
+            scratch.ifPresent(copy -> generations.discard(copy, Optional.empty()));
             accepting.set(false);
         }
     }

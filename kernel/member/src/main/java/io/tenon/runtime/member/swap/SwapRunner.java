@@ -35,6 +35,8 @@ public final class SwapRunner {
     /** A swap that has ended is dropped: it would keep both sessions, their caches and the class loaders of their bundles. */
     private final AtomicReference<Optional<EngineSwap>> running = new AtomicReference<>(Optional.empty());
     private volatile Optional<SwapProgress> lastResult = Optional.empty();
+    /** Present while an added engine opens its empty store, which is before its swap runs. */
+    private volatile Optional<EngineGuard> opening = Optional.empty();
 
     public SwapRunner(NodeParts node) {
         this.node = node;
@@ -110,11 +112,12 @@ public final class SwapRunner {
         return open(target, plan, Optional.of(new EngineGuard(plan.engine(), clockNanos)));
     }
 
-    private SwapProgress open(StorageEngine target, SwapPlan plan, Optional<EngineGuard> guard) throws SwapRefusedException {
+    private synchronized SwapProgress open(StorageEngine target, SwapPlan plan, Optional<EngineGuard> guard) throws SwapRefusedException {
         if (!node.generations().lock().take(() -> end("a snapshot from the leader arrives"))) {
             throw new SwapRefusedException("another swap is under way, or a snapshot from the leader is being received");
         }
         Optional<EngineSwap> swap = Optional.empty();
+        opening = guard;
         try {
             Manifest before = node.generations().directory().manifest().orElseThrow();
             long spoolBytes = maxSpoolBytes(node.storage().size().uncompressed().inUseBytes(), freeBytes());
@@ -122,6 +125,7 @@ public final class SwapRunner {
         } catch (IOException | RuntimeException failure) {
             throw new SwapRefusedException("engine " + target.id() + " cannot open an empty store: " + failure.getMessage());
         } finally {
+            opening = Optional.empty();
             if (swap.isEmpty()) {
                 node.generations().lock().release();
             }
@@ -146,12 +150,19 @@ public final class SwapRunner {
      * @return false if there is none, or the new engine serves
      */
     public boolean end(String why) {
-        Optional<EngineSwap> now = running.get().filter(swap -> !swap.ended().isDone());
+        Optional<EngineGuard> cancelled = opening;
+        cancelled.ifPresent(EngineGuard::cancel);
+        Optional<EngineSwap> now = runningAfterOpen();
         now.ifPresent(swap -> {
             swap.cancel(why);
             await(swap);
         });
-        return now.isPresent() && !now.get().hasSwitched();
+        return now.map(swap -> !swap.hasSwitched()).orElse(cancelled.isPresent());
+    }
+
+    /** Waits until a swap that is opening its store runs or was refused. */
+    private synchronized Optional<EngineSwap> runningAfterOpen() {
+        return running.get().filter(swap -> !swap.ended().isDone());
     }
 
     private static void await(EngineSwap swap) {
