@@ -320,8 +320,8 @@ class GatewayTest {
     private void assertWebSocketAnswers() throws IOException {
         try (Client client = new Client()) {
             client.socket.setSoTimeout(20_000);
-            client.send("GET /v3/watch HTTP/1.1\r\nHost: test\r\nConnection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13\r\n"
-                    + "Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n\r\n");
+            client.send(String.join("\r\n", "GET /v3/watch HTTP/1.1", "Host: test", "Connection: Upgrade", "Upgrade: websocket", "Sec-WebSocket-Version: 13",
+                    "Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==", "", ""));
             assertEquals("101", client.status());
             // A text frame with a mask of zeros. The frame of the answer has a head of two bytes.
             client.socket.getOutputStream().write(new byte[] {(byte) 0x81, (byte) 0x82, 0, 0, 0, 0, '{', '}'});

@@ -134,7 +134,7 @@ final class WatchesSlot implements Watches, WatcherList {
     /** The seat of the watch engine, which hands its watchers over to its successor. */
     Seat<WatchEngine> seat(DeployedProviders deployed) {
         return new Seat<>(WatchEngine.class) {
-            /** The engine that could not take over, and is not tried again. */
+            // The engine that could not take over, and is not tried again.
             private Optional<WatchEngine> failed = Optional.empty();
 
             @Override
