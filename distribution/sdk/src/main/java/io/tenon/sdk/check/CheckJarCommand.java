@@ -37,14 +37,14 @@ public final class CheckJarCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "JAR", description = "The bundle.")
     private Path jar;
 
-    @Parameters(index = "1..*", paramLabel = "FLAG", description = "After \"--\": flags that the bundle declares, as --name=value.")
+    @Parameters(index = "1..*", paramLabel = "FLAG", description = "After \"--\": flags that the bundle declares, as --name=value. Paths have to be absolute.")
     private List<String> flags = new ArrayList<>();
 
     @Option(names = "--with", paramLabel = "JAR", description = "Also deploy this jar, which the bundle needs. May be repeated.")
     private List<Path> companions = new ArrayList<>();
 
-    @Option(names = "--prefix", paramLabel = "PREFIX", defaultValue = "/bundle-check/",
-            description = "Prefix of the keys that the load writes (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--prefix", paramLabel = "PREFIX", defaultValue = ScratchLoad.DEFAULT_PREFIX,
+            description = "Prefix of half of the keys that the load writes (default: ${DEFAULT-VALUE}).")
     private String prefix;
 
     @Option(names = "--backup-url", paramLabel = "URL", defaultValue = "",
@@ -70,7 +70,7 @@ public final class CheckJarCommand implements Callable<Integer> {
             printer.accept("REJECTED: " + jar.getFileName() + ": " + rejected.getMessage());
             return 1;
         } catch (IOException | UncheckedIOException failure) {
-            command.commandLine().getErr().println("Error: the check could not run: " + failure);
+            command.commandLine().getErr().println("Error: the check could not run: " + failure.toString().replace("java.io.IOException: ", ""));
             return 2;
         }
     }
@@ -105,7 +105,11 @@ public final class CheckJarCommand implements Callable<Integer> {
     private Map<String, String> flagVariables(JarAnalysis analysis) throws IOException {
         Set<String> declared = new TreeSet<>(analysis.flags());
         for (Path companion : companions) {
-            declared.addAll(JarAnalysis.read(companion).flags());
+            try {
+                declared.addAll(JarAnalysis.read(companion).flags());
+            } catch (RejectedJarException unusable) {
+                throw new IOException("--with " + companion + ": " + unusable.getMessage(), unusable);
+            }
         }
         Map<String, String> variables = new HashMap<>();
         for (String flag : flags) {

@@ -69,6 +69,7 @@ final class CheckSteps {
         load.killAndRestart();
         inspect("describe");
         update(load);
+        load.gaps().forEach(gap -> runner.note("not checked: " + gap));
         if (!swapped.isEmpty()) {
             swap(DEFAULT_ENGINE, load);
         }

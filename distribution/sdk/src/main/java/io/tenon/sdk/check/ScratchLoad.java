@@ -9,6 +9,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -19,7 +20,9 @@ import java.util.stream.Stream;
  * write may be lost. One thread calls the methods.
  */
 final class ScratchLoad {
-    private static final int WRITERS = 2;
+    /** One writer always uses it, because a bundle may refuse all generated values below the prefix that it guards. */
+    static final String DEFAULT_PREFIX = "/bundle-check/";
+
     private static final int KEYS_PER_WRITER = 17;
     /** Before and after an action. */
     private static final int ROUNDS = 20;
@@ -38,6 +41,8 @@ final class ScratchLoad {
     private final AtomicInteger refused = new AtomicInteger();
     private final AtomicReference<IOException> failure = new AtomicReference<>();
     private final List<Thread> clients = new ArrayList<>();
+    private final Set<String> answeredPaths = ConcurrentHashMap.newKeySet();
+    private volatile boolean hasReadValue;
     private volatile boolean isStopped;
 
     ScratchLoad(ScratchMember member, String prefix, List<String> paths) {
@@ -67,20 +72,33 @@ final class ScratchLoad {
         verify();
     }
 
+    /** One line for each thing that the load could not check so far. */
+    List<String> gaps() {
+        return Stream.concat(Stream.of("lost writes, because all puts or all reads were refused").filter(_ -> !hasReadValue),
+                paths.stream().filter(path -> !answeredPaths.contains(path)).map(path -> "GET " + path + ", which never got a complete answer")).toList();
+    }
+
     String summary() {
         return accepted + " writes were acknowledged, and " + refused + " calls were refused";
     }
 
     private void start() throws IOException, InterruptedException {
         isStopped = false;
-        for (int writer = 0; writer < WRITERS; writer++) {
-            String keys = prefix + writer + "-";
+        for (String keys : List.of(DEFAULT_PREFIX + "0-", prefix + "1-")) {
             repeat(PAUSE_MILLIS, () -> write(keys, rounds.getAndIncrement()));
         }
         for (String path : paths) {
-            repeat(VISIT_PAUSE_MILLIS, () -> member.visit("GET", path, "", ScratchMember.VISIT_TIMEOUT));
+            repeat(VISIT_PAUSE_MILLIS, () -> visit(path));
         }
         awaitRounds();
+    }
+
+    private void visit(String path) throws RejectedJarException, InterruptedException {
+        Optional<ScratchMember.Answer> answer = member.visit("GET", path, "", ScratchMember.VISIT_TIMEOUT);
+        answer.ifPresent(_ -> answeredPaths.add(path));
+        if (answer.isPresent() && answer.get().status() == HttpURLConnection.HTTP_INTERNAL_ERROR) {
+            throw new RejectedJarException("GET " + path + " fails with the status 500: " + answer.get().body());
+        }
     }
 
     private void repeat(long pauseMillis, StepRunner.Action round) {
@@ -166,6 +184,9 @@ final class ScratchLoad {
         if (answer.isOk() && !expected.equals(Optional.ofNullable(answer.json().getAsJsonArray("kvs")).map(rows -> rows.get(0).getAsJsonObject())
                 .map(row -> row.has("value") ? row.get("value").getAsString() : "").orElse(DELETED))) {
             throw new RejectedJarException("an acknowledged write of " + new String(Base64.getDecoder().decode(key), UTF_8) + " is lost");
+        }
+        if (answer.isOk() && !expected.equals(DELETED)) {
+            hasReadValue = true;
         }
     }
 }

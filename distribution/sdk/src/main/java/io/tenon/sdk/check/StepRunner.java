@@ -66,13 +66,14 @@ final class StepRunner {
         }
     }
 
-    private void requireTimeLeft() throws RejectedJarException {
+    private void requireTimeLeft() throws IOException {
         String advice = " s. If the machine is slow or busy, raise --timeout";
         if (System.nanoTime() - activityNanos > timeout.toNanos() / STEP_SHARE) {
             throw new RejectedJarException("\"" + activity + "\" did not end within " + timeout.toSeconds() / STEP_SHARE + advice);
         }
         if (System.nanoTime() - startNanos > timeout.toNanos()) {
-            throw new RejectedJarException("the check did not end within " + timeout.toSeconds() + advice);
+            // Each step has made progress, so this says nothing about the jar.
+            throw new IOException("it did not end within " + timeout.toSeconds() + advice);
         }
     }
 }

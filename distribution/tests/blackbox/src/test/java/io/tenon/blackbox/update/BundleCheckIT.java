@@ -89,6 +89,17 @@ class BundleCheckIT {
     }
 
     @Test
+    void unreadableCompanionIsNotTheMistakeOfTheJar() throws IOException {
+        assertOutcome(2, "--with .*text.jar", check(planted("none"), "--with=" + Files.writeString(folder.resolve("text.jar"), "text")));
+    }
+
+    @Tag("long")
+    @Test
+    void loadThatStoredNoValueIsReported() throws IOException {
+        assertOutcome(0, "not checked: lost writes", check(planted("refuses-all"), LONG_TIMEOUT));
+    }
+
+    @Test
     void flushThatDoesNothingIsRejected() throws IOException {
         assertRejected("killedProcessKeepsAllFlushedCommits.*is before the flush", PlantedJars.engine(folder, PlantedJars.EngineMistake.FLUSH_DOES_NOTHING));
     }
@@ -137,6 +148,7 @@ class BundleCheckIT {
             api-without-path     | lacks the property tenon.http.path
             api-bypasses-auth    | serves keys to an anonymous client
             api-throws           | kind=exception.*IndexOutOfBounds
+            api-answers-500      | status 500: no database
             check-throws         | kind=exception.*StringIndexOutOfBounds
             metric-throws        | kind=exception.*by zero
             filter-blocks        | kind=blocked_thread

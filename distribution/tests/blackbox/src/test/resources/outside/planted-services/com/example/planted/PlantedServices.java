@@ -86,6 +86,9 @@ public final class PlantedServices implements BundleActivator, CallFilter {
     }
 
     private Optional<String> check(PutRequest put) {
+        if (has("refuses-all") && put.getKey().toStringUtf8().matches("/bundle-check/\\d-.*")) {
+            return Optional.of("read only");
+        }
         if (has("check-throws") && put.getValue().toStringUtf8().charAt(0) == '!') {
             return Optional.of("no exclamations");
         }
@@ -94,6 +97,9 @@ public final class PlantedServices implements BundleActivator, CallFilter {
 
     private HttpApi.Response read(HttpApi.Request request, ClientKeys keys) throws IOException, InterruptedException {
         RangeRequest range = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(request.path())).build();
+        if (has("api-answers-500")) {
+            return HttpApi.Response.text(500, "no database");
+        }
         if (has("api-bypasses-auth")) {
             KeyValues all = context.getService(context.getServiceReference(KeyValues.class));
             RangeResult found = ReplyFuture.of(reply -> all.range(range, NodeOwner.READER, reply));
