@@ -11,6 +11,7 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.protobuf.ProtoUtils;
 import io.tenon.api.request.RequestMemory;
+import io.tenon.api.status.BundleFaults;
 import io.tenon.grpc.call.CertificateName;
 import io.tenon.listener.http.AddedHandler;
 import io.tenon.listener.http.HttpApiHandler;
@@ -21,20 +22,24 @@ import io.tenon.spi.http.ClientKeys;
 import io.tenon.spi.http.HttpApi;
 import io.tenon.wire.etcdserverpb.RangeRequest;
 import io.tenon.wire.etcdserverpb.RangeResponse;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
@@ -63,6 +68,24 @@ class HttpApiTest {
     private final CountDownLatch cancelled = new CountDownLatch(1);
     private volatile Optional<String> certificateOfCall = Optional.empty();
     private ClientPorts ports;
+    private volatile Duration timeout = TestSettings.NEVER;
+    private final BlockingQueue<String> faults = new LinkedBlockingQueue<>();
+    private final Runnable unsubscribe = BundleFaults.subscribe(new BundleFaults.Recorder() {
+        @Override
+        public Optional<String> record(BundleFaults.Kind kind, Optional<Class<?>> service, Throwable failure) {
+            faults.add(kind + " " + failure.getMessage());
+            return Optional.empty();
+        }
+
+        @Override
+        public List<String> warnings() {
+            return List.of();
+        }
+    });
+
+    private HttpApiLimits limits(int maxBodyBytes) {
+        return new HttpApiLimits(maxBodyBytes, 1, memory, new LongAdder(), timeout);
+    }
 
     /** The limit of a range is the size of its answer. A range without one gets no answer. */
     private ServerCall.Listener<RangeRequest> range(ServerCall<RangeRequest, RangeResponse> call) {
@@ -100,7 +123,7 @@ class HttpApiTest {
                 .newBuilder(ProtoUtils.marshaller(RangeRequest.getDefaultInstance()), ProtoUtils.marshaller(RangeResponse.getDefaultInstance()))
                 .setType(MethodDescriptor.MethodType.UNARY).setFullMethodName("etcdserverpb.KV/Range").build();
         ports.addService(() -> ServerServiceDefinition.builder("etcdserverpb.KV").addMethod(range, (call, _) -> range(call)).build());
-        ports.http().addHandler("/*", () -> HttpApiHandler.of(api, ports.calls(), new HttpApiLimits(maxBodyBytes, 1, memory, new LongAdder()), "test"));
+        ports.http().addHandler("/*", () -> HttpApiHandler.of(api, ports.calls(), limits(maxBodyBytes), "test"));
         ports.open();
     }
 
@@ -116,6 +139,7 @@ class HttpApiTest {
 
     @AfterEach
     void close() {
+        unsubscribe.run();
         client.close();
         ports.close();
     }
@@ -250,10 +274,81 @@ class HttpApiTest {
         cancelled.await();
     }
 
+    private void addFailingHandler(String path, Callable<?> onStart) {
+        ports.http().addHandler(path, new AddedHandler(() -> new Handler.Abstract() {
+            @Override
+            protected void doStart() throws Exception {
+                onStart.call();
+            }
+
+            @Override
+            protected void doStop() {
+                cancelled.countDown();
+            }
+
+            @Override
+            public boolean handle(Request request, Response response, Callback callback) throws IOException {
+                throw new IOException("handle");
+            }
+        }, limits(MAX_BODY_BYTES)));
+    }
+
+    @Test
+    void blockedStartDoesNotDelayAReplacement() throws Exception {
+        serve((_, _) -> OK);
+        var release = new CountDownLatch(1);
+        addFailingHandler("/added", () -> {
+            held.countDown();
+            return release.await(20, TimeUnit.SECONDS);
+        });
+        CompletableFuture<Integer> answer = status("/added", "Accept", "*/*");
+        held.await();
+        ports.http().addHandler("/added", TestSettings.EchoHandler::new);
+        release.countDown();
+        assertEquals(503, answer.get());
+        assertEquals(0, cancelled.getCount());
+    }
+
+    @Test
+    void failedStartAndCheckedExceptionAreReported() throws Exception {
+        serve((_, _) -> OK);
+        addFailingHandler("/handle", () -> "");
+        addFailingHandler("/start", () -> {
+            throw new IOException("start");
+        });
+        for (String step : List.of("start", "handle")) {
+            assertEquals(500, post("/" + step, "").statusCode());
+            assertTrue(faults.contains("EXCEPTION " + step));
+        }
+    }
+
+    @Test
+    void metricsPortServesOnlyAddedProbes() throws Exception {
+        serve((_, _) -> OK, ListenAddress.Services.PROBES, MAX_BODY_BYTES);
+        List.of("/*", "/health/own").forEach(path -> addFailingHandler(path, () -> ""));
+        assertEquals(404, post("/metrics/key", "").statusCode());
+        assertEquals(500, post("/health/own", "").statusCode());
+    }
+
+    @Test
+    void expiredRequestDoesNotRun() throws Exception {
+        timeout = Duration.ZERO;
+        serve((_, _) -> OK);
+        addFailingHandler("/added", () -> "");
+        assertEquals(503, post("/added", "").statusCode());
+    }
+
+    @Test
+    void blockedApiIsReported() throws Exception {
+        timeout = Duration.ofMillis(100);
+        serve((_, _) -> HttpApi.Response.text(200, String.valueOf(faults.poll(20, TimeUnit.SECONDS))));
+        assertTrue(post("/", "").body().startsWith("NO_ANSWER the HTTP API has not answered"));
+    }
+
     @Test
     void blockedAddedHandlerDelaysOnlyItsOwnPath() throws Exception {
         serve((_, _) -> OK);
-        var limits = new HttpApiLimits(MAX_BODY_BYTES, 1, memory, new LongAdder());
+        var limits = limits(MAX_BODY_BYTES);
         var blocked = new CountDownLatch(16);
         var release = new CountDownLatch(1);
         ports.http().addHandler("/added", new AddedHandler(() -> new Handler.Abstract() {

@@ -24,6 +24,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
+import java.util.stream.Stream;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.io.EndPoint;
@@ -31,6 +32,7 @@ import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
+import org.eclipse.jetty.util.thread.Scheduler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -116,6 +118,17 @@ public final class HttpApiHandler extends Handler.Abstract {
         return new HttpApi.Request(request.getMethod(), path, Map.copyOf(query), Map.copyOf(headers), ByteString.EMPTY);
     }
 
+    /** The watchdog of bundles cannot list virtual threads. An API that waits for the node is not to blame. */
+    private void reportIfBlocked(Thread thread) {
+        StackTraceElement[] stack = thread.getStackTrace();
+        if (threads.contains(thread) && Stream.of(stack).noneMatch(frame -> frame.getClassName().equals(GrpcClientKeys.class.getName()))) {
+            String place = Stream.of(stack).filter(frame -> frame.getModuleName() == null).findFirst().map(frame -> ", at " + frame).orElse("");
+            var blocked = new IllegalStateException("the HTTP API has not answered within " + limits.timeout().toSeconds() + " s" + place);
+            blocked.setStackTrace(stack);
+            BundleFaults.report(BundleFaults.Kind.NO_ANSWER, api, blocked);
+        }
+    }
+
     /** The router has already waited for the answers. */
     @Override
     protected void doStop() throws Exception {
@@ -186,6 +199,8 @@ public final class HttpApiHandler extends Handler.Abstract {
         private HttpApi.Response ask(HttpApi.Request asked) {
             var keys = new GrpcClientKeys(methods, request, getServer().getDescendant(AccessControl.class).certificateName(request), answerMemory);
             Runnable stopWatching = DisconnectHandler.await(request, Thread.currentThread()::interrupt);
+            Thread thread = Thread.currentThread();
+            Scheduler.Task report = getServer().getScheduler().schedule(() -> reportIfBlocked(thread), limits.timeout());
             try {
                 HttpApi.Response answer = Objects.requireNonNull(api.handle(asked, keys), "the API has returned null");
                 if (answer.status() < HttpStatus.OK_200 || answer.status() > HttpStatus.MAX_CODE) {
@@ -201,6 +216,7 @@ public final class HttpApiHandler extends Handler.Abstract {
                 pace.pass(System.nanoTime()).ifPresent(leftOut -> LOG.error("an HTTP API has failed bundle={} left-out={}", bundle, leftOut, failure));
                 return responseOf(Refusal.of(StatusCode.INTERNAL, "the API has failed; the member's log names its bundle"));
             } finally {
+                report.cancel();
                 keys.close();
                 stopWatching.run();
             }

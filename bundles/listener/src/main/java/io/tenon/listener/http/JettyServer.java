@@ -198,7 +198,7 @@ record JettyServer(Server server, NettyConnector connector, DrainingHandler requ
             return true;
         }
 
-        private static boolean isProbe(String path) {
+        static boolean isProbe(String path) {
             int end = path.indexOf('/', 1);
             return PROBES.contains(path.substring(Math.min(1, path.length()), end < 0 ? path.length() : end));
         }

@@ -1,8 +1,11 @@
 package io.tenon.listener.http;
 
 import io.tenon.api.status.BundleFaults;
+import io.tenon.http.DisconnectHandler;
 import io.tenon.http.HttpResponses;
 import io.tenon.listener.grpc.WaitingCalls;
+import io.tenon.listener.port.ListenAddress;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -15,8 +18,11 @@ import java.util.Queue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.io.QuietException;
@@ -53,7 +59,7 @@ final class PathRouter extends Handler.Abstract {
     private sealed class Served implements Route {
         private final Supplier<Handler> source;
         private final OpenRequests open = new OpenRequests();
-        private Handler handler;
+        volatile Handler handler;
         private volatile boolean removed;
 
         Served(Supplier<Handler> source) {
@@ -82,16 +88,7 @@ final class PathRouter extends Handler.Abstract {
         }
 
         boolean handle(Request request, Response response, Callback callback) throws Exception {
-            Handler started = handler();
-            try {
-                return started.handle(request, response, callback);
-            } catch (RuntimeException | Error failure) {
-                // Jetty marks the exceptions that a client causes, such as those for a malformed query.
-                if (!(failure instanceof QuietException)) {
-                    BundleFaults.report(BundleFaults.Kind.EXCEPTION, started, failure);
-                }
-                throw failure;
-            }
+            return handler().handle(request, response, callback);
         }
 
         synchronized Handler handler() {
@@ -122,31 +119,95 @@ final class PathRouter extends Handler.Abstract {
     private final class Isolated extends Served {
         private final ThreadPoolExecutor threads;
         private final LongAdder refused;
+        private final Duration timeout;
+        private final boolean isProbe;
+        /** Held during the handler's start, which may block. A stop does not need it. */
+        private final Object creation = new Object();
 
-        Isolated(AddedHandler source) {
+        Isolated(String path, AddedHandler source) {
             super(source);
             threads = source.newThreads();
             refused = source.limits().refused();
+            timeout = source.limits().timeout();
+            isProbe = JettyServer.MetricsPortFilter.isProbe(path);
         }
 
         @Override
         boolean handle(Request request, Response response, Callback callback) {
+            // A port for metrics passes on all paths below those of its probes, and usually asks for no certificate.
+            if (!isProbe && request.getConnectionMetaData().getAttribute(JettyServer.MetricsPortFilter.OFFER) == ListenAddress.Services.PROBES) {
+                return false;
+            }
+            long deadlineNanos = System.nanoTime() + timeout.toNanos();
+            var gone = new AtomicBoolean();
+            // Only a request that has to wait is watched, because a client may end its output and still read the answer.
+            Runnable stopWatching = threads.getActiveCount() + threads.getQueue().size() < threads.getMaximumPoolSize() ? () -> { }
+                    : DisconnectHandler.await(request, () -> gone.set(true));
             try {
-                threads.execute(() -> handleNow(request, response, callback));
+                threads.execute(() -> handleNow(request, response, callback, () -> {
+                    stopWatching.run();
+                    return !gone.get() && System.nanoTime() - deadlineNanos < 0;
+                }));
             } catch (RejectedExecutionException full) {
+                stopWatching.run();
                 refused.increment();
                 sendUnavailable(response, callback);
             }
             return true;
         }
 
-        private void handleNow(Request request, Response response, Callback callback) {
+        /** Starts the handler for the first request. False if the route has stopped. */
+        private boolean start() throws Exception {
+            synchronized (creation) {
+                if (handler == null && !threads.isShutdown()) {
+                    Handler made = super.source.get();
+                    try {
+                        made.setServer(getServer());
+                        made.start();
+                    } catch (Exception | Error failure) {
+                        BundleFaults.report(BundleFaults.Kind.EXCEPTION, made, failure);
+                        throw failure;
+                    }
+                    handler = made;
+                    // The stop may have found no handler. A second stop has no effect.
+                    if (threads.isShutdown()) {
+                        made.stop();
+                    }
+                }
+                return !threads.isShutdown();
+            }
+        }
+
+        private boolean call(Request request, Response response, Callback callback) throws Exception {
+            try {
+                return handler.handle(request, response, callback);
+            } catch (Exception | Error failure) {
+                // Jetty marks most exceptions that a client causes, such as those for a malformed query, but not an idle timeout.
+                boolean byClient = failure instanceof QuietException || failure.getCause() instanceof QuietException
+                        || (failure instanceof IOException && failure.getCause() instanceof TimeoutException)
+                        || (failure instanceof IOException && !request.getConnectionMetaData().getConnection().getEndPoint().isOpen());
+                if (!byClient) {
+                    BundleFaults.report(BundleFaults.Kind.EXCEPTION, handler, failure);
+                }
+                throw failure;
+            }
+        }
+
+        /** @param endWait ends the request's wait, and returns whether it should still run */
+        private void handleNow(Request request, Response response, Callback callback, BooleanSupplier endWait) {
             // As on a thread of Jetty, the request stays usable until the handler returns, even if it has been answered.
             var outcome = new Callback.Completable(callback.getInvocationType());
             try {
-                if (threads.isShutdown()) {
+                boolean started;
+                boolean wanted;
+                try {
+                    started = !threads.isShutdown() && start();
+                } finally {
+                    wanted = endWait.getAsBoolean();
+                }
+                if (!started || !wanted) {
                     sendUnavailable(response, outcome);
-                } else if (!super.handle(request, response, outcome)) {
+                } else if (!call(request, response, outcome)) {
                     HttpResponses.notFound(response, outcome);
                 }
             } catch (Exception | Error failure) {
@@ -227,7 +288,7 @@ final class PathRouter extends Handler.Abstract {
 
     void put(String path, Supplier<Handler> source) {
         drainDeadlineNanos = OptionalLong.empty();
-        Served served = source instanceof AddedHandler added ? new Isolated(added) : new Served(source);
+        Served served = source instanceof AddedHandler added ? new Isolated(path, added) : new Served(source);
         Optional<Route> before = replace(path, Optional.of(served));
         if (before.isPresent() && before.get() instanceof WaitingRequests waiting) {
             waiting.serve(this);
