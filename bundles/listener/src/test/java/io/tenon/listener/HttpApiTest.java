@@ -331,6 +331,43 @@ class HttpApiTest {
     }
 
     @Test
+    void queuedRequestOfAClientThatLeftDoesNotRun() throws Exception {
+        serve((_, _) -> OK);
+        HttpApiLimits limits = limits(MAX_BODY_BYTES);
+        var blocked = new CountDownLatch(16);
+        ports.http().addHandler("/added", new AddedHandler(() -> new Handler.Abstract() {
+            @Override
+            public boolean handle(Request request, Response response, Callback callback) throws InterruptedException {
+                blocked.countDown();
+                held.await();
+                return false;
+            }
+        }, limits));
+        int port = ports.addresses().getFirst().getPort();
+        try (var first = new Socket(InetAddress.getLoopbackAddress(), port); var second = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            for (int request = 0; request < 16; request++) {
+                var _ = status("/added", "Accept", "*/*");
+            }
+            blocked.await();
+            for (Socket socket : List.of(first, second)) {
+                ByteString.copyFromUtf8("DELETE /added HTTP/1.0\r\n\r\n").writeTo(socket.getOutputStream());
+                socket.shutdownOutput();
+            }
+            // When one is refused, the other is queued. After another request, the only event loop has seen its end.
+            while (limits.refused().sum() == 0) {
+                post("/", "");
+            }
+            post("/", "");
+            held.countDown();
+            for (Socket socket : List.of(first, second)) {
+                assertTrue(ByteString.readFrom(socket.getInputStream()).toStringUtf8().contains("503 service unavailable"));
+            }
+        } finally {
+            held.countDown();
+        }
+    }
+
+    @Test
     void expiredRequestDoesNotRun() throws Exception {
         timeout = Duration.ZERO;
         serve((_, _) -> OK);
