@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Queue;
@@ -160,7 +161,7 @@ final class PathRouter extends Handler.Abstract {
         private boolean start() throws Exception {
             synchronized (creation) {
                 if (handler == null && !threads.isShutdown()) {
-                    Handler made = super.source.get();
+                    Handler made = Objects.requireNonNull(super.source.get(), "the component of the handler has failed");
                     try {
                         made.setServer(getServer());
                         made.start();

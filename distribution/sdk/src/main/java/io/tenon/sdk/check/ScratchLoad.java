@@ -85,7 +85,12 @@ final class ScratchLoad {
     private void start() throws IOException, InterruptedException {
         isStopped = false;
         for (String keys : List.of(DEFAULT_PREFIX + "0-", prefix + "1-")) {
-            repeat(PAUSE_MILLIS, () -> write(keys, rounds.getAndIncrement()));
+            // With a counter of its own, each writer uses every kind of value.
+            AtomicInteger own = new AtomicInteger(rounds.get());
+            repeat(PAUSE_MILLIS, () -> {
+                rounds.incrementAndGet();
+                write(keys, own.getAndIncrement());
+            });
         }
         for (String path : paths) {
             repeat(VISIT_PAUSE_MILLIS, () -> visit(path));
