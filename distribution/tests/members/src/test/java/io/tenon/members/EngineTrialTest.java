@@ -201,44 +201,6 @@ class EngineTrialTest {
         assertEquals(List.of("1-mvstore", "2-memory"), member.folders());
     }
 
-    /** From now on the engine's commits reach no file. */
-    private void tryEngineThatStopsSaving() throws Exception {
-        start("mvstore");
-        AtomicBoolean stopped = new AtomicBoolean();
-        tryEngine(Interception.of(StorageEngine.class, new MemoryEngine(), (_, _, open) -> {
-            Object result = open.call();
-            return result instanceof EngineSession session ? Interception.of(EngineSession.class, session,
-                    (method, _, target) -> method.equals("flush") && stopped.get() ? session.applied() : target.call()) : result;
-        }));
-        stopped.set(true);
-    }
-
-    @Test
-    void engineThatStopsSavingIsNotAccepted() throws Exception {
-        tryEngineThatStopsSaving();
-        assertTrue(accept().orElseThrow().contains("the copy is at"));
-        assertEquals(List.of("1-mvstore", "2-memory"), member.folders());
-        assertReverts("mvstore");
-    }
-
-    @Test
-    void failedCheckAtTheLimitKeepsTheWayBack() throws Exception {
-        tryEngineThatStopsSaving();
-        tickAfter(EngineTrial.MAX_DURATION);
-        writeLongLog();
-        assertReverts("mvstore");
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"mvstore", "bolt"})
-    void soundEngineWithOpenFilesIsAccepted(String added) throws Exception {
-        start("memory");
-        tryEngine(ENGINES.get(added));
-        assertEquals(Optional.empty(), accept());
-        assertTrialHasEnded("2-" + added);
-        restart();
-    }
-
     private static Object losingRows(Object result, AtomicBoolean isOn) {
         if (result instanceof EngineView view) {
             return Interception.of(EngineView.class, view, (method, _, target) -> method.equals("scanStored") && isOn.get() ? view : target.call());

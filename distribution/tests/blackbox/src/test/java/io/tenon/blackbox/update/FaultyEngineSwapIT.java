@@ -92,7 +92,13 @@ class FaultyEngineSwapIT {
         member.deploy("example.jar", ImageCopy.template());
         deploy(EngineMistake.NONE);
         member.swap(OperatedBundle.EXAMPLE);
-        member.endTrial();
+        whileWriting(() -> {
+            awaitRounds(2);
+            member.endTrial();
+            awaitRounds(2);
+            return true;
+        });
+        assertEquals(Set.of(), uncertain, "requests that failed while the store was reopened");
         swap().ok();
         Files.delete(member.image().deployed("example.jar"));
         member.awaitFolder();
@@ -100,6 +106,23 @@ class FaultyEngineSwapIT {
         Await.value("the previous engine", () -> member.ok("bundles"), text -> text.contains("no trial keeps its store"));
         member.revert();
         assertHasAllWrites("example");
+    }
+
+    /** The engine goes on serving from memory, and writing to the deleted file. */
+    @Test
+    void engineThatHasStoppedSavingIsNotAccepted() throws Exception {
+        deploy(EngineMistake.NONE);
+        swap().ok();
+        member.process().awaitPrinted("swap ended");
+        Files.delete(journal());
+        assertNotEquals(0, member.shell().run("storage accept").exitCode());
+        assertNotEquals(0, member.process().awaitExit());
+        revertAsAdvised();
+        assertHasAllWrites("mvstore");
+    }
+
+    private Path journal() {
+        return Path.of(CommandResult.of("find", folder.resolve("data").toString(), "-path", "*-planted/journal").ok().strip());
     }
 
     private void tryEngine(EngineMistake mistake) throws Exception {
@@ -136,7 +159,7 @@ class FaultyEngineSwapIT {
         try (EtcdClient client = new EtcdClient(member.endpoint())) {
             client.putOk("/large", acknowledged.get("/large"));
         }
-        Path journal = Path.of(CommandResult.of("find", folder.resolve("data").toString(), "-path", "*-planted/journal").ok().strip());
+        Path journal = journal();
         whileWriting(() -> {
             Await.until("the value on the disk", () -> Files.readString(journal, StandardCharsets.ISO_8859_1).contains("large".repeat(10_000)));
             awaitRounds(4);

@@ -53,10 +53,10 @@ record ApplyLoopCalls(NodeParts parts, WaitStrategy waits) {
     }
 
     /** Makes all applied entries durable in the engine. */
-    void saveAll() {
+    LogMark saveAll() {
         CompletableFuture<LogMark> durable = new CompletableFuture<>();
         run(() -> parts.storage().flush(parts.applyLoop().applied(), parts.host().nowNanos(), durable::complete));
-        waits.await(durable, LONGEST, "the engine's flush");
+        return waits.await(durable, LONGEST, "the engine's flush");
     }
 
     /** Starts work on the apply loop, and waits until it completes the future. */

@@ -23,6 +23,8 @@ public final class EngineSeat extends Seat<StorageEngine> {
     private final NodeParts parts;
     private final ApplyLoopCalls applyLoop;
     private final Consumer<StorageEngine> onLeaving;
+    /** The last session was closed with at least this entry. */
+    private long closedIndex;
 
     /** @param onLeaving ends other uses of an engine (a swap, a check of the store) before it leaves */
     EngineSeat(Node node, NodeParts parts, ApplyLoopCalls applyLoop, Consumer<StorageEngine> onLeaving) {
@@ -39,6 +41,11 @@ public final class EngineSeat extends Seat<StorageEngine> {
             return;
         }
         EngineSession session = node.reopen(engine);
+        long openedIndex = session.applied().index();
+        if (openedIndex < closedIndex) {
+            session.close();
+            throw new EngineException("engine " + engine.id() + " has lost writes: it had saved entry " + closedIndex + ", but reopens at " + openedIndex);
+        }
         applyLoop.run(() -> {
             parts.storage().attach(session);
             parts.applyLoop().invalidate();
@@ -67,7 +74,7 @@ public final class EngineSeat extends Seat<StorageEngine> {
         if (!inUse) {
             return;
         }
-        applyLoop.saveAll();
+        closedIndex = applyLoop.saveAll().index();
         Optional<StorageCoordinator.Detached> detached = applyLoop.ask(() -> {
             parts.applyLoop().invalidate();
             return parts.storage().detach();

@@ -33,6 +33,8 @@ public final class EngineGenerations {
     private static final Logger LOG = LoggerFactory.getLogger(EngineGenerations.class);
     /** Narrower than {@link EngineDirectory#folders}: folders that an operator renamed to longer names are never removed. */
     private static final Pattern NAME = Pattern.compile("([0-9]{1,18})-([a-z][a-z0-9-]*)");
+    private static final String NO_WAY_BACK =
+            ". The previous store cannot be used: run 'storage accept' if the added engine is sound, otherwise see docs/recovery.md";
 
     private final EngineDirectory directory;
     private final EngineOptions options;
@@ -96,11 +98,6 @@ public final class EngineGenerations {
     /** Opens a store of any engine with the node's options. */
     public EngineSession open(StorageEngine with, Path folder) throws EngineException {
         return with.open(folder, options);
-    }
-
-    /** Opens a copy of the store in use, and of etcd's database file if the engine keeps that. */
-    public EngineSession openCopy(Path folder, Path database) throws EngineException {
-        return present().openInUse(folder, database, options);
     }
 
     /** As {@link #open(Manifest)}, for the generation that MANIFEST names. */
@@ -182,12 +179,12 @@ public final class EngineGenerations {
         Manifest store = directory.manifest().flatMap(this::existingPrevious).orElseThrow(() -> new IOException("no previous store is kept")).store();
         try (EngineSession session = open(with, directory.folder(store)); EngineView view = session.view()) {
             if (view.applied().index() < snapshotIndex) {
-                throw new IOException("the previous store ends at entry " + view.applied().index() + ", but the log has a snapshot at " + snapshotIndex);
+                throw new IOException("the previous store ends at entry " + view.applied().index() + ", but the log has a snapshot at " + snapshotIndex
+                        + NO_WAY_BACK);
             }
             RowCursor.checkAll(view);
-        } catch (IOException | EngineCorruptException unusable) {
-            throw new IOException(unusable.getMessage() + ". The previous store cannot be used: run 'storage accept' if the added engine is sound, "
-                    + "otherwise see docs/recovery.md", unusable);
+        } catch (EngineCorruptException damaged) {
+            throw new IOException(damaged.getMessage() + NO_WAY_BACK, damaged);
         }
         directory.replaceManifest(store);
     }

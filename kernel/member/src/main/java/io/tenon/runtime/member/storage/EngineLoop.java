@@ -196,8 +196,7 @@ final class EngineLoop implements Loop {
     }
 
     private void perform(Task task) {
-        // The receiver of a view may copy the files. An engine that hangs is found by the commit before each view.
-        boolean rewrites = task instanceof Task.Defragment || task instanceof Task.Replace || task instanceof Task.View;
+        boolean rewrites = task instanceof Task.Defragment || task instanceof Task.Replace;
         work = new EngineWork(rewrites ? EngineWork.Kind.REWRITE : EngineWork.Kind.WRITE, work.finished());
         try {
             switch (task) {

@@ -13,7 +13,7 @@ public record EngineWork(Kind kind, long finished) {
         IDLE,
         /** A commit, a flush, or the reclaiming of some space. */
         WRITE,
-        /** A defragmentation, the end of a swap, or the receiver of a view, whose time can grow with the store. */
+        /** A defragmentation or the end of a swap, whose time grows with the store. */
         REWRITE
     }
 }

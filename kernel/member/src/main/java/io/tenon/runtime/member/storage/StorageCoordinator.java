@@ -245,7 +245,7 @@ public final class StorageCoordinator {
         whenEntryComplete(() -> engine.ifPresentOrElse(loop -> loop.submit(task), () -> EngineLoop.drop(task)));
     }
 
-    /** Opens a view of the engine that shows exactly what is applied now: unsaved rows are saved first, and no later ones until the callback returns. */
+    /** Opens a view of the engine that shows exactly what is applied now: unsaved rows are saved first, and no later ones. */
     public void viewAt(LogMark applied, long nowNanos, Outcome<EngineView> outcome) {
         requireEngine();
         sealAndSubmit(applied, nowNanos, new EngineLoop.Task.View(outcome.onDone, outcome.onDropped));

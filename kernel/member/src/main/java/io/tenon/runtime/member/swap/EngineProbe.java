@@ -55,7 +55,7 @@ final class EngineProbe {
                 compare(older, before, "a later commit changes a view");
             }
             require(mark, session.flush(), "flush does not return the position of the last commit");
-            copy(store, flushed, MAX_COPY_BYTES);
+            copy(store, flushed);
             // The member calls these two at once after the switch, when an exception would stop it.
             session.size();
             session.reclaim(1);
@@ -70,11 +70,11 @@ final class EngineProbe {
         }
     }
 
-    /** Copies the files that a killed process would leave. There is no copy if they exceed the limit, as a huge sparse file does, or if one vanishes. */
-    static void copy(Path from, Path to, long maxBytes) throws IOException {
+    /** Copies the files that a killed process would leave. An engine that maps a huge sparse file is not copied. */
+    private static void copy(Path from, Path to) throws IOException {
         try (Stream<Path> tree = Files.walk(from)) {
             List<Path> files = tree.toList();
-            if (files.stream().mapToLong(file -> file.toFile().length()).sum() <= maxBytes) {
+            if (files.stream().mapToLong(file -> file.toFile().length()).sum() <= MAX_COPY_BYTES) {
                 for (Path file : files) {
                     Files.copy(file, to.resolve(from.relativize(file)));
                 }

@@ -8,6 +8,7 @@ import io.tenon.api.swap.SwapProgress;
 import io.tenon.api.swap.SwapRefusedException;
 import io.tenon.runtime.member.LifecycleExecutor;
 import io.tenon.runtime.member.NodeParts;
+import io.tenon.runtime.member.seat.Seats;
 import io.tenon.spi.storage.StorageEngine;
 import java.util.List;
 import java.util.Optional;
@@ -41,8 +42,16 @@ public final class EngineSwapService implements EngineSwaps {
     }
 
     /** Called on the lifecycle thread. */
-    public void started(NodeParts parts) {
+    public void started(NodeParts parts, Supplier<Seats> seats) {
         runner = Optional.of(new SwapRunner(parts));
+        runner.orElseThrow().trial().reopenWith(() -> thread.inTurn(() -> {
+            // Reopening would cancel a swap. That swap holds the lock of the generations, so the trial goes on.
+            if (runner.isPresent() && parts.generations().canOpen() && progress().filter(swap -> swap.phase().isUnderWay()).isEmpty()) {
+                StorageEngine engine = parts.generations().present();
+                seats.get().leave(engine);
+                seats.get().arrive(engine);
+            }
+        }));
         parts.applyLoop().onTick(runner.orElseThrow().trial()::tick);
     }
 

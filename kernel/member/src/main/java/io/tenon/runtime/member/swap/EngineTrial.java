@@ -8,14 +8,11 @@ import io.tenon.runtime.member.storage.Manifest;
 import io.tenon.runtime.member.storage.ManifestUndecidedException;
 import io.tenon.runtime.member.storage.RowCursor;
 import io.tenon.runtime.member.storage.StorageCoordinator;
-import io.tenon.spi.storage.EngineSession;
 import io.tenon.spi.storage.EngineView;
 import io.tenon.spi.storage.StorageEngine;
 import io.tenon.spi.storage.session.DiskSpace;
 import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -34,15 +31,14 @@ public final class EngineTrial {
     /** A start reads all of it, and a revert applies it. */
     private static final long MAX_LOG_GROWTH_BYTES = 1L << 30;
     private static final long CHECK_INTERVAL_NANOS = Duration.ofSeconds(10).toNanos();
-    /** Each attempt to end a trial copies and reads the whole store. */
+    /** Each attempt to end a trial reads the whole store. */
     private static final long RETRY_DELAY_NANOS = Duration.ofMinutes(5).toNanos();
     private static final Logger LOG = LoggerFactory.getLogger(EngineTrial.class);
 
     private final NodeParts node;
     private final EngineGenerations generations;
     private final AtomicBoolean accepting = new AtomicBoolean();
-    /** The folder for the last copy of the engine's files. It is named like an unfinished generation, so a start after a crash removes it. */
-    private volatile Optional<Manifest> scratch = Optional.empty();
+    private volatile Runnable reopen = () -> { };
     private volatile long beganNanos;
     private volatile long checkedNanos;
 
@@ -56,6 +52,11 @@ public final class EngineTrial {
     /** Removes the advice of {@code StoreErrors} to replace or restore the member, which would discard a good store that exists beside the damaged one. */
     public static String withoutRecoveryAdvice(String message) {
         return message.replaceAll(": check the disk\\. .*? See docs/recovery\\.md", "");
+    }
+
+    /** @param action closes the serving store and opens it again, as an update of the engine does. It blocks, and stops the member if that fails */
+    void reopenWith(Runnable action) {
+        reopen = action;
     }
 
     NodeParts node() {
@@ -95,67 +96,47 @@ public final class EngineTrial {
     }
 
     /**
-     * Removes the previous store, once the new engine has flushed all writes and has returned all its rows intact, also from a copy of its files. The
-     * serving session stays open, so the member goes on serving whatever the files contain. An engine that hangs keeps its trial.
+     * Removes the previous store, once the new engine has reopened its store with all writes, and has returned all its rows intact.
      *
      * @param onDone gets the reason if the store stays, on any thread
      */
     public void accept(Consumer<Optional<String>> onDone) {
-        Runnable refuse = () -> onDone.accept(Optional.of("the storage engine is busy or away; try again later"));
-        node.applyLoop().mustRun(() -> {
-            // The second condition keeps repeated attempts from filling the queue of an engine that hangs.
-            if (!node.storage().takesCalls() || !accepting.compareAndSet(false, true)) {
-                refuse.run();
-                return;
-            }
-            node.storage().flush(node.applyLoop().applied(), node.host().nowNanos(), _ -> { });
-            node.storage().viewAt(node.applyLoop().applied(), node.host().nowNanos(), new StorageCoordinator.Outcome<>(
-                    view -> copyAndCheck(view, onDone), () -> {
-                        accepting.set(false);
-                        refuse.run();
-                    }));
+        Optional<String> busy = Optional.of("the storage engine is busy, away or has failed; see the log, and try again later");
+        // This keeps repeated attempts from filling the queue of an engine that hangs.
+        if (!accepting.compareAndSet(false, true)) {
+            onDone.accept(busy);
+            return;
+        }
+        Runnable refuse = () -> {
+            accepting.set(false);
+            onDone.accept(busy);
+        };
+        // An engine that hangs never gives the first view, and so does not block the lifecycle thread.
+        withView(refuse, first -> {
+            first.close();
+            reopen.run();
+            withView(refuse, view -> onDone.accept(checkAndRemove(view)));
         });
     }
 
-    /** Called on the engine's loop, which waits only for the copy. */
-    private void copyAndCheck(EngineView view, Consumer<Optional<String>> onDone) {
-        try {
-            Manifest serving = generations.directory().manifest().orElseThrow();
-            scratch = Optional.of(new Manifest("trial-copy", 0, serving.generation() + 1));
-            Path folder = generations.directory().folder(scratch.orElseThrow());
-            generations.directory().create(folder);
-            copy(generations.directory().folder(serving), folder.resolve("store"));
-            if (generations.present().keepsEtcdDatabase()) {
-                copy(generations.directory().etcdDatabase().orElseThrow(), folder.resolve("db"));
+    private void withView(Runnable refuse, Consumer<EngineView> work) {
+        node.applyLoop().mustRun(() -> {
+            if (node.storage().takesCalls()) {
+                node.storage().viewAt(node.applyLoop().applied(), node.host().nowNanos(),
+                        new StorageCoordinator.Outcome<>(view -> node.host().runBlocking("engine-trial", () -> work.accept(view)), refuse));
+            } else {
+                refuse.run();
             }
-            node.host().runBlocking("engine-trial", () -> onDone.accept(checkAndRemove(view, serving, folder)));
-        } catch (IOException | RuntimeException failure) {
-            view.close();
-            scratch.ifPresent(copy -> generations.discard(copy, Optional.empty()));
-            accepting.set(false);
-            onDone.accept(Optional.of("the previous store stays: cannot copy the engine's files: " + failure.getMessage()));
-        }
+        });
     }
 
-    private void copy(Path from, Path to) throws IOException {
-        EngineProbe.copy(from, to, generations.directory().freeBytes() - SwapTarget.RESERVE_BYTES);
-        if (Files.notExists(to)) {
-            throw new IOException("the disk has no space for a copy of " + from + ", or the engine has removed a file meanwhile");
-        }
-    }
-
-    private Optional<String> checkAndRemove(EngineView view, Manifest checked, Path folder) {
+    private Optional<String> checkAndRemove(EngineView view) {
         try (view) {
+            Optional<Manifest> checked = generations.directory().manifest();
             RowCursor.checkAll(view);
-            try (EngineSession copy = generations.openCopy(folder.resolve("store"), folder.resolve("db")); EngineView stored = copy.view()) {
-                SwapTarget.compare(view, stored);
-                RowCursor.checkAll(stored);
-            } catch (IOException | RuntimeException lost) {
-                throw new IOException("a copy of the engine's files fails its check, so run 'storage revert' if this repeats: " + lost.getMessage(), lost);
-            }
             lock();
             try {
-                Manifest now = generations.directory().manifest().filter(checked::equals)
+                Manifest now = generations.directory().manifest().filter(checked.orElseThrow()::equals)
                         .orElseThrow(() -> new IOException("the store was replaced meanwhile")).withPrevious(Optional.empty());
                 generations.directory().replaceManifest(now);
                 generations.removePrevious();
@@ -166,7 +147,6 @@ public final class EngineTrial {
         } catch (IOException | SwapRefusedException | RuntimeException | LinkageError failure) {
             return Optional.of(withoutRecoveryAdvice("the previous store stays: " + failure.getMessage()));
         } finally {
-            scratch.ifPresent(copy -> generations.discard(copy, Optional.empty()));
             accepting.set(false);
         }
     }
