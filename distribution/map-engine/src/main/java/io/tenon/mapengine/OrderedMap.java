@@ -12,6 +12,8 @@ import java.util.Optional;
  * <p>Any thread calls {@link #scan}, also during a commit, a sync or a compaction, and perhaps with its interrupt flag set. One thread at a time calls the
  * other methods. It is correct to make all methods {@code synchronized}, but reads then wait for writes.
  *
+ * <p>A scan may also be interrupted while it runs. That closes a {@code FileChannel}, so a library that uses one has to scan on a thread of your own.
+ *
  * <p>A checked exception counts as a failure of the disk, and an unchecked one as a bug, unless {@link MapEngine#isDamage} recognizes it.
  */
 public interface OrderedMap {

@@ -67,7 +67,7 @@ final class StepRunner {
     }
 
     private void requireTimeLeft() throws IOException {
-        String advice = " s. If the machine is slow or busy, raise --timeout";
+        String advice = " s. If the machine is slow or busy, try --timeout " + timeout.toSeconds() * STEP_SHARE;
         if (System.nanoTime() - activityNanos > timeout.toNanos() / STEP_SHARE) {
             throw new RejectedJarException("\"" + activity + "\" did not end within " + timeout.toSeconds() / STEP_SHARE + advice);
         }

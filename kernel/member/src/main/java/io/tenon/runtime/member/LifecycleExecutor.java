@@ -2,6 +2,7 @@ package io.tenon.runtime.member;
 
 import io.tenon.api.status.BundleFaults;
 import io.tenon.runtime.member.bootstrap.StartRefusedException;
+import io.tenon.spi.storage.EngineCorruptException;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
@@ -82,6 +83,9 @@ public final class LifecycleExecutor {
             onFailure.accept(failure.getReason() == null ? failure.toString() : failure.getMessage());
         } catch (StartRefusedException | IOException refused) {
             onFailure.accept(refused.getMessage());
+        } catch (EngineCorruptException damage) {
+            // Only the fatal error is logged, because its advice takes the trial of an engine into account.
+            onFailure.accept(damage.toString());
         } catch (RuntimeException | Error bug) {
             LOG.error("lifecycle step failed", bug);
             onFailure.accept(bug + BundleFaults.report(bug));

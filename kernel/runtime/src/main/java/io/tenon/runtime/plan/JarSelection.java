@@ -41,6 +41,8 @@ final class JarSelection {
         jars.forEach((name, jar) -> lastingDigests.put(name, jar.digest()));
         in.temporary().of(Kind.UPDATE).stream().filter(update -> update.fact(Fact.BASE).equals(lastingDigests.getOrDefault(update.subject(), "")))
                 .forEach(update -> copy(update, JarSource.TEMPORARY).ifPresent(this::select));
+        jars.values().stream().filter(jar -> jar.source() == JarSource.COPY && in.folder().isPresent()).forEach(jar -> warn(jar.symbolicName(),
+                "a copy of " + jar.text() + " stands in for an unusable jar in deploy; replace that jar, because removing it also ends the copy"));
         for (int before = -1; before < jars.size();) {
             before = jars.size();
             in.stored().of(Kind.PROVIDER).stream().filter(provider -> !jars.containsKey(provider.subject())).forEach(this::selectIfNeeded);
@@ -97,7 +99,7 @@ final class JarSelection {
         copy(provider, JarSource.COPY).ifPresent(jar -> {
             Set<String> unique = new TreeSet<>(jar.manifest().offers());
             jars.values().forEach(other -> unique.removeAll(other.manifest().offers()));
-            String trial = in.engines().size() > 1 ? ", and no trial keeps its store" : "";
+            String trial = in.engines().size() > 1 ? " and any trial has ended" : "";
             Optional<String> reason = hasData(provider) ? Optional.of("a swap has moved the data to another engine" + trial) : jars.values().stream()
                     .filter(user -> user.manifest().needs().stream().anyMatch(unique::contains)).findFirst().map(user -> user.name().text() + " is removed");
             reason.ifPresent(until -> {

@@ -103,7 +103,7 @@ class FaultyEngineSwapIT {
         Files.delete(member.image().deployed("example.jar"));
         member.awaitFolder();
         killAndStart();
-        Await.value("the previous engine", () -> member.ok("bundles"), text -> text.contains("no trial keeps its store"));
+        Await.value("the previous engine", () -> member.ok("bundles"), text -> text.contains("any trial has ended"));
         member.revert();
         assertHasAllWrites("example");
     }
@@ -167,6 +167,7 @@ class FaultyEngineSwapIT {
             return true;
         });
         assertThrows(IllegalStateException.class, member.process()::start);
+        assertFalse(member.process().log().contains(HARMFUL_ADVICE), member.process()::log);
     }
 
     /** The advice has to be in the message with which the member has stopped. */

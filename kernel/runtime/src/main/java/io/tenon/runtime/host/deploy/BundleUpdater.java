@@ -343,7 +343,7 @@ final class BundleUpdater {
             return STUCK;
         }
         if (update.previous.isEmpty()) {
-            return remove(bundle).map(failure -> "it cannot be removed: " + failure).orElse("it is removed again");
+            return remove(bundle).map(failure -> "it cannot be removed: " + failure).orElse("this jar is not used");
         }
         BundleJar previous = update.previous.get();
         try {

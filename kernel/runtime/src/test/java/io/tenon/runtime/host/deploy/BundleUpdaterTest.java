@@ -324,7 +324,7 @@ class BundleUpdaterTest extends BundleUpdaterFixture {
 
     @Test
     void newBundleThatFailsIsRemovedAgain() {
-        assertTrue(rolledBack(deploy(content(jar("1.0.0", TestActivators.Broken.class)))).endsWith("broken on purpose; it is removed again"));
+        assertTrue(rolledBack(deploy(content(jar("1.0.0", TestActivators.Broken.class)))).endsWith("broken on purpose; this jar is not used"));
         assertEquals(Optional.empty(), find(NAME));
     }
 

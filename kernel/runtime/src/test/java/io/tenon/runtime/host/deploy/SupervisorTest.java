@@ -119,6 +119,15 @@ class SupervisorTest extends BundleUpdaterFixture {
         assertEquals(List.of(), news());
     }
 
+    @Test
+    void copyThatReplacesAFailedJarIsAWarning() {
+        drop("a.jar", NAME, "1.0.0");
+        twoLooks();
+        dropBroken("a.jar", "2.0.0");
+        twoLooks();
+        assertTrue(watch.report().warnings().toString().contains("removing it also ends the copy"), watch.report().warnings()::toString);
+    }
+
     private List<String> newsAfter(int steps) {
         for (int step = 0; step < steps; step++) {
             watch.step();
