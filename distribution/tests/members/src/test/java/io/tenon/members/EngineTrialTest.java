@@ -201,6 +201,16 @@ class EngineTrialTest {
         assertEquals(List.of("1-mvstore", "2-memory"), member.folders());
     }
 
+    @Test
+    void storeThatWasNotReopenedKeepsTheWayBack() throws Exception {
+        start("mvstore");
+        tryEngine(new MemoryEngine());
+        swaps.trial().reopenWith(() -> false);
+        assertTrue(accept().orElseThrow().contains("was not reopened"));
+        writeLongLog();
+        assertReverts("mvstore");
+    }
+
     private static Object losingRows(Object result, AtomicBoolean isOn) {
         if (result instanceof EngineView view) {
             return Interception.of(EngineView.class, view, (method, _, target) -> method.equals("scanStored") && isOn.get() ? view : target.call());

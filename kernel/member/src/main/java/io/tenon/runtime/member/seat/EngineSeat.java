@@ -43,8 +43,9 @@ public final class EngineSeat extends Seat<StorageEngine> {
         EngineSession session = node.reopen(engine);
         long openedIndex = session.applied().index();
         if (openedIndex < closedIndex) {
-            session.close();
-            throw new EngineException("engine " + engine.id() + " has lost writes: it had saved entry " + closedIndex + ", but reopens at " + openedIndex);
+            try (session) {
+                throw new EngineException("engine " + engine.id() + " has lost writes: it had saved entry " + closedIndex + ", but reopens at " + openedIndex);
+            }
         }
         applyLoop.run(() -> {
             parts.storage().attach(session);

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /**
@@ -44,15 +45,23 @@ public final class EngineSwapService implements EngineSwaps {
     /** Called on the lifecycle thread. */
     public void started(NodeParts parts, Supplier<Seats> seats) {
         runner = Optional.of(new SwapRunner(parts));
-        runner.orElseThrow().trial().reopenWith(() -> thread.inTurn(() -> {
-            // Reopening would cancel a swap. That swap holds the lock of the generations, so the trial goes on.
-            if (runner.isPresent() && parts.generations().canOpen() && progress().filter(swap -> swap.phase().isUnderWay()).isEmpty()) {
+        runner.orElseThrow().trial().reopenWith(() -> reopen(parts, seats));
+        parts.applyLoop().onTick(runner.orElseThrow().trial()::tick);
+    }
+
+    /** A failure stops the member, which then has no store. */
+    private boolean reopen(NodeParts parts, Supplier<Seats> seats) {
+        var isDone = new AtomicBoolean();
+        thread.inTurn(() -> {
+            if (runner.isPresent() && parts.generations().canOpen()) {
                 StorageEngine engine = parts.generations().present();
+                handOver.run();
                 seats.get().leave(engine);
                 seats.get().arrive(engine);
+                isDone.set(true);
             }
-        }));
-        parts.applyLoop().onTick(runner.orElseThrow().trial()::tick);
+        });
+        return isDone.get();
     }
 
     /** The bundle of an engine stops; no swap uses it when this returns. Called on the lifecycle thread. */

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -38,7 +39,7 @@ public final class EngineTrial {
     private final NodeParts node;
     private final EngineGenerations generations;
     private final AtomicBoolean accepting = new AtomicBoolean();
-    private volatile Runnable reopen = () -> { };
+    private volatile BooleanSupplier reopen = () -> true;
     private volatile long beganNanos;
     private volatile long checkedNanos;
 
@@ -54,8 +55,8 @@ public final class EngineTrial {
         return message.replaceAll(": check the disk\\. .*? See docs/recovery\\.md", "");
     }
 
-    /** @param action closes the serving store and opens it again, as an update of the engine does. It blocks, and stops the member if that fails */
-    void reopenWith(Runnable action) {
+    /** @param action closes the serving store and opens it again, as an update of the engine does. It blocks, and returns true if it has done both */
+    public void reopenWith(BooleanSupplier action) {
         reopen = action;
     }
 
@@ -111,17 +112,41 @@ public final class EngineTrial {
             accepting.set(false);
             onDone.accept(busy);
         };
-        // An engine that hangs never gives the first view, and so does not block the lifecycle thread.
         withView(refuse, first -> {
-            first.close();
-            reopen.run();
-            withView(refuse, view -> onDone.accept(checkAndRemove(view)));
+            try {
+                Manifest reopened = checkAndReopen(first);
+                withView(refuse, view -> onDone.accept(checkAndRemove(view, reopened)));
+            } catch (IOException | SwapRefusedException | RuntimeException | LinkageError failure) {
+                accepting.set(false);
+                onDone.accept(refusal(failure));
+            }
         });
+    }
+
+    /** Reopening disturbs clients, so it is not tried with an engine that already hangs or returns wrong rows. */
+    private Manifest checkAndReopen(EngineView view) throws IOException, SwapRefusedException {
+        try (view) {
+            RowCursor.checkAll(view);
+        }
+        lock();
+        try {
+            if (generations.previous().isEmpty() || !reopen.getAsBoolean()) {
+                throw new IOException("the engine's store was not reopened; see the log");
+            }
+            return generations.directory().manifest().orElseThrow();
+        } finally {
+            generations.lock().release();
+        }
+    }
+
+    private static Optional<String> refusal(Throwable failure) {
+        return Optional.of(withoutRecoveryAdvice("the previous store stays: " + failure.getMessage()));
     }
 
     private void withView(Runnable refuse, Consumer<EngineView> work) {
         node.applyLoop().mustRun(() -> {
             if (node.storage().takesCalls()) {
+                node.storage().flush(node.applyLoop().applied(), node.host().nowNanos(), _ -> { });
                 node.storage().viewAt(node.applyLoop().applied(), node.host().nowNanos(),
                         new StorageCoordinator.Outcome<>(view -> node.host().runBlocking("engine-trial", () -> work.accept(view)), refuse));
             } else {
@@ -130,13 +155,12 @@ public final class EngineTrial {
         });
     }
 
-    private Optional<String> checkAndRemove(EngineView view) {
+    private Optional<String> checkAndRemove(EngineView view, Manifest checked) {
         try (view) {
-            Optional<Manifest> checked = generations.directory().manifest();
             RowCursor.checkAll(view);
             lock();
             try {
-                Manifest now = generations.directory().manifest().filter(checked.orElseThrow()::equals)
+                Manifest now = generations.directory().manifest().filter(checked::equals)
                         .orElseThrow(() -> new IOException("the store was replaced meanwhile")).withPrevious(Optional.empty());
                 generations.directory().replaceManifest(now);
                 generations.removePrevious();
@@ -145,7 +169,7 @@ public final class EngineTrial {
                 generations.lock().release();
             }
         } catch (IOException | SwapRefusedException | RuntimeException | LinkageError failure) {
-            return Optional.of(withoutRecoveryAdvice("the previous store stays: " + failure.getMessage()));
+            return refusal(failure);
         } finally {
             accepting.set(false);
         }
