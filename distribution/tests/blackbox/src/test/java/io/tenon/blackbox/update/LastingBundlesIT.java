@@ -257,7 +257,7 @@ class LastingBundlesIT {
     }
 
     @Test
-    void resetThatUncoversABrokenJarKeepsTheProtectionUntilItIsRepeated() throws IOException {
+    void failedResetKeepsTheProtection() throws IOException {
         start();
         member.ok("update " + RULES.shortName + " " + member.offer(new JarVariant(RULES, FIX, Quality.GOOD)) + " --keep");
         deploy(RULES, Quality.THROWING);
