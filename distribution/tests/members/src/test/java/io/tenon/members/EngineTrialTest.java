@@ -58,6 +58,8 @@ class EngineTrialTest {
     private void use(InProcessMember started) {
         member = started;
         swaps = new SwapRunner(member.parts);
+        // FaultyEngineSwapIT tests the real reopening, which needs the lifecycle thread.
+        swaps.trial().reopenWith(() -> true);
     }
 
     @AfterEach
@@ -205,7 +207,7 @@ class EngineTrialTest {
     void storeThatWasNotReopenedKeepsTheWayBack() throws Exception {
         start("mvstore");
         tryEngine(new MemoryEngine());
-        swaps.trial().reopenWith(() -> false);
+        swaps = new SwapRunner(member.parts);
         assertTrue(accept().orElseThrow().contains("was not reopened"));
         writeLongLog();
         assertReverts("mvstore");

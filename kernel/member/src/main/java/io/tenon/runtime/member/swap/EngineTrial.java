@@ -39,7 +39,7 @@ public final class EngineTrial {
     private final NodeParts node;
     private final EngineGenerations generations;
     private final AtomicBoolean accepting = new AtomicBoolean();
-    private volatile BooleanSupplier reopen = () -> true;
+    private volatile BooleanSupplier reopen = () -> false;
     private volatile long beganNanos;
     private volatile long checkedNanos;
 
