@@ -6,14 +6,18 @@ import io.tenon.api.deploy.BundleName;
 import io.tenon.api.deploy.PlannedBundle.JarSource;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.lang.classfile.Attributes;
+import java.lang.classfile.ClassFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Optional;
+import java.util.Set;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.zip.CRC32;
@@ -32,6 +36,9 @@ public record BundleJar(BundleManifest manifest, JarSource source, Path file, Pa
     static final String CALL_FILTERS = BundleManifest.PACKAGE + "io.tenon.spi.call";
     /** The constants of a class are at its beginning. */
     private static final int MAX_SEARCHED_BYTES = 1 << 20;
+    private static final Set<String> MANDATORY_METHODS = Set.of("isMandatory", "isStrict");
+    /** The instructions {@code iconst_0} and {@code ireturn}. */
+    private static final byte[] RETURN_FALSE = {0x03, (byte) 0xac};
 
     /** A jar of the installation. */
     public static BundleJar shipped(BundleManifest manifest, Path file) {
@@ -50,8 +57,7 @@ public record BundleJar(BundleManifest manifest, JarSource source, Path file, Pa
             for (JarEntry entry : jar.stream().toList()) {
                 // The names in the classes decide, because the answer is needed most for a bundle that does not start.
                 String start = readThrough(jar, entry);
-                guards |= entry.getName().endsWith(".class") && ((start.contains("isMandatory") || start.contains("isStrict"))
-                        && start.contains("io/tenon/spi/call/")
+                guards |= entry.getName().endsWith(".class") && (start.contains("io/tenon/spi/call/") && mayBeMandatory(start)
                         || start.contains("io/tenon/spi/kv/DeleteCheck") || start.contains("io/tenon/spi/kv/WriteCheck"));
                 declaresFilter |= entry.getName().endsWith(".xml") && (start.contains("spi.call.CallFilter") || start.contains("spi.kv.DeleteCheck")
                         || start.contains("spi.kv.WriteCheck"));
@@ -71,6 +77,18 @@ public record BundleJar(BundleManifest manifest, JarSource source, Path file, Pa
             throw InvalidJarException.of("is no bundle: " + malformed.getMessage());
         } catch (IOException | SecurityException damaged) {
             throw InvalidJarException.yet("waits: the jar is incomplete (" + damaged.getMessage() + ")");
+        }
+    }
+
+    /** Returns false if the class leaves both methods of a filter at their defaults, or overrides them only with {@code return false}. */
+    private static boolean mayBeMandatory(String classFile) {
+        try {
+            return MANDATORY_METHODS.stream().anyMatch(classFile::contains)
+                    && ClassFile.of().parse(classFile.getBytes(StandardCharsets.ISO_8859_1)).methods().stream()
+                    .filter(method -> MANDATORY_METHODS.contains(method.methodName().stringValue()))
+                    .anyMatch(method -> method.findAttribute(Attributes.code()).filter(code -> Arrays.equals(code.codeArray(), RETURN_FALSE)).isEmpty());
+        } catch (IllegalArgumentException unreadable) {
+            return true;
         }
     }
 
