@@ -213,6 +213,26 @@ class EngineTrialTest {
         assertReverts("mvstore");
     }
 
+    @Test
+    void memberThatIsEndingKeepsTheWayBack() throws Exception {
+        start("mvstore");
+        tryEngine(new MemoryEngine());
+        swaps.trial().keepWhen(() -> true);
+        assertEquals(Optional.of("the previous store stays: the member is stopping"), accept());
+        assertReverts("mvstore");
+    }
+
+    @Test
+    void storeThatLosesRowsAtReopeningStopsTheMember() throws Exception {
+        start("mvstore");
+        AtomicBoolean losesRows = new AtomicBoolean();
+        tryEngine(Interception.of(StorageEngine.class, new MemoryEngine(), (_, _, open) -> losingRows(open.call(), losesRows)));
+        swaps.trial().reopenWith(() -> losesRows.compareAndSet(false, true));
+        assertTrue(accept().orElseThrow().startsWith("the previous store stays: bucket"));
+        assertEquals(1, member.failures.size());
+        assertReverts("mvstore");
+    }
+
     private static Object losingRows(Object result, AtomicBoolean isOn) {
         if (result instanceof EngineView view) {
             return Interception.of(EngineView.class, view, (method, _, target) -> method.equals("scanStored") && isOn.get() ? view : target.call());

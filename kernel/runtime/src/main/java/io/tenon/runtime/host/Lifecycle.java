@@ -324,7 +324,7 @@ final class Lifecycle implements ProviderTracker.Listener {
         services.maintenance().started(now);
         services.slots().inbox(Optional.of(now.snapshots().inbox()));
         status.started(running);
-        engineSwaps.started(now, () -> state.seats());
+        engineSwaps.started(now, () -> state.seats(), this::isEnding);
         now.applyLoop().onTick(time -> versions.look());
         now.applyLoop().onTick(new StartupDefragment(now, DefragmentChoice.of(config.flags()).bytesAtStart())::look);
         if (ElectionChoice.of(config.flags()).firstAtOnce()) {

@@ -75,12 +75,13 @@ public final class EngineSeat extends Seat<StorageEngine> {
         if (!inUse) {
             return;
         }
-        closedIndex = applyLoop.saveAll().index();
+        applyLoop.saveAll();
         Optional<StorageCoordinator.Detached> detached = applyLoop.ask(() -> {
             parts.applyLoop().invalidate();
             return parts.storage().detach();
         });
         if (detached.isPresent()) {
+            closedIndex = detached.get().saved().index();
             detached.get().close();
         }
         LOG.info("storage engine stopped applied-index={}", parts.applyLoop().applied().index());

@@ -383,7 +383,7 @@ public final class StorageCoordinator {
      * engine.
      */
     public Optional<Detached> detach() {
-        Optional<Detached> detached = engine.map(Detached::new);
+        Optional<Detached> detached = engine.map(loop -> new Detached(loop, saved));
         engine = Optional.empty();
         changes.takeOrigin().ifPresent(StoreView::close);
         releaseSuperseded();
@@ -405,9 +405,16 @@ public final class StorageCoordinator {
     /** An engine that only its loop still uses. */
     public static final class Detached {
         private final EngineLoop loop;
+        private final LogMark saved;
 
-        private Detached(EngineLoop loop) {
+        private Detached(EngineLoop loop, LogMark saved) {
             this.loop = loop;
+            this.saved = saved;
+        }
+
+        /** Only the engine has the rows up to this entry, whatever it reports itself. */
+        public LogMark saved() {
+            return saved;
         }
 
         /** Waits for a running commit or swap; no other one starts. Blocks. Idempotent. */

@@ -16,6 +16,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -43,9 +44,10 @@ public final class EngineSwapService implements EngineSwaps {
     }
 
     /** Called on the lifecycle thread. */
-    public void started(NodeParts parts, Supplier<Seats> seats) {
+    public void started(NodeParts parts, Supplier<Seats> seats, BooleanSupplier isEnding) {
         runner = Optional.of(new SwapRunner(parts));
         runner.orElseThrow().trial().reopenWith(() -> reopen(parts, seats));
+        runner.orElseThrow().trial().keepWhen(isEnding);
         parts.applyLoop().onTick(runner.orElseThrow().trial()::tick);
     }
 

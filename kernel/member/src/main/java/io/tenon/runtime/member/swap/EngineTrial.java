@@ -8,6 +8,8 @@ import io.tenon.runtime.member.storage.Manifest;
 import io.tenon.runtime.member.storage.ManifestUndecidedException;
 import io.tenon.runtime.member.storage.RowCursor;
 import io.tenon.runtime.member.storage.StorageCoordinator;
+import io.tenon.runtime.member.storage.StorePlace;
+import io.tenon.spi.storage.EngineCorruptException;
 import io.tenon.spi.storage.EngineView;
 import io.tenon.spi.storage.StorageEngine;
 import io.tenon.spi.storage.session.DiskSpace;
@@ -40,6 +42,7 @@ public final class EngineTrial {
     private final EngineGenerations generations;
     private final AtomicBoolean accepting = new AtomicBoolean();
     private volatile BooleanSupplier reopen = () -> false;
+    private volatile BooleanSupplier isEnding = () -> false;
     private volatile long beganNanos;
     private volatile long checkedNanos;
 
@@ -58,6 +61,11 @@ public final class EngineTrial {
     /** @param action closes the serving store and opens it again, as an update of the engine does. It blocks, and returns true if it has done both */
     public void reopenWith(BooleanSupplier action) {
         reopen = action;
+    }
+
+    /** @param memberIsEnding true once the member stops. The engine may be the cause, so the previous store is kept then */
+    public void keepWhen(BooleanSupplier memberIsEnding) {
+        isEnding = memberIsEnding;
     }
 
     NodeParts node() {
@@ -160,6 +168,9 @@ public final class EngineTrial {
             RowCursor.checkAll(view);
             lock();
             try {
+                if (isEnding.getAsBoolean()) {
+                    throw new IOException("the member is stopping");
+                }
                 Manifest now = generations.directory().manifest().filter(checked::equals)
                         .orElseThrow(() -> new IOException("the store was replaced meanwhile")).withPrevious(Optional.empty());
                 generations.directory().replaceManifest(now);
@@ -168,6 +179,9 @@ public final class EngineTrial {
             } finally {
                 generations.lock().release();
             }
+        } catch (EngineCorruptException lostAtReopening) {
+            node.damage().recordAndStop(StorePlace.FIRST, lostAtReopening);
+            return refusal(lostAtReopening);
         } catch (IOException | SwapRefusedException | RuntimeException | LinkageError failure) {
             return refusal(failure);
         } finally {

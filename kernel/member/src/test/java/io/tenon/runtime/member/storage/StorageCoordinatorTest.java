@@ -147,6 +147,18 @@ class StorageCoordinatorTest {
         assertEquals(List.of(1, 0), session.batches, "what was sealed is saved by the next session");
     }
 
+    @Test
+    void detachedEngineOwesTheCommitsAfterItsLastFlush() {
+        put(1);
+        flush(7);
+        put(2);
+        view(8);
+        loops.stepUntilIdle();
+        put(3);
+        view(9);
+        assertEquals(8, storage.detach().orElseThrow().saved().index());
+    }
+
     /** Compaction removes rows between entries: they are sealed at a mark that the engine may have from before. */
     @Test
     void sealedBatchIsSavedAgainByNextSession() throws EngineException {
