@@ -10,17 +10,16 @@ import io.grpc.MethodDescriptor;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslContext;
 import io.tenon.api.config.DiscoveryChoice.Endpoint;
 import io.tenon.api.config.DiscoveryChoice.Times;
-import io.tenon.api.config.UrlAddress;
+import io.tenon.grpc.call.HostChannels;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** One connection to one endpoint. It resolves its host when it is made, so a lost connection is replaced by a new one. */
+/** One connection to one endpoint. A lost connection is replaced by a new one. */
 final class EndpointConnection implements AutoCloseable {
     private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
 
@@ -30,10 +29,8 @@ final class EndpointConnection implements AutoCloseable {
     /** @param tls empty for a connection in the clear */
     EndpointConnection(Endpoint endpoint, Times times, Optional<SslContext> tls, EventLoopGroup loop) {
         this.times = times;
-        NettyChannelBuilder builder = NettyChannelBuilder.forAddress(new UrlAddress(endpoint.host(), endpoint.port()).resolve())
-                .overrideAuthority(endpoint.toString()).eventLoopGroup(loop).channelType(NioSocketChannel.class).directExecutor()
-                .offloadExecutor(Runnable::run)
-                .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) Math.min(Integer.MAX_VALUE, times.dial().toMillis()));
+        NettyChannelBuilder builder = HostChannels.builder(endpoint.host(), endpoint.port(), HostChannels.timeoutPerAddress(endpoint.host(), times.dial()))
+                .eventLoopGroup(loop).channelType(NioSocketChannel.class).directExecutor().offloadExecutor(Runnable::run);
         tls.ifPresentOrElse(builder::sslContext, builder::usePlaintext);
         if (times.keepalive().isPositive() && times.keepaliveTimeout().isPositive()) {
             builder.keepAliveTime(times.keepalive().toNanos(), TimeUnit.NANOSECONDS)

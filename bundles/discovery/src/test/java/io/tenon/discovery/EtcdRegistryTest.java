@@ -14,6 +14,7 @@ import io.tenon.api.config.Flags;
 import io.tenon.servers.FreePorts;
 import io.tenon.spi.discovery.ClusterDiscovery.Registration;
 import io.tenon.spi.discovery.DiscoveryException;
+import io.tenon.testkit.LoopbackNames;
 import java.io.File;
 import java.net.ServerSocket;
 import java.time.Duration;
@@ -80,6 +81,15 @@ final class EtcdRegistryTest {
             etcd.rows().with("k", "v");
             assertEquals(Optional.of("v"), registry.get(FakeRegistry.ROOT + "k"));
             assertEquals(List.of(), pauses);
+        }
+    }
+
+    @Test
+    void secondAddressServesIfTheFirstIsSilent() throws Exception {
+        try (FakeEtcd etcd = FakeEtcd.start(FreePorts.next()); var _ = new LoopbackNames.SilentPort(etcd.port());
+                EtcdRegistry registry = registry("a_b." + LoopbackNames.TWO + ":" + etcd.port(), Map.of("discovery-dial-timeout", "2s"))) {
+            etcd.rows().with("k", "v");
+            assertEquals(Optional.of("v"), registry.get(FakeRegistry.ROOT + "k"));
         }
     }
 

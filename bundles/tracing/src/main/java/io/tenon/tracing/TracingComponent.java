@@ -44,20 +44,14 @@ public final class TracingComponent {
     }
 
     TracingComponent(BundleContext context, NodeConfig config, Timing timing) {
-        tracing = TracingChoice.of(config.flags()).flatMap(choice -> start(context, choice, timing));
+        tracing = TracingChoice.of(config.flags()).map(choice -> start(context, choice, timing));
     }
 
-    private static Optional<Tracing> start(BundleContext context, TracingChoice choice, Timing timing) {
+    private static Tracing start(BundleContext context, TracingChoice choice, Timing timing) {
         String address = choice.collector().host() + ":" + choice.collector().port();
-        try {
-            var started = new Tracing(context, choice, timing);
-            LOG.info("distributed tracing enabled address={} sampling-rate={}", address, choice.samplesPerMillion());
-            return Optional.of(started);
-        } catch (IllegalArgumentException unusable) {
-            LOG.atError().addKeyValue("address", address).addKeyValue("error", unusable.getMessage())
-                    .log("no traces are sent until the bundle tracing is started again");
-            return Optional.empty();
-        }
+        var started = new Tracing(context, choice, timing);
+        LOG.info("distributed tracing enabled address={} sampling-rate={}", address, choice.samplesPerMillion());
+        return started;
     }
 
     @Deactivate

@@ -18,6 +18,7 @@ import io.grpc.stub.ServerCalls;
 import io.grpc.util.MutableHandlerRegistry;
 import io.tenon.api.config.Flags;
 import io.tenon.servers.RawMethods;
+import io.tenon.testkit.LoopbackNames;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.net.InetAddress;
@@ -77,11 +78,13 @@ class TracingStopTest {
         });
     }
 
+    /** The collector has a name with an underscore, whose first address refuses connections. */
     @Test
     void stopSendsTheSpansThatWait() {
         methods.addService(service(EXPORT, request -> exports.add(new String(request, ISO_8859_1))));
         var tracing = new TracingComponent(context(), Flags.parse(Map.of("enable-distributed-tracing", "true", "distributed-tracing-sampling-rate", "1000000",
-                "distributed-tracing-address", "127.0.0.1:" + server.getPort())), new TracingComponent.Timing(Duration.ofDays(1), Duration.ofDays(1)));
+                "distributed-tracing-address", "a_b." + LoopbackNames.TWO + ":" + server.getPort())),
+                new TracingComponent.Timing(Duration.ofDays(1), Duration.ofDays(1)));
         methods.addService(ServerInterceptors.intercept(service(PUT, _ -> { }),
                 registered.stream().filter(ServerInterceptor.class::isInstance).map(ServerInterceptor.class::cast).toList()));
         ClientCalls.blockingUnaryCall(client, PUT, CallOptions.DEFAULT, new byte[0]);

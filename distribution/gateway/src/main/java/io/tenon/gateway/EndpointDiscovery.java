@@ -4,10 +4,11 @@ import io.tenon.api.config.UrlAddress;
 import io.tenon.cli.log.LogLine;
 import io.tenon.cli.log.LogLine.Severity;
 import io.tenon.tls.DnsResolver;
+import io.tenon.tls.HostDialer;
 import io.tenon.tls.Tls;
 import java.io.IOException;
-import java.net.Socket;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -17,7 +18,7 @@ import java.util.Optional;
  * be forged, so without {@code --insecure-discovery} a member must show a certificate for that domain.
  */
 record EndpointDiscovery(DnsResolver records, GatewayOptions options) {
-    private static final int TIMEOUT_MILLIS = 5_000;
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
     /** @throws IOException no usable member was found; the message has the reason for each record */
     List<UrlAddress> discover() throws IOException {
@@ -53,9 +54,8 @@ record EndpointDiscovery(DnsResolver records, GatewayOptions options) {
     }
 
     private boolean isGenuine(UrlAddress member, Tls tls, List<String> failures) {
-        try (Socket plain = new Socket()) {
-            plain.connect(member.resolve(), TIMEOUT_MILLIS);
-            tls.wrap(plain, domain(), member.port()).close();
+        try (var dialer = new HostDialer()) {
+            tls.wrap(dialer.connect(member.host(), member.port(), CONNECT_TIMEOUT), domain(), member.port()).close();
             return true;
         } catch (IOException refused) {
             failures.add(TcpGateway.text(member) + ": " + refused.getMessage());

@@ -3,13 +3,16 @@ package io.tenon.gateway;
 import io.tenon.api.config.UrlAddress;
 import io.tenon.cli.log.LogLine;
 import io.tenon.cli.log.LogLine.Severity;
+import io.tenon.tls.HostDialer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -32,7 +35,7 @@ final class TcpGateway implements AutoCloseable {
     private static final long HEAP_BYTES_PER_CONNECTION = 80 << 10;
     private static final int BACKLOG = 1024;
     /** Shorter than the five seconds after which clients give up, so that the next member gets its turn. */
-    private static final int CONNECT_MILLIS = 2_000;
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
     /** The idle time before the first TCP keep-alive probe, and between probes, as in etcd's gateway. */
     private static final int KEEPALIVE_SECONDS = 15;
     private static final int KEEPALIVE_PROBES = 9;
@@ -51,6 +54,7 @@ final class TcpGateway implements AutoCloseable {
         final UrlAddress address;
         /** When the last attempt to connect failed, by {@link System#nanoTime}; empty if it succeeded. */
         volatile Optional<Long> failedNanos = Optional.empty();
+        volatile long warnedNanos;
 
         Member(UrlAddress address) {
             this.address = address;
@@ -67,7 +71,7 @@ final class TcpGateway implements AutoCloseable {
     static TcpGateway open(UrlAddress listen, List<UrlAddress> endpoints, Duration retryDelay) throws IOException {
         InetSocketAddress own = listen.resolve();
         for (UrlAddress endpoint : endpoints) {
-            if (endpoint.port() == listen.port() && reaches(endpoint.resolve(), own)) {
+            if (endpoint.port() == listen.port() && reaches(endpoint, own)) {
                 throw new IOException("the endpoint " + text(endpoint) + " is the gateway itself");
             }
         }
@@ -82,10 +86,21 @@ final class TcpGateway implements AutoCloseable {
         }
     }
 
-    private static boolean reaches(InetSocketAddress endpoint, InetSocketAddress own) throws IOException {
-        if (endpoint.isUnresolved() || own.isUnresolved()) {
+    /** True if any address of the endpoint leads to the gateway, since each of them may be dialled. */
+    private static boolean reaches(UrlAddress endpoint, InetSocketAddress own) throws IOException {
+        try {
+            for (InetAddress address : InetAddress.getAllByName(endpoint.host())) {
+                if (!own.isUnresolved() && reaches(new InetSocketAddress(address, endpoint.port()), own)) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (UnknownHostException notYet) {
             return false;
         }
+    }
+
+    private static boolean reaches(InetSocketAddress endpoint, InetSocketAddress own) throws IOException {
         return endpoint.equals(own) || endpoint.getAddress().isAnyLocalAddress() || own.getAddress().isAnyLocalAddress()
                 && (endpoint.getAddress().isLoopbackAddress() || NetworkInterface.getByInetAddress(endpoint.getAddress()) != null);
     }
@@ -184,16 +199,14 @@ final class TcpGateway implements AutoCloseable {
         List<Member> avoided = order.stream().filter(this::hasFailedLately).toList();
         order.sort(Comparator.comparing(avoided::contains));
         for (Member member : order) {
-            var socket = new Socket();
             try {
-                socket.connect(member.address.resolve(), CONNECT_MILLIS);
+                Socket socket = new HostDialer().connect(member.address.host(), member.address.port(), CONNECT_TIMEOUT);
                 if (member.failedNanos.isPresent()) {
                     member.failedNanos = Optional.empty();
                     GatewayCommand.log(new LogLine(Severity.INFO, "activated endpoint", Map.of("address", text(member.address))));
                 }
                 return socket;
             } catch (IOException failure) {
-                socket.close();
                 deactivate(member, failure);
             }
         }
@@ -205,7 +218,8 @@ final class TcpGateway implements AutoCloseable {
     }
 
     private static void deactivate(Member member, IOException failure) {
-        if (member.failedNanos.isEmpty()) {
+        if (member.failedNanos.isEmpty() || System.nanoTime() - member.warnedNanos >= BETWEEN_WARNINGS.toNanos()) {
+            member.warnedNanos = System.nanoTime();
             GatewayCommand.log(new LogLine(Severity.WARN, "deactivated endpoint").with("address", text(member.address)).with("error", failure.toString()));
         }
         member.failedNanos = Optional.of(System.nanoTime());

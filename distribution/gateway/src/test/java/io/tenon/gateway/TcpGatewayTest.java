@@ -9,6 +9,7 @@ import io.tenon.api.config.UrlAddress;
 import io.tenon.servers.FreePorts;
 import io.tenon.servers.LocalAuthority;
 import io.tenon.testkit.FakeDnsServer;
+import io.tenon.testkit.LoopbackNames;
 import io.tenon.tls.DnsResolver;
 import java.io.IOException;
 import java.io.InputStream;
@@ -85,6 +86,15 @@ class TcpGatewayTest {
     void membersGetConnectionsInTurn() throws IOException {
         try (var a = member('a', 0); var b = member('b', 0); var gateway = gateway(a.getLocalPort(), b.getLocalPort())) {
             assertEquals("abab", answers(gateway, 4));
+        }
+    }
+
+    @Test
+    void memberIsReachedAtTheSecondAddressOfItsName() throws IOException {
+        try (var a = member('a', FreePorts.next());
+                var gateway = TcpGateway.open(new UrlAddress("127.0.0.1", 0), List.of(new UrlAddress(LoopbackNames.TWO, a.getLocalPort())), Duration.ZERO)) {
+            Thread.startVirtualThread(gateway::serve);
+            assertEquals("a", answers(gateway, 1));
         }
     }
 

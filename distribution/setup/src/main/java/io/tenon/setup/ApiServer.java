@@ -7,17 +7,16 @@ import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import io.tenon.spi.command.CommandException;
 import io.tenon.tls.Tls;
+import io.tenon.tls.UrlConnections;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -25,7 +24,7 @@ import java.util.Set;
  * Reads and writes objects of the core group in the namespace of a service account. A {@link CommandException} is a final refusal; after any other
  * {@link IOException} the caller reads again and repeats its work.
  */
-final class ApiServer implements AutoCloseable {
+final class ApiServer {
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
     /** etcd stores no object of more than 1.5 MiB. */
     private static final int MAX_ANSWER_BYTES = 8 << 20;
@@ -35,19 +34,22 @@ final class ApiServer implements AutoCloseable {
 
     private final URI namespace;
     private final Path token;
-    private final HttpClient http;
+    private final UrlConnections connections;
+
+    private record Answer(String request, int status, String body) {
+    }
 
     /** @param account the folder with the files {@code token}, {@code ca.crt} and {@code namespace} */
     ApiServer(URI url, Path account) throws IOException {
         namespace = url.resolve("/api/v1/namespaces/" + Files.readString(account.resolve("namespace")).strip() + "/");
         token = account.resolve("token");
-        http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CALL_TIMEOUT)
-                .sslContext(Tls.ofClient(Optional.of(account.resolve("ca.crt")), Optional.empty()).clientContext()).build();
+        connections = new UrlConnections(Tls.ofClient(Optional.of(account.resolve("ca.crt")), Optional.empty()).clientContext().getSocketFactory(),
+                CALL_TIMEOUT, CALL_TIMEOUT);
     }
 
     Optional<KubernetesObject> read(String kind, String name) throws IOException {
-        HttpResponse<String> answer = send("GET", resource(kind) + "/" + name, "");
-        return answer.statusCode() == NOT_FOUND ? Optional.empty() : Optional.of(result(answer));
+        Answer answer = send("GET", resource(kind) + "/" + name, "");
+        return answer.status() == NOT_FOUND ? Optional.empty() : Optional.of(result(answer));
     }
 
     /** Fails if the object exists. */
@@ -64,28 +66,36 @@ final class ApiServer implements AutoCloseable {
         return kind.toLowerCase(Locale.ROOT) + "s";
     }
 
-    private HttpResponse<String> send(String method, String path, String body) throws IOException {
+    private Answer send(String method, String path, String body) throws IOException {
         // The kubelet replaces the token before it expires.
-        HttpRequest request = HttpRequest.newBuilder(namespace.resolve(path)).timeout(CALL_TIMEOUT).method(method, BodyPublishers.ofString(body))
-                .header("Authorization", "Bearer " + Files.readString(token).strip()).header("Content-Type", "application/json")
-                .header("User-Agent", "tenon-setup").build();
+        String bearer = "Bearer " + Files.readString(token).strip();
+        URI url = namespace.resolve(path);
         try {
-            return http.send(request, BodyHandlers.limiting(BodyHandlers.ofString(UTF_8), MAX_ANSWER_BYTES));
+            HttpURLConnection request = connections.open(url);
+            request.setRequestMethod(method);
+            Map.of("Authorization", bearer, "Accept", "application/json", "Content-Type", "application/json", "User-Agent", "tenon-setup")
+                    .forEach(request::setRequestProperty);
+            if (!body.isEmpty()) {
+                request.setDoOutput(true);
+                request.getOutputStream().write(body.getBytes(UTF_8));
+            }
+            int status = request.getResponseCode();
+            try (InputStream answer = status < HttpURLConnection.HTTP_BAD_REQUEST ? request.getInputStream() : request.getErrorStream()) {
+                // A longer answer is cut, and is no JSON object then.
+                return new Answer(method + " " + url.getPath(), status, answer == null ? "" : new String(answer.readNBytes(MAX_ANSWER_BYTES), UTF_8));
+            }
         } catch (IOException e) {
             throw new IOException("the API server at " + namespace.getAuthority() + " does not answer: " + e, e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CommandException("interrupted");
         }
     }
 
-    private static KubernetesObject result(HttpResponse<String> answer) throws IOException {
-        int status = answer.statusCode();
+    private static KubernetesObject result(Answer answer) throws IOException {
+        int status = answer.status();
         Optional<KubernetesObject> body = parse(answer.body());
         if (status / 100 == 2 && body.isPresent()) {
             return body.get();
         }
-        String message = "the API server answers " + answer.request().method() + " " + answer.uri().getPath() + " with " + status + ": "
+        String message = "the API server answers " + answer.request() + " with " + status + ": "
                 + body.map(failure -> failure.text("message")).orElse("no JSON object");
         throw status / 100 == 4 && !TRANSIENT.contains(status) ? new CommandException(message) : new IOException(message);
     }
@@ -97,10 +107,5 @@ final class ApiServer implements AutoCloseable {
             // A proxy may answer with plain text. The caller reports the status.
             return Optional.empty();
         }
-    }
-
-    @Override
-    public void close() {
-        http.shutdownNow();
     }
 }

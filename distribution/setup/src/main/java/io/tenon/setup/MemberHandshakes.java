@@ -3,16 +3,17 @@ package io.tenon.setup;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.tenon.setup.Plan.Use;
+import io.tenon.tls.HostDialer;
 import io.tenon.tls.IssuedCertificate;
 import io.tenon.tls.Tls;
 import io.tenon.tls.TlsSettings;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -61,12 +62,9 @@ record MemberHandshakes(List<URI> peers, int clientPort) implements Rotation.Mem
     }
 
     private static Socket connect(String host, int port) throws IOException {
-        var socket = new Socket();
         try {
-            socket.connect(new InetSocketAddress(host, port), TIMEOUT_MILLIS);
-            return socket;
+            return new HostDialer().connect(host, port, Duration.ofMillis(TIMEOUT_MILLIS));
         } catch (IOException e) {
-            socket.close();
             throw new IOException("cannot connect to " + host + ":" + port + ": " + e, e);
         }
     }

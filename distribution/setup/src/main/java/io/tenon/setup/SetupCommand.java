@@ -40,7 +40,8 @@ public final class SetupCommand implements OfflineCommand {
             call.out().println(line.replaceAll("\\p{Cc}", "?"));
             call.out().flush();
         };
-        try (var api = new ApiServer(apiServerUrl(), Path.of(call.value(ACCOUNT).orElseThrow()))) {
+        var api = new ApiServer(apiServerUrl(), Path.of(call.value(ACCOUNT).orElseThrow()));
+        try {
             repeat(new Setup(plan, api, log), log);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

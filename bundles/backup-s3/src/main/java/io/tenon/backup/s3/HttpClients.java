@@ -1,13 +1,21 @@
 package io.tenon.backup.s3;
 
+import io.tenon.tls.UrlConnections;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.time.Duration;
 import java.util.Optional;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
+import software.amazon.awssdk.http.SdkHttpClient;
+import software.amazon.awssdk.http.SdkHttpConfigurationOption;
 import software.amazon.awssdk.http.SdkHttpService;
+import software.amazon.awssdk.http.TlsKeyManagersProvider;
+import software.amazon.awssdk.http.urlconnection.ProxyConfiguration;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.utils.AttributeMap;
 
 /**
  * Makes the HTTP clients of the SDK. They trust the authorities of a file, or else those of {@link DefaultTrust}.
@@ -19,7 +27,7 @@ public final class HttpClients implements SdkHttpService {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
     @Override
-    public UrlConnectionHttpClient.Builder createHttpClientBuilder() {
+    public SdkHttpClient.Builder<?> createHttpClientBuilder() {
         try {
             return trusting(CaFile.ofProcess());
         } catch (IOException unusable) {
@@ -28,18 +36,52 @@ public final class HttpClients implements SdkHttpService {
     }
 
     /** @throws IOException the file cannot be used */
-    static UrlConnectionHttpClient.Builder trusting(Optional<CaFile> file) throws IOException {
+    static SdkHttpClient.Builder<?> trusting(Optional<CaFile> file) throws IOException {
         return trusting(file, Optional.empty());
     }
 
     /** @param javaStore replaces the {@code cacerts} of the runtime */
-    static UrlConnectionHttpClient.Builder trusting(Optional<CaFile> file, Optional<KeyStore> javaStore) throws IOException {
-        UrlConnectionHttpClient.Builder client = UrlConnectionHttpClient.builder().connectionTimeout(CONNECT_TIMEOUT).socketTimeout(READ_TIMEOUT);
+    static SdkHttpClient.Builder<?> trusting(Optional<CaFile> file, Optional<KeyStore> javaStore) throws IOException {
         if (file.isEmpty() && CaFile.isJavaStoreNamed()) {
             // Released versions knew only this way. Java's rules stay with it: they accept certificates that have the host only as their common name.
-            return client;
+            return new ClientBuilder(Optional.empty());
         }
-        TrustManager trust = file.isPresent() ? file.get().trustManager() : DefaultTrust.with(javaStore);
-        return client.tlsTrustManagersProvider(() -> new TrustManager[] {trust});
+        return new ClientBuilder(Optional.of(file.isPresent() ? file.get().trustManager() : DefaultTrust.with(javaStore)));
+    }
+
+    /** @param trust empty for Java's own store */
+    private record ClientBuilder(Optional<TrustManager> trust) implements SdkHttpClient.Builder<ClientBuilder> {
+
+        /** The SDK's own connections go to the first address of a name only, but they know its settings for a proxy, which then does the dialling. */
+        @Override
+        public SdkHttpClient buildWithDefaults(AttributeMap defaults) {
+            TrustManager[] managers = trust.map(manager -> new TrustManager[] {manager}).orElse(null);
+            if (ProxyConfiguration.builder().build().host() != null) {
+                return UrlConnectionHttpClient.builder().connectionTimeout(CONNECT_TIMEOUT).socketTimeout(READ_TIMEOUT)
+                        .tlsTrustManagersProvider(() -> managers).buildWithDefaults(defaults);
+            }
+            UrlConnections connections = new UrlConnections(context(managers, defaults).getSocketFactory(), CONNECT_TIMEOUT, READ_TIMEOUT);
+            return UrlConnectionHttpClient.create(url -> {
+                try {
+                    return connections.open(url);
+                } catch (IOException unreachable) {
+                    // The SDK repeats the request after this exception, as after the one that it wraps.
+                    throw new UncheckedIOException(unreachable);
+                }
+            });
+        }
+
+        /** The SDK's default for keys is the store that {@code javax.net.ssl.keyStore} names. */
+        private static SSLContext context(TrustManager[] managers, AttributeMap defaults) {
+            TlsKeyManagersProvider keys = defaults.merge(SdkHttpConfigurationOption.GLOBAL_HTTP_DEFAULTS)
+                    .get(SdkHttpConfigurationOption.TLS_KEY_MANAGERS_PROVIDER);
+            try {
+                SSLContext context = SSLContext.getInstance("TLS");
+                context.init(keys == null ? null : keys.keyManagers(), managers, null);
+                return context;
+            } catch (GeneralSecurityException unusable) {
+                throw new IllegalStateException("cannot set up TLS", unusable);
+            }
+        }
     }
 }

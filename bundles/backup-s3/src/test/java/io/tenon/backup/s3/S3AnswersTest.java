@@ -13,6 +13,7 @@ import io.tenon.api.backup.BackupUrl;
 import io.tenon.spi.backup.BackupTarget;
 import io.tenon.spi.backup.BackupTarget.StoredObject;
 import io.tenon.spi.backup.TargetFullException;
+import io.tenon.testkit.LoopbackNames;
 import io.tenon.testkit.backup.S3Server;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -99,6 +100,16 @@ class S3AnswersTest {
         answers = List.of(lastPage());
         String interrupted = assertThrows(IOException.class, () -> target.put("a/one", new byte[32 << 20])).getMessage();
         assertTrue(interrupted.contains("Error writing request body"), interrupted);
+    }
+
+    /** The signature covers the header {@code Host}. */
+    @Test
+    void secondAddressOfTheEndpointGetsItsName() throws IOException {
+        int port = server.getAddress().getPort();
+        try (BackupTarget named = new S3Provider().open(BackupUrl.parse(S3Server.url("p", port).replace("127.0.0.1", LoopbackNames.TWO)))) {
+            named.put("a/one", new byte[1]);
+        }
+        assertEquals(LoopbackNames.TWO + ":" + port, requests.getFirst().headers.getFirst("Host"));
     }
 
     private static Answer error(int status, String code, String message) {

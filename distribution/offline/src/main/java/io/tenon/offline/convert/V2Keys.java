@@ -4,12 +4,12 @@ import io.tenon.api.cluster.JsonReader;
 import io.tenon.offline.remote.ConnectionOptions;
 import io.tenon.offline.remote.Endpoint;
 import io.tenon.spi.command.CommandException;
+import io.tenon.tls.UrlConnections;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.URLEncoder;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,10 +21,14 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocketFactory;
 
 /** Keys of the v2 API in a running server of Tenon or etcd. */
 final class V2Keys {
     private static final Duration LIMIT = Duration.ofMinutes(5);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
     private static final int OK = 200;
     private static final int NOT_FOUND = 404;
     private static final Pattern UNSEEN = Pattern.compile("[\\p{Cc}\\p{Cf}]");
@@ -50,14 +54,17 @@ final class V2Keys {
         }
     }
 
+    private record Answer(int status, String body) {
+    }
+
     /** The keys at a path and below it, at one instant of the whole cluster. */
     List<Key> read(String path) throws IOException {
-        HttpResponse<String> answer = ask(path);
-        if (answer.statusCode() == NOT_FOUND && !answer.body().startsWith("{")) {
+        Answer answer = ask(path);
+        if (answer.status() == NOT_FOUND && !answer.body().startsWith("{")) {
             throw new CommandException(endpoint + " does not serve the v2 API: start it with --enable-v2, or in the shell with \"start api-v2\"");
         }
         JsonReader.Fields fields = JsonReader.object(answer.body());
-        if (answer.statusCode() != OK) {
+        if (answer.status() != OK) {
             throw new CommandException(endpoint + ": " + fields.text("message") + ": " + fields.text("cause"));
         }
         List<Key> keys = new ArrayList<>();
@@ -65,21 +72,21 @@ final class V2Keys {
         return keys;
     }
 
-    private HttpResponse<String> ask(String path) throws IOException {
+    private Answer ask(String path) throws IOException {
         String escaped = Stream.of(path.split("/")).map(name -> URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20"))
                 .collect(Collectors.joining("/"));
-        HttpClient.Builder client = HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(5));
-        var tls = connectionOptions.secured(endpoint);
-        tls.ifPresent(client::sslContext);
-        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create((tls.isPresent() ? "https://" : "http://") + endpoint + "/v2/keys" + escaped
-                + "?recursive=true&quorum=true&sorted=true")).timeout(LIMIT);
-        connectionOptions.login().ifPresent(login -> request.header("Authorization",
-                "Basic " + Base64.getEncoder().encodeToString((login.name() + ":" + login.password()).getBytes(StandardCharsets.UTF_8))));
-        try (HttpClient open = client.build()) {
-            return open.send(request.build(), HttpResponse.BodyHandlers.ofString());
-        } catch (InterruptedException stop) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted", stop);
+        Optional<SSLContext> tls = connectionOptions.secured(endpoint);
+        URI url = URI.create((tls.isPresent() ? "https://" : "http://") + endpoint + "/v2/keys" + escaped + "?recursive=true&quorum=true&sorted=true");
+        SSLSocketFactory sockets = tls.map(SSLContext::getSocketFactory).orElseGet(HttpsURLConnection::getDefaultSSLSocketFactory);
+        Optional<String> login = connectionOptions.login()
+                .map(user -> "Basic " + Base64.getEncoder().encodeToString((user.name() + ":" + user.password()).getBytes(StandardCharsets.UTF_8)));
+        try {
+            HttpURLConnection request = new UrlConnections(sockets, CONNECT_TIMEOUT, LIMIT).open(url);
+            login.ifPresent(header -> request.setRequestProperty("Authorization", header));
+            int status = request.getResponseCode();
+            try (InputStream body = status < HttpURLConnection.HTTP_BAD_REQUEST ? request.getInputStream() : request.getErrorStream()) {
+                return new Answer(status, body == null ? "" : new String(body.readAllBytes(), StandardCharsets.UTF_8));
+            }
         } catch (IOException failure) {
             throw new IOException(endpoint + ": " + Optional.ofNullable(failure.getMessage()).orElse("no connection"), failure);
         }

@@ -15,9 +15,8 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.protobuf.lite.ProtoLiteUtils;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
-import io.netty.channel.ChannelOption;
 import io.tenon.api.Refusals;
-import io.tenon.api.config.UrlAddress;
+import io.tenon.grpc.call.HostChannels;
 import io.tenon.offline.command.ProgressLine;
 import io.tenon.wire.etcdserverpb.AuthenticateRequest;
 import io.tenon.wire.etcdserverpb.AuthenticateResponse;
@@ -32,6 +31,7 @@ import io.tenon.wire.etcdserverpb.TxnRequest;
 import io.tenon.wire.etcdserverpb.TxnResponse;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.time.Duration;
 import java.util.Iterator;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -49,7 +49,7 @@ public final class RemoteMember implements AutoCloseable {
     private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
     /** Limit of one message; servers send far smaller ones. */
     private static final int MOST_PIECE_BYTES = 16 << 20;
-    private static final int DIAL_MILLIS = 5_000;
+    private static final Duration DIAL_TIMEOUT = Duration.ofSeconds(5);
     private static final long ANSWER_SECONDS = 10;
     /** A server that is silent for this long counts as gone. */
     private static final long KEEPALIVE_SECONDS = 30;
@@ -72,9 +72,8 @@ public final class RemoteMember implements AutoCloseable {
     /** @throws IOException it does not answer, or refuses this user */
     public static RemoteMember connect(Endpoint endpoint, ConnectionOptions connectionOptions) throws IOException {
         Optional<ConnectionOptions.Login> login = connectionOptions.login();
-        NettyChannelBuilder builder = NettyChannelBuilder.forAddress(new UrlAddress(endpoint.host(), endpoint.port()).resolve())
-                .overrideAuthority(endpoint.toString()).maxInboundMessageSize(MOST_PIECE_BYTES)
-                .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, DIAL_MILLIS).keepAliveTime(KEEPALIVE_SECONDS, TimeUnit.SECONDS);
+        NettyChannelBuilder builder = HostChannels.builder(endpoint.host(), endpoint.port(), HostChannels.timeoutPerAddress(endpoint.host(), DIAL_TIMEOUT))
+                .maxInboundMessageSize(MOST_PIECE_BYTES).keepAliveTime(KEEPALIVE_SECONDS, TimeUnit.SECONDS);
         connectionOptions.tls(endpoint).ifPresentOrElse(builder::sslContext, builder::usePlaintext);
         ManagedChannel channel = builder.build();
         boolean open = false;
