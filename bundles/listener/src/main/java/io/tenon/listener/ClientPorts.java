@@ -136,6 +136,7 @@ public final class ClientPorts implements AutoCloseable {
         this.loops = EventLoops.start(settings.eventLoopThreads());
         Map<Boolean, List<SocketAddress>> byProbes = settings.listen().stream().collect(Collectors.partitioningBy(
                 one -> one.services() == ListenAddress.Services.PROBES, Collectors.mapping(ListenAddress::address, Collectors.toList())));
+        byProbes.get(true).forEach(sockets::reserveForProbes);
         boolean onlyProbes = byProbes.get(false).isEmpty();
         this.server = server(byProbes.get(onlyProbes));
         this.probeServer = Optional.of(byProbes.get(true)).filter(addresses -> !addresses.isEmpty() && !onlyProbes).map(this::server);

@@ -14,12 +14,15 @@ import io.tenon.grpc.port.KeptPorts;
 import io.tenon.listener.grpc.ServiceRegistry;
 import io.tenon.listener.http.HttpHandlers;
 import io.tenon.listener.port.ClientPortException;
+import io.tenon.listener.port.ListenAddress;
+import io.tenon.servers.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -206,6 +209,32 @@ class ListenerReplacementTest {
             assertArrayEquals(new byte[] {2}, waiting.get(30, TimeUnit.SECONDS));
             channels.forEach(ManagedChannel::shutdownNow);
         }
+    }
+
+    @Test
+    void leakedConnectionsDoNotSilenceProbes() throws Exception {
+        var probes = new InetSocketAddress(TestSettings.ANY_PORT.getAddress(), FreePorts.next());
+        var settings = new PortSettings(List.of(SETTINGS.listen().getFirst(),
+                new ListenAddress(probes, ListenAddress.Encryption.CLEAR, ListenAddress.Services.PROBES)), TestSettings.LIMITS, 2, TestSettings.NEVER,
+                TestSettings.HTTP);
+        try (var small = new KeptPorts(KeptPorts.LONGEST_REST, () -> 1, () -> 3);
+                var full = new ClientPorts(settings, new ClientPorts.Parts(new ServiceRegistry(), new HttpHandlers(settings.http()), small))) {
+            full.open();
+            try (Socket _ = ask(full.addresses().getFirst()); Socket silent = new Socket(probes.getAddress(), probes.getPort());
+                    Socket _ = ask(probes); Socket _ = ask(probes); Socket _ = ask(probes)) {
+                silent.setSoTimeout(30_000);
+                assertEquals(-1, silent.getInputStream().read());
+            }
+        }
+    }
+
+    /** Returns the connection when its answer has begun. */
+    private static Socket ask(InetSocketAddress address) throws IOException {
+        var socket = new Socket(address.getAddress(), address.getPort());
+        socket.setSoTimeout(30_000);
+        socket.getOutputStream().write("GET /version HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+        assertEquals('H', socket.getInputStream().read());
+        return socket;
     }
 
     private static boolean isOpen(InetSocketAddress address) {

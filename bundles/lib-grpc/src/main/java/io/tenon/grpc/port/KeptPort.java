@@ -23,14 +23,14 @@ import java.util.function.Consumer;
 public final class KeptPort implements AutoCloseable {
     private final ServerChannel socket;
     private final Duration longestRest;
-    private final KeptPorts.ConnectionLimiter limiter;
+    private final ConnectionLimiter limiter;
     private Optional<Consumer<Channel>> consumer = Optional.empty();
     private Optional<Future<?>> rest = Optional.empty();
     /** Connections that were accepted just when the consumer had left. */
     private final Queue<Channel> early = new ArrayDeque<>();
     private volatile boolean claimed;
 
-    KeptPort(ServerChannel socket, Duration longestRest, KeptPorts.ConnectionLimiter limiter) {
+    KeptPort(ServerChannel socket, Duration longestRest, ConnectionLimiter limiter) {
         this.socket = socket;
         this.longestRest = longestRest;
         this.limiter = limiter;

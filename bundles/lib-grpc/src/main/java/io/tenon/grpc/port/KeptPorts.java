@@ -1,7 +1,6 @@
 package io.tenon.grpc.port;
 
 import io.netty.channel.Channel;
-import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -16,6 +15,7 @@ import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.unix.DomainSocketAddress;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.tenon.grpc.port.ConnectionLimiter.Callers;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.ConnectException;
@@ -26,19 +26,17 @@ import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
-import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
-import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The listening sockets of this process for clients. They belong to this library, which stays as long as the framework, and not to the bundle that serves
@@ -53,11 +51,13 @@ public final class KeptPorts implements AutoCloseable {
 
     private final Duration longestRest;
     private final IntSupplier mostConnections;
+    private final IntSupplier mostProbeConnections;
     private final Map<SocketAddress, KeptPort> ports = new ConcurrentHashMap<>();
     private boolean shared;
     private Optional<EventLoopGroup> acceptor = Optional.empty();
-    /** Present from the first port on. */
-    private Optional<ConnectionLimiter> limiter = Optional.empty();
+    private final Set<SocketAddress> probeAddresses = new HashSet<>();
+    /** Each is made with its first port. */
+    private final Map<Callers, ConnectionLimiter> limiters = new EnumMap<>(Callers.class);
 
     public KeptPorts() {
         this(LONGEST_REST);
@@ -65,21 +65,32 @@ public final class KeptPorts implements AutoCloseable {
 
     /** @param longestRest how long an unserved port stays open */
     public KeptPorts(Duration longestRest) {
-        this(longestRest, FileDescriptorLimit::forClients);
+        this(longestRest, () -> FileDescriptorLimit.ofProcess().forClients());
     }
 
     /**
      * @param longestRest     how long an unserved port stays open
-     * @param mostConnections limit for all ports together, read when the first is opened; further connections wait in the system's queue
+     * @param mostConnections limit for all ports of clients together, read when the first is opened; further ones wait in the system's queue
      */
     public KeptPorts(Duration longestRest, IntSupplier mostConnections) {
+        this(longestRest, mostConnections, () -> FileDescriptorLimit.ofProcess().forProbes());
+    }
+
+    /** @param mostProbeConnections the same limit for the ports of probes, which close their oldest connection when they reach it; at least 2 */
+    public KeptPorts(Duration longestRest, IntSupplier mostConnections, IntSupplier mostProbeConnections) {
         this.longestRest = longestRest;
         this.mostConnections = mostConnections;
+        this.mostProbeConnections = mostProbeConnections;
     }
 
     /** Lets other processes listen at the same addresses (SO_REUSEPORT), from the next socket on; the system spreads connections over all of them. */
     public synchronized void share() {
         shared = true;
+    }
+
+    /** Gives the port at this address the files that are reserved for probes, and none of those of clients. Call it before {@link #open}. */
+    public synchronized void reserveForProbes(SocketAddress address) {
+        probeAddresses.add(address);
     }
 
     /** The kind of event loops that connections of these ports need. */
@@ -102,7 +113,7 @@ public final class KeptPorts implements AutoCloseable {
     private KeptPort listen(SocketAddress address) throws IOException {
         if (acceptor.isEmpty()) {
             acceptor = Optional.of(new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("tenon-accept", true), io()));
-            limiter = Optional.of(new ConnectionLimiter(acceptor.get().next(), mostConnections.getAsInt()));
+            limiters.clear();
         }
         Channel socket = socket(address);
         socket.config().setAutoRead(false);
@@ -115,7 +126,7 @@ public final class KeptPorts implements AutoCloseable {
             socket.close();
             throw bound.cause() instanceof IOException reason ? reason : new IOException("cannot listen at " + address, bound.cause());
         }
-        ConnectionLimiter connections = limiter.orElseThrow();
+        ConnectionLimiter connections = limiters.computeIfAbsent(probeAddresses.contains(address) ? Callers.PROBES : Callers.CLIENTS, this::newLimiter);
         var port = new KeptPort((ServerChannel) socket, longestRest, connections);
         connections.add(port);
         socket.pipeline().addLast(port.acceptor());
@@ -125,6 +136,11 @@ public final class KeptPorts implements AutoCloseable {
             connections.remove(port);
         });
         return port;
+    }
+
+    private ConnectionLimiter newLimiter(Callers callers) {
+        int most = (callers == Callers.PROBES ? mostProbeConnections : mostConnections).getAsInt();
+        return new ConnectionLimiter(acceptor.orElseThrow().next(), most, callers);
     }
 
     private static Channel socket(SocketAddress address) throws IOException {
@@ -168,96 +184,5 @@ public final class KeptPorts implements AutoCloseable {
         }
         all.forEach(KeptPort::close);
         ending.ifPresent(group -> group.shutdownGracefully(0, STOP_MILLIS, TimeUnit.MILLISECONDS).awaitUninterruptibly(2 * STOP_MILLIS));
-    }
-
-    /**
-     * File descriptors of this process. Some are reserved for the node's log, store and peers, and not available to clients: a node that cannot open the next
-     * segment stops.
-     */
-    static final class FileDescriptorLimit {
-        /** Reserved descriptors, as many as in etcd. */
-        private static final int KEPT_BACK = 150;
-        private static final Path LIMITS = Path.of("/proc/self/limits");
-        private static final Path OPEN = Path.of("/proc/self/fd");
-        /** The number after this text is the soft limit, which the JVM has raised to the hard one. */
-        private static final String LIMIT = "Max open files";
-
-        private FileDescriptorLimit() {
-        }
-
-        /** How many connections clients may have, given the files that are open already. Unlimited if the system does not report a limit. */
-        static int forClients() {
-            try (Stream<String> limits = Files.lines(LIMITS); Stream<Path> open = Files.list(OPEN)) {
-                String limit = limits.filter(line -> line.startsWith(LIMIT)).findFirst().orElse(LIMIT + " unlimited")
-                        .substring(LIMIT.length()).strip().split("\\s+")[0];
-                return limit.equals("unlimited") ? Integer.MAX_VALUE : forClients(Long.parseLong(limit), open.count());
-            } catch (IOException untold) {
-                return Integer.MAX_VALUE;
-            }
-        }
-
-        /** If the limit leaves hardly any, clients get half of it. */
-        static int forClients(long limit, long open) {
-            long free = limit - open;
-            return Math.clamp(Math.max(free - KEPT_BACK, free / 2), 1, Integer.MAX_VALUE);
-        }
-    }
-
-    /** Counts and limits the connections of all ports together. Owned by the accepting thread. */
-    static final class ConnectionLimiter {
-        private static final Logger LOG = LoggerFactory.getLogger(ConnectionLimiter.class);
-        private static final long QUIET_NANOS = Duration.ofMinutes(1).toNanos();
-
-        private final EventLoop loop;
-        private final int most;
-        private final List<KeptPort> ports = new ArrayList<>();
-        private int count;
-        private long quietUntilNanos = System.nanoTime();
-
-        ConnectionLimiter(EventLoop loop, int most) {
-            this.loop = loop;
-            this.most = most;
-        }
-
-        /** Thread-safe. */
-        void add(KeptPort port) {
-            loop.execute(() -> ports.add(port));
-        }
-
-        /** Thread-safe. */
-        void remove(KeptPort port) {
-            loop.execute(() -> ports.remove(port));
-        }
-
-        boolean isFull() {
-            return count >= most;
-        }
-
-        /** Counts a connection until it is closed. */
-        void opened(Channel connection) {
-            count++;
-            connection.closeFuture().addListener(closed -> {
-                if (!loop.isShuttingDown()) {
-                    loop.execute(this::closed);
-                }
-            });
-            if (isFull()) {
-                warn();
-                ports.forEach(KeptPort::listen);
-            }
-        }
-
-        private void closed() {
-            count--;
-            ports.forEach(KeptPort::listen);
-        }
-
-        private void warn() {
-            long nowNanos = System.nanoTime();
-            if (nowNanos - quietUntilNanos >= 0) {
-                quietUntilNanos = nowNanos + QUIET_NANOS;
-                LOG.warn("new client connections wait: the limit of open files is reached connections={}", count);
-            }
-        }
     }
 }
