@@ -47,7 +47,7 @@ final class MemberUrls {
 
     private static Optional<URI> parse(String text) {
         try {
-            return Optional.of(new URI(text));
+            return Optional.of(new URI(UrlAddress.withBareIpv4(text)));
         } catch (URISyntaxException none) {
             return Optional.empty();
         }

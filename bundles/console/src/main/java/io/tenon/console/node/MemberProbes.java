@@ -9,6 +9,7 @@ import io.tenon.api.Refusal;
 import io.tenon.api.RefusedException;
 import io.tenon.api.ReplyFuture;
 import io.tenon.api.cluster.MemberIds;
+import io.tenon.api.config.UrlAddress;
 import io.tenon.http.HttpResponses;
 import io.tenon.spi.transport.PeerAnswer;
 import io.tenon.spi.transport.PeerCalls;
@@ -82,7 +83,7 @@ final class MemberProbes {
     private List<ReplyFuture<PeerAnswer>> ask(List<String> urls, PeerRequest request) {
         return urls.stream().map(url -> ReplyFuture.<PeerAnswer>begin(reply -> {
             try {
-                calls.call(URI.create(url), request, LIMIT, reply);
+                calls.call(URI.create(UrlAddress.withBareIpv4(url)), request, LIMIT, reply);
             } catch (IllegalArgumentException malformed) {
                 // etcd does not check the URLs of an update.
                 reply.refuse(Refusal.unknown(malformed.getMessage()));

@@ -11,6 +11,7 @@ import io.tenon.api.RefusedException;
 import io.tenon.api.ReplyFuture;
 import io.tenon.api.auth.NodeOwner;
 import io.tenon.api.cluster.ClusterMember;
+import io.tenon.api.config.UrlAddress;
 import io.tenon.api.kv.KeyPrefix;
 import io.tenon.api.kv.KeyValues;
 import io.tenon.api.kv.RangeResult;
@@ -152,7 +153,7 @@ final class KeyComparison {
         IOException failure = new IOException("it has no client URL");
         for (String url : other.clientUrls()) {
             try {
-                URI base = URI.create(url);
+                URI base = URI.create(UrlAddress.withBareIpv4(url));
                 return parse(ReplyFuture.<PeerAnswer>of(reply -> calls.call(base, PeerRequest.post("/v3/kv/range", "application/json",
                         ByteString.copyFromUtf8(range)), CALL_TIMEOUT, reply)));
             } catch (IOException | RefusedException | JsonParseException | IllegalArgumentException unusable) {

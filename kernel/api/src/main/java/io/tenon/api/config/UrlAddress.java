@@ -21,6 +21,11 @@ public record UrlAddress(String host, int port) {
     private static final Pattern NUMBER = Pattern.compile("[0-9]{1,5}");
     private static final int LARGEST_PORT = 65_535;
 
+    /** Removes the brackets around an IPv4 address in a URL. Templates write them to serve both families; etcd 3.5 accepts them, and {@link URI} does not. */
+    public static String withBareIpv4(String url) {
+        return url.replaceFirst("^(https?://)\\[([0-9]{1,3}(?:\\.[0-9]{1,3}){3})]", "$1$2");
+    }
+
     /** Empty for a URL that has no host, or no port that is a number. */
     public static Optional<UrlAddress> of(URI url) {
         Matcher parts = HOST_AND_PORT.matcher(hostAndPort(url));

@@ -24,7 +24,7 @@ final class UrlList {
     static List<URI> parse(String value) throws Malformed {
         var urls = new TreeSet<String>();
         for (String each : value.split(",", -1)) {
-            urls.add(checked(each.strip()));
+            urls.add(checked(UrlAddress.withBareIpv4(each.strip())));
         }
         return urls.stream().map(URI::create).toList();
     }

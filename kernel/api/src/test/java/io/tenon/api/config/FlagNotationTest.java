@@ -98,4 +98,9 @@ class FlagNotationTest {
         InetSocketAddress address = new UrlAddress("localhost", 2380).resolve();
         assertEquals(address.getAddress().getHostAddress() + ":2380", address.getHostString() + ":" + address.getPort());
     }
+
+    @Test
+    void ipv4AddressMayBeInBrackets() throws FlagKind.Malformed {
+        assertEquals("[http://[::1]:2380, https://10.0.0.1:2380]", UrlList.parse("https://[10.0.0.1]:2380, http://[::1]:2380").toString());
+    }
 }

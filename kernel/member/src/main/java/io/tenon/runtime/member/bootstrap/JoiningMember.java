@@ -151,7 +151,7 @@ record JoiningMember(NodeConfig config, BlockingPeerCalls peerCalls) {
     /** A text that is no URL stays as it is. */
     private static String resolved(String text) {
         try {
-            return UrlAddress.resolved(URI.create(text), UrlAddress::lookUp);
+            return UrlAddress.resolved(URI.create(UrlAddress.withBareIpv4(text)), UrlAddress::lookUp);
         } catch (IllegalArgumentException noUrl) {
             return text;
         }

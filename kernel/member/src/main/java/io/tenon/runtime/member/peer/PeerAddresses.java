@@ -156,7 +156,7 @@ public final class PeerAddresses implements PeerBook, PeerHints {
 
     private static Optional<URI> parse(String text) {
         try {
-            return Optional.of(new URI(text)).filter(url -> UrlAddress.of(url).isPresent() || SocketFile.of(url).isPresent());
+            return Optional.of(new URI(UrlAddress.withBareIpv4(text))).filter(url -> UrlAddress.of(url).isPresent() || SocketFile.of(url).isPresent());
         } catch (URISyntaxException no) {
             return Optional.empty();
         }

@@ -43,6 +43,11 @@ final class PeerAddressesTest {
     }
 
     @Test
+    void storedIpv4AddressInBracketsIsDialled() {
+        assertEquals(List.of(URI.create("https://10.0.0.1:2380")), PeerAddresses.urls(member(1, "https://[10.0.0.1]:2380")));
+    }
+
+    @Test
     void removedMembersAreDropped() {
         peerAddresses.found(SELF, members(1, 2, 3));
         peerAddresses.applied(members(1), Set.of(2L));
