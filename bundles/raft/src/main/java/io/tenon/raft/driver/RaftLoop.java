@@ -24,6 +24,7 @@ import io.tenon.spi.election.ElectionRule;
 import io.tenon.spi.log.LogException;
 import io.tenon.spi.log.LogSession;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,6 +75,7 @@ final class RaftLoop implements Loop {
     final StallMonitor stall;
     private final ElectionPause electionPause;
     private final TraceLog trace;
+    private final NoLeaderWarning noLeader;
     private final SoleVoter soleVoter;
     private Runnable wake = () -> { };
     private final AtomicReference<Optional<Set<ElectionRule>>> newRules = new AtomicReference<>(Optional.empty());
@@ -127,6 +129,7 @@ final class RaftLoop implements Loop {
         stall = new StallMonitor(core, writer, start);
         electionTicks = start.electionTicks();
         trace = new TraceLog(id);
+        noLeader = new NoLeaderWarning(Duration.ofMillis(start.heartbeatMillis()), electionTicks);
         soleVoter = new SoleVoter(id);
         status = core.status();
         firstTerm = status.term();
@@ -218,6 +221,7 @@ final class RaftLoop implements Loop {
                 ticks++;
             }
             stall.tick();
+            noLeader.tick(core.status());
             reads.tick();
             forwarded.tick();
             flush();
