@@ -66,6 +66,7 @@ public final class HttpTransport implements PeerTransport, MetricSource, AutoClo
     private final PeerServices parts;
     private final PeerRegistry peerRegistry;
     private final NodeControl node;
+    private final Prober prober;
     private final SnapshotUpload sender;
     private final SnapshotReceiver receiver;
     private final PeerBook.Registration registration;
@@ -96,7 +97,7 @@ public final class HttpTransport implements PeerTransport, MetricSource, AutoClo
         peerRegistry = new PeerRegistry(parts, kernel.book());
         sender = new SnapshotUpload(parts);
         receiver = new SnapshotReceiver(parts, peerRegistry);
-        var prober = new Prober(calls, peerRegistry);
+        prober = new Prober(calls, peerRegistry);
         keeper = Executors.newSingleThreadScheduledExecutor(
                 work -> Thread.ofPlatform().daemon().name("tenon-peer-keeper-" + identity.hex()).unstarted(work));
         keeper.execute(() -> open(listen));
@@ -156,6 +157,11 @@ public final class HttpTransport implements PeerTransport, MetricSource, AutoClo
 
     void unbindEndpoint(PeerEndpoint endpoint) {
         endpoints.remove(endpoint);
+    }
+
+    /** Runs an additional round of the prober, on its thread. */
+    void probeNow() {
+        keeper.execute(prober::probe);
     }
 
     /** Where the peer port listens; empty until it is open. */

@@ -1,7 +1,7 @@
 package io.tenon.transport.http;
 
 import io.tenon.api.consensus.Message;
-import io.tenon.transport.http.client.PeerDialer;
+import io.tenon.tls.HostDialer;
 import io.tenon.transport.http.client.PeerHttpConnection;
 import io.tenon.transport.http.client.ResponseHead;
 import io.tenon.transport.http.codec.FrameCodec;
@@ -9,7 +9,6 @@ import io.tenon.transport.http.codec.FrameInput;
 import io.tenon.transport.http.codec.StreamType;
 import java.io.IOException;
 import java.net.ConnectException;
-import java.net.Socket;
 import java.net.URI;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -40,11 +39,11 @@ final class IncomingStream {
     private final CountDownLatch closed = new CountDownLatch(1);
     /** Has a permit if the next attempt is due early. */
     private final Semaphore retry = new Semaphore(0);
-    private volatile Optional<Socket> socket = Optional.empty();
+    private volatile Optional<HostDialer> dialer = Optional.empty();
     private volatile OptionalLong upSinceNanos = OptionalLong.empty();
     /** The stream was up, and the peer's port has not refused a connection since. */
     private boolean lost;
-    private String lastFailure = "";
+    private volatile String lastFailure = "";
 
     /** @param onAnswer gets the head of the answer that begins a stream */
     IncomingStream(StreamType type, PeerTarget from, PeerServices parts, Consumer<ResponseHead> onAnswer) {
@@ -63,6 +62,12 @@ final class IncomingStream {
     /** When the stream came up, by {@link System#nanoTime}; empty if it is down. Thread-safe. */
     OptionalLong upSinceNanos() {
         return upSinceNanos;
+    }
+
+    /** Why the stream is down; empty if it is up. Thread-safe. */
+    Optional<String> failure() {
+        String reason = lastFailure;
+        return upSinceNanos.isPresent() ? Optional.empty() : Optional.of(reason.isEmpty() ? "the name service or the peer has not answered yet" : reason);
     }
 
     private void run() {
@@ -126,8 +131,8 @@ final class IncomingStream {
     }
 
     private void receive(URI url) throws IOException {
-        try (Socket dialled = parts.peerDialer().newSocket(url)) {
-            socket = Optional.of(dialled);
+        try (HostDialer dialled = parts.peerDialer().newDialer(url)) {
+            dialer = Optional.of(dialled);
             if (isClosed()) {
                 return;
             }
@@ -176,7 +181,7 @@ final class IncomingStream {
 
     /** Reconnects, with the present URLs. Thread-safe. */
     void redial() {
-        socket.ifPresent(PeerDialer::abort);
+        dialer.ifPresent(HostDialer::close);
     }
 
     /** Thread-safe and idempotent. */

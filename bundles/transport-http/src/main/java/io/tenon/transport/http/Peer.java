@@ -17,12 +17,14 @@ final class Peer {
     private final MessageSender others;
     /** Empty for a node that is not known to be a member: it is only answered. */
     private final List<IncomingStream> incoming;
+    private final OutageWarning outage;
     private volatile boolean canonical;
     private volatile boolean identified;
     private volatile Optional<PeerVersion> version = Optional.empty();
 
     private Peer(long id, List<URI> peerUrls, PeerServices parts, List<StreamType> received) {
         target = new PeerTarget(id, new PeerTarget.UrlPicker(peerUrls), new PeerTraffic());
+        outage = new OutageWarning(parts.identity().hex(), target);
         appends = new MessageSender(StreamType.APPEND, target, parts);
         others = new MessageSender(StreamType.MESSAGE, target, parts);
         incoming = received.stream().map(type -> new IncomingStream(type, target, parts, head -> identify(head::header))).toList();
@@ -107,6 +109,12 @@ final class Peer {
     /** True if both streams are up, to it and from it. */
     boolean isConnected() {
         return appends.isAttached() && others.isAttached() && connectedForNanos().isPresent();
+    }
+
+    /** Warns if a stream has been down for several rounds. Called once in each round of the {@link Prober}, on its thread. */
+    void checkStreams() {
+        outage.onRound(incoming.stream().flatMap(stream -> stream.failure().stream()).findFirst().or(() -> appends.isAttached() && others.isAttached()
+                ? Optional.empty() : Optional.of("the peer answers, but does not connect to this member; its log has the reason")));
     }
 
     /** How long both streams from it have been up. */

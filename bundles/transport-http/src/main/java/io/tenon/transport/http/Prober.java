@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asks each peer regularly for its time, and measures the round trip and the difference of the clocks. */
+/** Asks each peer regularly for its time, and measures the round trip and the difference of the clocks, and has its streams checked. */
 final class Prober {
     static final Duration INTERVAL = Duration.ofSeconds(4);
     private static final Duration LARGEST_DIFFERENCE = Duration.ofSeconds(1);
@@ -39,6 +39,7 @@ final class Prober {
     }
 
     private void probe(Peer peer) {
+        peer.checkStreams();
         long sentNanos = System.nanoTime();
         calls.call(peer.urls().pick(), PeerRequest.get(RaftHandler.PROBING), INTERVAL, Reply.of(answer -> {
             Duration roundTrip = Duration.ofNanos(System.nanoTime() - sentNanos);

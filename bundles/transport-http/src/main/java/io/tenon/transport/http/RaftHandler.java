@@ -14,6 +14,7 @@ import io.tenon.spi.transport.PeerAnswer;
 import io.tenon.spi.transport.PeerMessages;
 import io.tenon.transport.http.codec.StreamType;
 import io.tenon.transport.http.server.PeerAnswers;
+import io.tenon.transport.http.server.WarningPace;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.ByteBuffer;
@@ -26,12 +27,15 @@ import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Answers all paths of a peer port below {@code /raft}; the checks are in etcd's order, because a peer acts on which of them fails. */
 final class RaftHandler extends Handler.Abstract {
     static final String PROBING = "/raft/probing";
     private static final ParsedSize PARSED = ParsedSize.of(io.tenon.wire.raftpb.Message.getDescriptor());
     private static final int HEX = 16;
+    private static final Logger LOG = LoggerFactory.getLogger(RaftHandler.class);
 
     private final Identity self;
     private final PeerServices.MessageReceiver messageReceiver;
@@ -39,6 +43,7 @@ final class RaftHandler extends Handler.Abstract {
     private final SnapshotReceiver snapshots;
     private final RequestMemory memory;
     private final Handler others;
+    private final WarningPace pace = new WarningPace();
 
     /** @param others answers every other path */
     RaftHandler(PeerServices parts, PeerRegistry peerRegistry, SnapshotReceiver snapshots, Handler others) {
@@ -80,7 +85,23 @@ final class RaftHandler extends Handler.Abstract {
             return Optional.of(PeerAnswers.methodNotAllowed(method));
         }
         response.getHeaders().put(PeerHeaders.CLUSTER_ID, self.clusterHex());
-        return self.refusal(name -> header(request, name));
+        Optional<PeerAnswer> refusal = self.refusal(name -> header(request, name));
+        refusal.ifPresent(answer -> warn(request, answer.body().toStringUtf8().strip()));
+        return refusal;
+    }
+
+    /** The sender may be no peer of this member, and then no other line mentions it. */
+    private void warn(Request request, String reason) {
+        String remote = String.valueOf(Request.getRemoteAddr(request));
+        String from = hex(request, PeerHeaders.SERVER_FROM);
+        pace.pass(remote + " " + from + " " + reason, System.nanoTime()).ifPresent(leftOut ->
+                LOG.warn("rejected request on peer endpoint: {} member={} cluster={} remote-member={} remote-cluster={} remote-addr={} left-out={}", reason,
+                        self.hex(), self.clusterHex(), from, hex(request, PeerHeaders.CLUSTER_ID), remote, leftOut));
+    }
+
+    /** The id in a header; 0 for any other text, which is not copied into the log. */
+    private static String hex(Request request, String header) {
+        return Identity.hex(parseId(header(request, header)).orElse(0));
     }
 
     private void handleStream(String rest, Request request, Response response, Callback callback) {
@@ -146,7 +167,7 @@ final class RaftHandler extends Handler.Abstract {
         List<URI> urls = new ArrayList<>();
         for (String text : list.split(",")) {
             try {
-                URI url = new URI(text.strip());
+                URI url = new URI(UrlAddress.withBareIpv4(text.strip()));
                 boolean isOfNetwork = "http".equals(url.getScheme()) || "https".equals(url.getScheme());
                 if (SocketFile.of(url).isPresent() || isOfNetwork && UrlAddress.of(url).filter(address -> address.port() > 0).isPresent()) {
                     urls.add(url);

@@ -3,12 +3,11 @@ package io.tenon.transport.http;
 import io.tenon.api.consensus.SnapshotOutcome;
 import io.tenon.spi.transport.OutgoingSnapshot;
 import io.tenon.spi.transport.PeerMessages;
-import io.tenon.transport.http.client.PeerDialer;
+import io.tenon.tls.HostDialer;
 import io.tenon.transport.http.client.PeerHttpConnection;
 import io.tenon.transport.http.client.PeerHttpConnection.ChunkedOutput;
 import io.tenon.transport.http.client.ResponseHead;
 import java.io.IOException;
-import java.net.Socket;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -43,14 +42,14 @@ final class SnapshotUpload {
     /** One snapshot in flight. */
     private static final class Transfer {
         private final URI url;
-        private final Socket socket;
+        private final HostDialer dialer;
         /** When the last bytes were handed over; no longer changes while it waits for the answer. */
         private volatile long progressNanos = System.nanoTime();
         private volatile boolean writing = true;
 
-        Transfer(URI url, Socket socket) {
+        Transfer(URI url, HostDialer dialer) {
             this.url = url;
-            this.socket = socket;
+            this.dialer = dialer;
         }
 
         void progressed() {
@@ -62,7 +61,7 @@ final class SnapshotUpload {
         }
 
         void abort() {
-            PeerDialer.abort(socket);
+            dialer.close();
         }
     }
 
@@ -74,18 +73,9 @@ final class SnapshotUpload {
     }
 
     private boolean begin(OutgoingSnapshot snapshot, Peer to) {
-        try {
-            URI url = to.urls().pick();
-            Transfer transfer = new Transfer(url, parts.peerDialer().newSocket(url));
-            boolean begun = workers.start(() -> send(snapshot, to, transfer), transfer::abort);
-            if (!begun) {
-                transfer.abort();
-            }
-            return begun;
-        } catch (IOException e) {
-            LOG.warn("a snapshot cannot be sent to={} reason=\"{}\"", Identity.hex(to.id()), e.getMessage());
-            return false;
-        }
+        URI url = to.urls().pick();
+        Transfer transfer = new Transfer(url, parts.peerDialer().newDialer(url));
+        return workers.start(() -> send(snapshot, to, transfer), transfer::abort);
     }
 
     private void send(OutgoingSnapshot snapshot, Peer to, Transfer transfer) {
@@ -121,7 +111,7 @@ final class SnapshotUpload {
         transfer.progressed();
         long startNanos = System.nanoTime();
         underWay.add(transfer);
-        try (PeerHttpConnection connection = parts.peerDialer().connect(transfer.socket, transfer.url)) {
+        try (PeerHttpConnection connection = parts.peerDialer().connect(transfer.dialer, transfer.url)) {
             ChunkedOutput body = connection.post(PATH, headers, transfer::progressed);
             byte[] message = PeerMessages.encode(snapshot.message(), parts.identity().compat());
             body.write(ByteBuffer.allocate(Long.BYTES).putLong(message.length).array());

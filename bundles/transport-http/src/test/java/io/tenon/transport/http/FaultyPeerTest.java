@@ -62,7 +62,7 @@ class FaultyPeerTest {
             dropBothStreams(port);
             inbox.await("the port is open", _ -> !member.transport().addresses().isEmpty() && member.transport().reaches(2));
             var peer = new Identity(new LocalMember(2, TestNetwork.CLUSTER), Compat.V3_5, network.url(2).toString());
-            try (PeerHttpConnection stream = dialer.connect(dialer.newSocket(network.url(1)), network.url(1))) {
+            try (PeerHttpConnection stream = dialer.connect(dialer.newDialer(network.url(1)), network.url(1))) {
                 stream.readLimit(Duration.ofMillis(TIMEOUT_MILLIS));
                 stream.get(StreamType.MESSAGE.path(peer.hex()), peer.streamHeaders(1));
                 assertEquals(200, stream.readHead().status());

@@ -1,5 +1,6 @@
 package io.tenon.transport.http;
 
+import io.tenon.testkit.LoopbackNames;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.net.spi.InetAddressResolver;
@@ -26,7 +27,7 @@ public final class HandNames extends InetAddressResolverProvider {
 
     @Override
     public InetAddressResolver get(Configuration configuration) {
-        InetAddressResolver system = configuration.builtinResolver();
+        InetAddressResolver system = new LoopbackNames().get(configuration);
         return new InetAddressResolver() {
 
             @Override

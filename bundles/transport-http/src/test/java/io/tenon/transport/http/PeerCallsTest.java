@@ -10,6 +10,7 @@ import io.tenon.api.StatusCode;
 import io.tenon.spi.transport.PeerAnswer;
 import io.tenon.spi.transport.PeerEndpoint;
 import io.tenon.spi.transport.PeerRequest;
+import io.tenon.testkit.LoopbackNames;
 import io.tenon.transport.http.client.HttpCalls;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -73,6 +74,18 @@ class PeerCallsTest {
     private String text(PeerRequest request) {
         PeerAnswer answer = call(network.url(1), request).join();
         return answer.status() + " " + answer.body().toStringUtf8();
+    }
+
+    @Test
+    void callsReachTheSecondAddressOfAName() throws IOException {
+        member.transport().bindEndpoint(new Echo(List.of("/echo"), 100));
+        int port = network.url(1).getPort();
+        try (var _ = new LoopbackNames.SilentPort(port)) {
+            for (int call = 0; call < 2; call++) {
+                assertEquals(299, call(URI.create("http://" + LoopbackNames.TWO + ":" + port), PeerRequest.post("/echo", "text/plain", ByteString.EMPTY))
+                        .join().status());
+            }
+        }
     }
 
     /** etcd closes a connection only 5 s after its answer, whatever the request asks for. */

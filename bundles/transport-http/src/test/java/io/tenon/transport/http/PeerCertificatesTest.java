@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import io.tenon.servers.LocalAuthority.Issued;
 import io.tenon.servers.LocalAuthority;
+import io.tenon.servers.LocalAuthority.Issued;
 import io.tenon.spi.transport.PeerAddress;
 import io.tenon.spi.transport.PeerRequest;
 import io.tenon.testkit.TlsClient;
@@ -138,7 +138,7 @@ class PeerCertificatesTest {
         Tls tls = tls(authority.certificate(), flags);
         boolean stream;
         var peerDialer = new PeerDialer(tls, TestNetwork.CONNECT_LIMIT);
-        try (PeerHttpConnection _ = peerDialer.connect(peerDialer.newSocket(url), url)) {
+        try (PeerHttpConnection _ = peerDialer.connect(peerDialer.newDialer(url), url)) {
             stream = true;
         } catch (IOException refused) {
             stream = false;

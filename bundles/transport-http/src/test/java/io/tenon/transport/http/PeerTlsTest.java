@@ -112,7 +112,7 @@ class PeerTlsTest {
         TestNetwork network = new TestNetwork(List.of(1L), "https", server);
         try (TestNetwork.Member _ = network.serve(1)) {
             PeerDialer peerDialer = new PeerDialer(client, LIMIT);
-            try (PeerHttpConnection connection = peerDialer.connect(peerDialer.newSocket(network.url(1)), network.url(1))) {
+            try (PeerHttpConnection connection = peerDialer.connect(peerDialer.newDialer(network.url(1)), network.url(1))) {
                 connection.readLimit(LIMIT);
                 connection.get(RaftHandler.PROBING, new LinkedHashMap<>());
                 return connection.readHead().status();

@@ -12,13 +12,13 @@ import io.tenon.api.config.UrlAddress;
 import io.tenon.spi.transport.PeerAnswer;
 import io.tenon.spi.transport.PeerCalls;
 import io.tenon.spi.transport.PeerRequest;
+import io.tenon.tls.HostDialer;
 import io.tenon.tls.Tls;
 import io.tenon.tls.TlsFlags;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
-import java.net.Socket;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.net.http.HttpClient;
@@ -28,6 +28,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.security.Security;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
@@ -128,7 +129,7 @@ public final class HttpCalls implements PeerCalls, AutoCloseable {
 
     @Override
     public void call(URI base, PeerRequest request, Duration limit, Reply<PeerAnswer> reply) {
-        call(new Call(base, request, isDirect(base, request) ? this::direct : this::pooled, reply), limit);
+        call(new Call(base, request, this::send, reply), limit);
     }
 
     /** As {@link #call}, over a connection of its own and without the JDK's client. */
@@ -137,7 +138,7 @@ public final class HttpCalls implements PeerCalls, AutoCloseable {
     }
 
     private interface Sender {
-        CompletableFuture<PeerAnswer> send(URI base, PeerRequest request, Duration limit) throws IOException;
+        CompletableFuture<PeerAnswer> send(URI base, PeerRequest request, Duration limit);
     }
 
     private record Call(URI base, PeerRequest request, Sender sender, Reply<PeerAnswer> reply) {
@@ -151,7 +152,7 @@ public final class HttpCalls implements PeerCalls, AutoCloseable {
                         fail(failure);
                     }
                 });
-            } catch (IOException | UncheckedIOException | IllegalArgumentException | IllegalStateException no) {
+            } catch (UncheckedIOException | IllegalArgumentException | IllegalStateException no) {
                 fail(no);
             }
         }
@@ -181,6 +182,10 @@ public final class HttpCalls implements PeerCalls, AutoCloseable {
         }
     }
 
+    private CompletableFuture<PeerAnswer> send(URI base, PeerRequest request, Duration limit) {
+        return isDirect(base, request) ? direct(base, request, limit) : pooled(base, request, limit);
+    }
+
     private CompletableFuture<PeerAnswer> pooled(URI base, PeerRequest request, Duration limit) {
         var exchange = client().sendAsync(build(base, request, limit), BodyHandlers.limiting(BodyHandlers.ofByteArray(), MOST_ANSWER_BYTES));
         // The timeout of the request ends with the head of the answer, and a peer may vanish within the body.
@@ -194,13 +199,14 @@ public final class HttpCalls implements PeerCalls, AutoCloseable {
 
     /**
      * True if a request does without the JDK's client. That client refuses host names with an underscore, and takes longer to load than a member needs to
-     * start; so rare requests, which every starting member makes, do not use it. It has no socket files either.
+     * start; so rare requests, which every starting member makes, do not use it. It has no socket files either, and dials only the first
+     * address of a name.
      *
      * <p>That client also counts the TLS handshake in its time to connect, which a new JVM on a busy machine exceeds. So a GET uses the client, whose
      * connections save further handshakes, only when its URL has answered before.
      */
     private boolean isDirect(URI base, PeerRequest request) {
-        return base.getHost() == null || SocketFile.of(base).isPresent()
+        return base.getHost() == null || SocketFile.of(base).isPresent() || UrlAddress.of(base).filter(hostResolver::prefersFirst).isEmpty()
                 || request.method().equals("GET") && request.body().isEmpty()
                 && ("http".equals(base.getScheme()) || !answeredUrls.contains(base + request.path()));
     }
@@ -212,14 +218,14 @@ public final class HttpCalls implements PeerCalls, AutoCloseable {
         answeredUrls.add(url);
     }
 
-    private CompletableFuture<PeerAnswer> direct(URI base, PeerRequest request, Duration limit) throws IOException {
+    private CompletableFuture<PeerAnswer> direct(URI base, PeerRequest request, Duration limit) {
         PeerDialer peerDialer = new PeerDialer(tls, connectLimit);
-        Socket socket = peerDialer.newSocket(base);
+        HostDialer dialer = peerDialer.newDialer(base);
         var answer = new CompletableFuture<PeerAnswer>();
         try {
             hostResolver.execute(() -> {
                 try {
-                    PeerAnswer given = ask(peerDialer.connect(socket, base), request, limit);
+                    PeerAnswer given = ask(peerDialer.connect(dialer, base), request, limit);
                     markAnswered(base + request.path());
                     answer.complete(given);
                 } catch (IOException | RuntimeException failure) {
@@ -229,7 +235,7 @@ public final class HttpCalls implements PeerCalls, AutoCloseable {
         } catch (RejectedExecutionException full) {
             answer.completeExceptionally(new IOException("too many calls are in flight", full));
         }
-        return answer.orTimeout(limit.toNanos(), TimeUnit.NANOSECONDS).whenComplete((_, _) -> PeerDialer.abort(socket));
+        return answer.orTimeout(limit.toNanos(), TimeUnit.NANOSECONDS).whenComplete((_, _) -> dialer.close());
     }
 
     private static HttpRequest build(URI base, PeerRequest request, Duration limit) {
@@ -346,19 +352,29 @@ public final class HttpCalls implements PeerCalls, AutoCloseable {
         /** Resolved names; more than a cluster has. */
         private static final int MOST_FOUND = 1024;
         private static final long IDLE_SECONDS = 30;
-        /** Two thirds of the time for which the Java runtime remembers an address: 30 seconds, unless the launcher has shortened it. */
+        /** Two thirds of the time for which the Java runtime remembers an address: 30 seconds, unless {@code bin/tenon} has shortened it. */
         private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(Optional.ofNullable(Security.getProperty("networkaddress.cache.ttl"))
+                .or(() -> Optional.ofNullable(System.getProperty("sun.net.inetaddr.ttl")))
                 .filter(seconds -> seconds.matches("[0-9]{1,6}")).map(Long::parseLong).orElse(30L)) * 2 / 3;
 
-        private final Map<String, Long> foundNanos = new ConcurrentHashMap<>();
+        private record Found(List<InetAddress> addresses, long atNanos) {
+        }
+
+        private final Map<String, Found> found = new ConcurrentHashMap<>();
         private final Map<String, CompletableFuture<Void>> underWay = new ConcurrentHashMap<>();
         private final ThreadPoolExecutor threads = new ThreadPoolExecutor(0, MOST_THREADS, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(),
                 work -> Thread.ofPlatform().daemon().name("tenon-peer-lookup").unstarted(work));
 
         /** True if this host was resolved lately. */
         boolean isKnown(String host) {
-            Long found = foundNanos.get(host);
-            return found != null && System.nanoTime() - found < FRESH_NANOS;
+            Found last = found.get(host);
+            return last != null && System.nanoTime() - last.atNanos < FRESH_NANOS;
+        }
+
+        /** True if the host is resolved, and a client that dials only its first address will do. */
+        boolean prefersFirst(UrlAddress address) {
+            Found last = found.get(address.host());
+            return last != null && HostDialer.prefersFirst(address.host(), last.addresses, address.port());
         }
 
         /** Completes when the host is resolved, on a thread of this object; fails with an IOException if it has no address. */
@@ -379,8 +395,7 @@ public final class HttpCalls implements PeerCalls, AutoCloseable {
 
         private void look(String host, CompletableFuture<Void> result) {
             try {
-                InetAddress.getAllByName(host);
-                remember(host);
+                remember(host, List.of(InetAddress.getAllByName(host)));
                 underWay.remove(host, result);
                 result.complete(null);
             } catch (UnknownHostException | RuntimeException unknown) {
@@ -389,11 +404,11 @@ public final class HttpCalls implements PeerCalls, AutoCloseable {
             }
         }
 
-        private void remember(String host) {
-            if (foundNanos.size() >= MOST_FOUND) {
-                foundNanos.clear();
+        private void remember(String host, List<InetAddress> addresses) {
+            if (found.size() >= MOST_FOUND) {
+                found.clear();
             }
-            foundNanos.put(host, System.nanoTime());
+            found.put(host, new Found(addresses, System.nanoTime()));
         }
 
         /** Runs a call that blocks. */

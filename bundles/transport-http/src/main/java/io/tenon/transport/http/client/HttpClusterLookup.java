@@ -8,11 +8,11 @@ import io.tenon.spi.transport.PeerAnswer;
 import io.tenon.spi.transport.PeerRequest;
 import io.tenon.spi.transport.PeerVersion;
 import io.tenon.tls.DnsResolver;
+import io.tenon.tls.HostDialer;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.ConnectException;
-import java.net.Socket;
 import java.net.SocketException;
 import java.net.URI;
 import java.time.Duration;
@@ -70,7 +70,7 @@ public final class HttpClusterLookup implements ClusterLookup {
     private final class Round implements AutoCloseable {
         private final PeerDialer dialer;
         private final ExecutorService threads = Executors.newThreadPerTaskExecutor(Thread.ofPlatform().daemon().name("tenon-peer-version").factory());
-        private final Queue<Socket> sockets = new ConcurrentLinkedQueue<>();
+        private final Queue<HostDialer> dialled = new ConcurrentLinkedQueue<>();
         private final Queue<String> failures = new ConcurrentLinkedQueue<>();
 
         Round(PeerDialer dialer) {
@@ -110,7 +110,8 @@ public final class HttpClusterLookup implements ClusterLookup {
         private boolean isVoter(URI base) throws IOException {
             List<String> voters = JsonReader.object("{\"members\":" + get(base, "/members") + "}").objects("members").stream()
                     .filter(member -> !member.flag("isLearner")).flatMap(member -> member.texts("peerURLs").stream()).toList();
-            return voters.contains(base.toString()) || voters.stream().map(url -> resolved(URI.create(url))).anyMatch(resolved(base)::equals);
+            return voters.contains(base.toString()) || voters.stream().map(url -> resolved(URI.create(UrlAddress.withBareIpv4(url))))
+                    .anyMatch(resolved(base)::equals);
         }
 
         private static String resolved(URI url) {
@@ -130,12 +131,12 @@ public final class HttpClusterLookup implements ClusterLookup {
         }
 
         private String getOnce(URI base, String path) throws IOException {
-            try (Socket socket = dialer.newSocket(base)) {
-                sockets.add(socket);
+            try (HostDialer host = dialer.newDialer(base)) {
+                dialled.add(host);
                 if (threads.isShutdown()) {
                     throw new IOException("the answer is no longer needed");
                 }
-                PeerAnswer answer = HttpCalls.ask(dialer.connect(socket, base), PeerRequest.get(path), readTimeout);
+                PeerAnswer answer = HttpCalls.ask(dialer.connect(host, base), PeerRequest.get(path), readTimeout);
                 if (answer.status() != OK) {
                     throw new IOException(path + " has status " + answer.status());
                 }
@@ -146,7 +147,7 @@ public final class HttpClusterLookup implements ClusterLookup {
         @Override
         public void close() {
             threads.shutdownNow();
-            sockets.forEach(PeerDialer::abort);
+            dialled.forEach(HostDialer::close);
         }
     }
 }

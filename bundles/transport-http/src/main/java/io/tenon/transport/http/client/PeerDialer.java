@@ -4,13 +4,13 @@ import io.tenon.api.config.ClientPortChoice;
 import io.tenon.api.config.PeerTimeouts;
 import io.tenon.api.config.SocketFile;
 import io.tenon.api.config.UrlAddress;
+import io.tenon.tls.HostDialer;
 import io.tenon.tls.Tls;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.ConnectException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketAddress;
 import java.net.SocketException;
@@ -29,8 +29,6 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import jdk.net.ExtendedSocketOptions;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Opens connections to peers. Thread-safe.
@@ -40,7 +38,6 @@ import org.slf4j.LoggerFactory;
  */
 public record PeerDialer(Tls tls, Duration connectLimit, PeerTimeouts timeouts, Duration redialInterval) {
     private static final Duration REDIAL_INTERVAL = Duration.ofMillis(100);
-    private static final Logger LOG = LoggerFactory.getLogger(PeerDialer.class);
     private static final int KEEPALIVE_SECONDS = 30;
     private static final int KEEPALIVE_PROBE_SECONDS = 10;
     private static final int KEEPALIVE_PROBES = 3;
@@ -55,11 +52,12 @@ public record PeerDialer(Tls tls, Duration connectLimit, PeerTimeouts timeouts, 
         this(tls, connectLimit, PeerTimeouts.of(Map.of()));
     }
 
-    /** A socket for {@link #connect} with this URL; {@link #abort} ends all calls that wait for it. */
-    public Socket newSocket(URI url) throws IOException {
-        if (SocketFile.of(url).isPresent()) {
-            return new UnixDomainSocket();
-        }
+    /** A dialer for {@link #connect} with this URL; closing it ends all calls that wait for the connection. */
+    public HostDialer newDialer(URI url) {
+        return new HostDialer(SocketFile.of(url).isPresent() ? UnixDomainSocket::new : PeerDialer::newTcpSocket);
+    }
+
+    private static Socket newTcpSocket() throws IOException {
         Socket socket = new Socket();
         socket.setTcpNoDelay(true);
         socket.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
@@ -77,38 +75,27 @@ public record PeerDialer(Tls tls, Duration connectLimit, PeerTimeouts timeouts, 
     }
 
     /** Connects, with a TLS handshake if the URL says {@code https} or {@code unixs}. Blocks for a bounded time. */
-    public PeerHttpConnection connect(Socket socket, URI url) throws IOException {
+    public PeerHttpConnection connect(HostDialer dialer, URI url) throws IOException {
         try {
             Optional<SocketFile> file = SocketFile.of(url);
             UrlAddress name = UrlAddress.of(url).or(() -> file.map(_ -> THIS_MACHINE)).orElseThrow(() -> new ConnectException("no host and port in " + url));
-            if (file.isPresent()) {
-                connect(socket, file.get());
-            } else {
-                socket.connect(new InetSocketAddress(name.host(), name.port()), Math.toIntExact(connectLimit.toMillis()));
-            }
+            Socket socket = file.isPresent() ? connect(dialer, file.get()) : dialer.connect(name.host(), name.port(), connectLimit);
             Socket secured = ClientPortChoice.isEncrypted(url) ? tls.wrap(socket, name.host(), name.port()) : socket;
             return new PeerHttpConnection(secured, Optional.ofNullable(url.getRawAuthority()).orElse(THIS_MACHINE.host()));
         } catch (IOException | RuntimeException e) {
-            socket.close();
+            dialer.close();
             throw e;
         }
     }
 
-    /** Aborts all calls that wait for a socket. Thread-safe and idempotent. */
-    public static void abort(Socket socket) {
-        try {
-            socket.close();
-        } catch (IOException e) {
-            LOG.debug("a connection did not close cleanly", e);
-        }
-    }
-
     /** A peer removes its file when it stops; to others that is the same as a closed port. */
-    private static void connect(Socket socket, SocketFile file) throws IOException {
+    private static Socket connect(HostDialer dialer, SocketFile file) throws IOException {
         if (!Files.exists(file.path())) {
             throw new ConnectException(file.path() + ": no such file or directory");
         }
+        Socket socket = dialer.newSocket();
         socket.connect(file.address());
+        return socket;
     }
 
     /**

@@ -10,6 +10,7 @@ import io.tenon.api.config.UrlAddress;
 import io.tenon.api.http.BrowserRule;
 import io.tenon.api.http.CleanPath;
 import io.tenon.api.request.RequestMemory;
+import io.tenon.grpc.port.FileDescriptorLimit;
 import io.tenon.http.HeadMemory;
 import io.tenon.http.JettySetup;
 import io.tenon.http.LargeHeads;
@@ -25,7 +26,6 @@ import java.net.URI;
 import java.net.UnixDomainSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
-import java.nio.channels.SelectableChannel;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
@@ -39,7 +39,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -67,7 +66,6 @@ import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.server.SslConnectionFactory;
 import org.eclipse.jetty.unixdomain.server.UnixDomainServerConnector;
 import org.eclipse.jetty.util.Callback;
-import org.eclipse.jetty.util.IO;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.eclipse.jetty.util.thread.Scheduler;
 import org.slf4j.Logger;
@@ -91,17 +89,24 @@ public final class PeerPort implements AutoCloseable {
     private final RequestMemory memory;
     private final List<PeerPortConnector> connectors = new ArrayList<>();
     private final List<Path> files = new ArrayList<>();
-    private final AcceptedChannels accepted = new AcceptedChannels();
+    private final PeerConnections accepted;
 
     /** Where to listen, and how. */
-    public record ListenUrls(List<URI> urls, SocketChoice sockets) {
+    public record ListenUrls(List<URI> urls, SocketChoice sockets, int maxConnections) {
+
+        /** With the peer port's share of the open files. */
+        public ListenUrls(List<URI> urls, SocketChoice sockets) {
+            this(urls, sockets, FileDescriptorLimit.ofProcess().forPeers());
+        }
     }
 
-    private PeerPort(Handler handler, Tls tls, RequestMemory memory) {
+    private PeerPort(Handler handler, Tls tls, RequestMemory memory, int maxConnections) {
         this.tls = tls;
         this.memory = memory;
         server = JettySetup.newServer("tenon-peer-port", MOST_THREADS, FEWEST_THREADS);
-        server.setHandler(new LargeHeads(memory::hold, new CrossSiteFilter(JettySetup.redirecting(CleanPath::redirect, CleanPath::page, handler))));
+        accepted = new PeerConnections(maxConnections, this::connections);
+        Handler checked = new CrossSiteFilter(JettySetup.redirecting(CleanPath::redirect, CleanPath::page, handler));
+        server.setHandler(accepted.tracking(new LargeHeads(memory::hold, checked)));
         server.setStopTimeout(0);
     }
 
@@ -112,7 +117,7 @@ public final class PeerPort implements AutoCloseable {
      * @throws PeerPortException with etcd's text if one of them cannot be opened; then none is open
      */
     public static PeerPort open(ListenUrls listenUrls, Handler handler, Tls tls, RequestMemory memory) throws PeerPortException {
-        PeerPort port = new PeerPort(handler, tls, memory);
+        PeerPort port = new PeerPort(handler, tls, memory, listenUrls.maxConnections());
         try {
             for (URI url : listenUrls.urls()) {
                 port.listen(url, listenUrls.sockets());
@@ -152,33 +157,9 @@ public final class PeerPort implements AutoCloseable {
     private void add(AbstractConnector connector) {
         connector.setIdleTimeout(IDLE_MILLIS);
         connector.getBean(SelectorManager.class).addEventListener(accepted);
+        connector.addEventListener(accepted);
         tls.admission().ifPresent(admission -> connector.addBean(new HandshakeListener(admission)));
         server.addConnector(connector);
-    }
-
-    /** Jetty leaves a connection open that it accepts while it stops. A member of etcd would wait for its stream on that connection for ever. */
-    private static final class AcceptedChannels implements SelectorManager.AcceptListener {
-
-        private final Set<SelectableChannel> channels = ConcurrentHashMap.newKeySet();
-
-        @Override
-        public void onAccepting(SelectableChannel channel) {
-            channels.add(channel);
-        }
-
-        @Override
-        public void onAcceptFailed(SelectableChannel channel, Throwable cause) {
-            channels.remove(channel);
-        }
-
-        @Override
-        public void onClosed(SelectableChannel channel) {
-            channels.remove(channel);
-        }
-
-        void close() {
-            channels.forEach(IO::close);
-        }
     }
 
     /** Listens at a socket file from its start on, and removes the file when it stops. */
@@ -302,6 +283,7 @@ public final class PeerPort implements AutoCloseable {
         private static final byte[] NOT_ENCRYPTED = "HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server.\n".getBytes(US_ASCII);
 
         private final Admission admission;
+        private final WarningPace pace = new WarningPace();
 
         public HandshakeListener(Admission admission) {
             this.admission = admission;
@@ -325,10 +307,11 @@ public final class PeerPort implements AutoCloseable {
             };
             secured.setSslContext(context);
             var encrypted = new SslConnectionFactory(secured, http.getProtocol());
+            var plainPace = new WarningPace();
             var detector = new DetectorConnectionFactory(encrypted) {
                 @Override
                 protected void nextProtocol(Connector connector, EndPoint endPoint, ByteBuffer begun) {
-                    logRejected(endPoint, HandshakeFailure.PLAIN_HTTP);
+                    logRejected(endPoint, HandshakeFailure.PLAIN_HTTP, plainPace);
                     endPoint.write(Callback.from(endPoint::close), ByteBuffer.wrap(NOT_ENCRYPTED));
                 }
             };
@@ -353,7 +336,7 @@ public final class PeerPort implements AutoCloseable {
                 try {
                     admission.check(chain, remote.get());
                 } catch (SSLException refused) {
-                    logRejected(event.getEndPoint(), HandshakeFailure.reason(refused));
+                    logRejected(event.getEndPoint(), HandshakeFailure.reason(refused), pace);
                     throw refused;
                 }
             } else if (admission.certificateWanted()) {
@@ -379,12 +362,13 @@ public final class PeerPort implements AutoCloseable {
 
         @Override
         public void handshakeFailed(Event event, Throwable failure) {
-            logRejected(event.getEndPoint(), HandshakeFailure.reason(failure));
+            logRejected(event.getEndPoint(), HandshakeFailure.reason(failure), pace);
         }
 
-        private static void logRejected(EndPoint endPoint, String reason) {
-            LOG.atWarn().addKeyValue("error", reason).addKeyValue("remote-addr", remote(endPoint).map(InetAddress::getHostAddress).orElse(""))
-                    .log("rejected connection on peer endpoint");
+        private static void logRejected(EndPoint endPoint, String reason, WarningPace pace) {
+            String remote = remote(endPoint).map(InetAddress::getHostAddress).orElse("");
+            pace.pass(remote + " " + reason, System.nanoTime()).ifPresent(leftOut -> LOG.atWarn().addKeyValue("error", reason)
+                    .addKeyValue("remote-addr", remote).addKeyValue("left-out", leftOut).log("rejected connection on peer endpoint"));
         }
     }
 
