@@ -44,6 +44,14 @@ class CommandLineIT {
     }
 
     @Test
+    void nodeAndUtilCacheNamesBriefly() throws IOException {
+        Map<String, String> shown = Map.of("TENON_JAVA_OPTS", "-XshowSettings:all", "TENON_UTIL_OPTS", "-XshowSettings:all");
+        for (String settings : List.of(run(shown, "--version").err(), run(shown, "util", "--version").err())) {
+            assertTrue(settings.contains("sun.net.inetaddr.ttl = 3\n") && settings.contains("networkaddress.cache.negative.ttl=1\n"), settings);
+        }
+    }
+
+    @Test
     void helpListsFlagsOnStandardOutput() throws IOException {
         CommandResult tenon = run(Map.of(), "--help");
         assertEquals(0, tenon.exitCode());

@@ -9,7 +9,6 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.Security;
 import java.util.List;
 import java.util.Map;
 
@@ -50,7 +49,8 @@ final class ManagedFlags {
         if (!flags.containsKey("initial-advertise-peer-urls")) {
             throw BadFlagException.refused("--" + bundle.flag() + " needs --initial-advertise-peer-urls, such as http://" + HOST_NAME + ":2380");
         }
-        shortenNameCache();
+        // A name that has gone means that its peer has left. The JDK reads this setting once, before its first lookup.
+        System.setProperty("sun.net.inetaddr.stale.ttl", "0");
         if (flags.putIfAbsent("name", HOST_NAME) == null) {
             // The default directory follows the name, and a node that gets the flag later has its data in this one.
             flags.putIfAbsent("data-dir", "default.etcd");
@@ -58,14 +58,6 @@ final class ManagedFlags {
         for (String flag : OWN) {
             flags.computeIfPresent(flag, (_, value) -> value.contains(HOST_NAME) ? value.replace(HOST_NAME, hostName()) : value);
             flags.computeIfPresent(flag, (_, value) -> value.contains(ADDRESS) ? value.replace(ADDRESS, address()) : value);
-        }
-    }
-
-    /** A peer's name has another address after each restart of its container. The JDK reads these settings once, before its first lookup. */
-    private static void shortenNameCache() {
-        if (Security.getProperty("networkaddress.cache.ttl") == null && System.getProperty("sun.net.inetaddr.ttl") == null) {
-            Security.setProperty("networkaddress.cache.ttl", "3");
-            Security.setProperty("networkaddress.cache.negative.ttl", "1");
         }
     }
 
