@@ -5,139 +5,181 @@ import java.util.EnumMap;
 import java.util.Map;
 
 /**
- * The cost that heavy flows may have open in one lane. It is the larger of two limits, which both follow measured times like a delay-based congestion window:
+ * The cost that heavy flows may have open in one lane. It is the larger of two limits, which both follow measured times:
  *
  * <ul>
- *   <li>The light limit grows while the calls of light flows are fast. So a heavy flow that slows no other is not delayed.
- *   <li>The own limit lets the calls of this lane take a few times their base time, which they take without a queue. So a slow disk, which slows the light
- *       flows at any window, does not close it.
+ *   <li>The light limit grows while the calls of light flows are hardly delayed. So a heavy flow that slows no other is not throttled.
+ *   <li>The own limit lets the calls of this lane take a few times their base time, which they take without a queue, as the window of TCP Vegas does. So a
+ *       slow disk, which slows the light flows at any window, does not close it. It also grows while the whole backlog is short against the slow
+ *       syncs of an uneven disk. This limit gives the bounds of docs/load.md; see {@link Lane#targetNanos}.
  * </ul>
  *
  * <p>Owned by the {@link FairScheduler}.
  *
  * <pre>
  * state      event                                                         leads to
- * measuring  PROBE_TARGETS targets pass without a sample of the base time  probing: the own limit is MIN_COST
- * either     a call that began after the last sample has run nearly alone  measuring, with a new sample
- * probing    any other call that began during the probe is answered        measuring, with the same base time
+ * measuring  PROBE_TARGETS targets pass                                    probing: the own limit is MIN_COST
+ * either     a call that began after the last sample has run nearly alone  a new sample; measuring once the samples add up to the base time
+ * probing    a call that began during the probe has not run nearly alone   measuring, with the same base time
  * </pre>
- *
- * <p>In both states, an answer that misses its target lowers a limit at once, but not below half of the cost that ran. An answer within its target raises the
- * limit towards the cost that would just meet the target.
  */
 final class AdaptiveWindow {
     static final long MIN_COST = 16;
-    /** A call of a light flow is slow from this time on. */
+    /** A call of a light flow is slow if it takes this much longer than its own work. */
     static final long SLOW_NANOS = Duration.ofMillis(8).toNanos();
-    /** However slow the syncs are, heavy writers get this rate: 1,000 small puts or 4 MB in a second. */
-    static final long MAX_NANOS_PER_COST = 1_000_000;
     private static final long MAX_COST = 1 << 16;
-    /** A limit falls at once and needs this time to double. It so bounds the tail of short calls, and only the median of long ones on an uneven disk. */
-    private static final double DOUBLING_NANOS = 100e6;
+    /** The light limit falls at once, and grows by this factor with an answer. A light call can be fast by chance, as when all heavy calls wait for a sync. */
+    private static final double MAX_LIGHT_GROWTH = 1.1;
     /** After this many targets without a base time, the smallest window measures one. A base time from a full window would rise without end. */
     private static final int PROBE_TARGETS = 12;
-    /** The base time is a moving average of about this many calls, each of which counts with at most twice the target. An election so changes it little. */
-    private static final int BASE_SAMPLES = 4;
-    /** A call that is this much faster than the base time shows that the disk has recovered. */
-    private static final int MAX_BASE_RATIO = 16;
+    /** The base time is a moving average of about this many calls. With fewer, it misses the rare slow syncs of a disk, and jumps after each of them. */
+    private static final int BASE_SAMPLES = 16;
+    /** A sample counts with at most this many base times, so an election changes the base time little. */
+    private static final int MAX_SAMPLE_RATIO = 10;
+    /** The answers to one window of calls move the own limit by this part of the way to the cost that would meet the target. Slow ones count more. */
+    private static final double STEP = 0.5;
+    /** Throttling stops unless it can make the slowest light calls this many times faster. No window makes them faster than the slowest sample. */
+    private static final double MIN_GAIN = 3;
+    /** The slowest sample fades over about this many later ones. */
+    private static final int SLOWEST_SAMPLES = 64;
+    /** A call that was much faster than its target counts as this much faster. */
+    private static final double MAX_HEADROOM = 4;
     /** The target is this much higher for a call that has come near its deadline on a slow disk. Larger batches help most there, and a refusal is worse. */
     private static final int URGENT_FACTOR = 4;
 
     private final Lane lane;
-    private final Limit own;
     /** By the lane of the light calls, so that fast reads do not hide slow writes. */
-    private final Map<Lane, Limit> light = new EnumMap<>(Lane.class);
+    private final Map<Lane, LightLimit> light = new EnumMap<>(Lane.class);
+    /** The own limit outside of probes: {@code MIN_COST <= ownCost <= MAX_COST}. */
+    private double ownCost = MIN_COST;
     /** The time of a call without a queue; 0 before the first sample, and positive afterwards. */
     private long baseNanos;
-    /** When the base time got its last sample, or the last probe ended. The state follows from its age. */
-    private long probedNanos;
+    /** The longest recent sample: {@code slowestNanos <= MAX_SAMPLE_RATIO * baseNanos}. */
+    private long slowestNanos;
+    /** The target of the call that was answered last. */
+    private long targetNanos;
+    /** The samples in the base time, up to {@link #BASE_SAMPLES}. */
+    private int samples;
+    private long sampledNanos;
+    /** The sum of the samples since the last probe ended. */
+    private long probeNanos;
+    /** The window probes from this time on. Only the end of a probe changes it. */
+    private long probeFromNanos;
 
     AdaptiveWindow(Lane lane, long nowNanos) {
         this.lane = lane;
-        own = new Limit(nowNanos);
-        probedNanos = nowNanos;
+        targetNanos = lane.targetNanos(0, 1);
+        sampledNanos = nowNanos;
+        endProbe(nowNanos);
     }
 
     long ownLimit(long nowNanos) {
-        return isProbing(nowNanos) ? MIN_COST : Math.max(own.cost(), lane == Lane.WRITE ? baseNanos / MAX_NANOS_PER_COST : 0);
+        return isProbing(nowNanos) ? MIN_COST : (long) ownCost;
     }
 
     /** 0 without a recent light call. */
     long lightLimit(long nowNanos) {
         long lowest = Long.MAX_VALUE;
-        for (Limit limit : light.values()) {
-            lowest = limit.isOld(nowNanos) ? lowest : Math.min(lowest, limit.cost());
+        for (LightLimit limit : light.values()) {
+            lowest = limit.isOld(nowNanos) ? lowest : Math.min(lowest, (long) limit.cost);
         }
         return lowest == Long.MAX_VALUE ? 0 : lowest;
     }
 
     long targetNanos() {
-        return lane.targetNanos(baseNanos);
+        return targetNanos;
     }
 
-    private boolean isProbing(long nowNanos) {
-        return nowNanos - probedNanos > PROBE_TARGETS * targetNanos();
+    boolean isProbing(long nowNanos) {
+        return nowNanos - probeFromNanos > 0;
+    }
+
+    private void endProbe(long nowNanos) {
+        probeNanos = 0;
+        probeFromNanos = nowNanos + PROBE_TARGETS * targetNanos;
     }
 
     /** A call of this lane that was not light has been answered, while this cost still runs. */
     void onAnswer(ScheduledCall call, long runningCost, long nowNanos) {
-        long tookNanos = nowNanos - call.sinceNanos;
+        long tookNanos = Math.max(1, nowNanos - call.sinceNanos);
         // Later calls delay this one too if they join its batch. The calls of one batch count as one.
-        if (Math.max(call.costAhead, runningCost) < MIN_COST && call.sinceNanos - probedNanos >= 0) {
-            // A write that is long by its own work says nothing about the disk.
-            long sampleNanos = Math.max(1, tookNanos - (lane == Lane.WRITE ? call.share().usualWorkNanos() : 0));
-            baseNanos += baseNanos == 0 ? sampleNanos : (Math.min(sampleNanos, 2 * targetNanos()) - baseNanos) / BASE_SAMPLES;
-            baseNanos = Math.min(baseNanos, MAX_BASE_RATIO * sampleNanos);
-            probedNanos = nowNanos;
-        } else if (isProbing(call.sinceNanos)) {
-            // A call from before the contention still runs. The probe must end all the same.
-            probedNanos = nowNanos;
+        boolean alone = Math.max(call.costAhead, runningCost) < MIN_COST;
+        if (alone && call.sinceNanos - sampledNanos >= 0) {
+            addSample(lane == Lane.WRITE ? diskNanos(call, tookNanos) : tookNanos, nowNanos);
+        }
+        targetNanos = lane.targetNanos(baseNanos, ownCost / Math.max(MIN_COST, call.cost()));
+        // If a call from before the contention still runs, the probe must end all the same.
+        if (alone ? probeNanos > 0 && probeNanos >= baseNanos : isProbing(call.sinceNanos)) {
+            endProbe(nowNanos);
         }
         int urgency = lane == Lane.WRITE && baseNanos > SLOW_NANOS && call.hasWaitedLong() ? URGENT_FACTOR : 1;
-        own.adjust(call.costAhead + call.cost(), (double) urgency * targetNanos() / Math.max(1, tookNanos), nowNanos);
+        // Without a window, a light call would take no longer than this call has taken since its arrival.
+        double harmless = MIN_GAIN * slowestNanos / Math.max(1, nowNanos - call.arrivedNanos);
+        adjustOwnCost(call, runningCost, Math.max((double) urgency * targetNanos / tookNanos, harmless));
+    }
+
+    /**
+     * Follows the mean time, on which the throughput depends. If the limit fell at once, each slow sync would cost the throughput of many fast ones.
+     *
+     * @param headroom the time that the call was allowed, divided by the time that it took
+     */
+    private void adjustOwnCost(ScheduledCall call, long runningCost, double headroom) {
+        long ranCost = call.costAhead + call.cost();
+        double fitting = Math.clamp(ranCost * Math.min(headroom, MAX_HEADROOM), MIN_COST, MAX_COST);
+        double partOfWindow = call.cost() / Math.max(ranCost, Math.min(ownCost, runningCost + call.cost()));
+        ownCost += (fitting - ownCost) * partOfWindow * Math.min(1, STEP * Math.max(1, 1 / headroom));
+    }
+
+    /** The time of a write without its own work, and without its wait for the sync of a light write, which is a third of it on average. */
+    private static long diskNanos(ScheduledCall write, long tookNanos) {
+        long nanos = tookNanos - write.share().usualWorkNanos();
+        return Math.max(1, write.behindLightCall ? nanos - nanos / 3 : nanos);
+    }
+
+    /** A probe lasts for one base time. So it takes many samples if the disk has become fast, and the base time falls within a few probes. */
+    private void addSample(long tookNanos, long nowNanos) {
+        samples = Math.min(samples + 1, BASE_SAMPLES);
+        baseNanos += baseNanos == 0 ? tookNanos : (Math.min(tookNanos, MAX_SAMPLE_RATIO * baseNanos) - baseNanos) / samples;
+        sampledNanos = nowNanos;
+        probeNanos += tookNanos;
+        slowestNanos = Math.min(Math.max(tookNanos, slowestNanos - slowestNanos / SLOWEST_SAMPLES), MAX_SAMPLE_RATIO * baseNanos);
     }
 
     /** A light call begins in any lane. The first one closes the light limit until its time is known. */
     void onLightCall(Lane used, long nowNanos) {
         if (!light.containsKey(used) || light.get(used).isOld(nowNanos)) {
-            light.put(used, new Limit(nowNanos - Duration.ofSeconds(1).toNanos()));
+            light.put(used, new LightLimit(nowNanos));
         }
     }
 
-    /** A light call has ended, beside this cost in this lane. */
+    /** A light call has ended, beside this cost in this lane. No window shortens its own work, so only the rest of its time counts. */
     void onLightAnswer(ScheduledCall call, long runningCost, long nowNanos) {
         onLightCall(call.lane, nowNanos);
-        light.get(call.lane).adjust(runningCost, (double) SLOW_NANOS / Math.max(1, nowNanos - call.sinceNanos), nowNanos);
+        light.get(call.lane).adjust(runningCost, (double) SLOW_NANOS / Math.max(1, nowNanos - call.sinceNanos - call.workNanos), nowNanos);
     }
 
-    /** The cost beside which calls would just meet their target, if their time grew in proportion to it. */
-    private static final class Limit {
-        /** {@code MIN_COST <= cost <= MAX_COST}. */
-        private double cost = MIN_COST;
-        /** The time from which the growth and the age of this limit are counted. */
+    /** The cost beside which light calls would just not be slow, if their delay grew in proportion to it. */
+    private static final class LightLimit {
+        /** 0 until the first answer, and then {@code MIN_COST <= cost <= MAX_COST}. */
+        private double cost;
+        /** The time from which the age of this limit is counted. */
         private long adjustedNanos;
 
-        Limit(long nowNanos) {
+        LightLimit(long nowNanos) {
             adjustedNanos = nowNanos;
-        }
-
-        long cost() {
-            return (long) cost;
         }
 
         boolean isOld(long nowNanos) {
             return nowNanos - adjustedNanos > FairScheduler.CONTENTION_TIME.toNanos();
         }
 
-        /** @param headroom the target divided by the time of a call that ran beside this cost */
+        /** @param headroom the allowed delay divided by that of a call that ran beside this cost */
         void adjust(long runningCost, double headroom, long nowNanos) {
-            double fitting = Math.clamp(runningCost * Math.max(headroom, 0.5), MIN_COST, MAX_COST);
-            if (headroom < 1) {
-                cost = Math.min(cost, fitting);
-            } else if (fitting > cost) {
-                cost = Math.min(fitting, cost * Math.pow(2, (nowNanos - adjustedNanos) / DOUBLING_NANOS));
-            } else if (nowNanos - adjustedNanos < FairScheduler.CONTENTION_TIME.toNanos() / 2) {
-                return;
+            double fitting = Math.clamp(runningCost * headroom, MIN_COST, MAX_COST);
+            if (cost == 0 || (headroom < 1 && fitting < cost)) {
+                cost = fitting;
+            } else if (headroom >= 1 && fitting > cost) {
+                cost = Math.min(fitting, cost * MAX_LIGHT_GROWTH);
             }
             adjustedNanos = nowNanos;
         }

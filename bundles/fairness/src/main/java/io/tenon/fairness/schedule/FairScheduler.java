@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -97,14 +98,20 @@ final class FairScheduler {
         }
     }
 
-    /** True if this member serves a flow that a peer's flood delays. The answers of other peers do not count, or two members would confirm each other. */
-    boolean contendsWith(Flood flood, long nowNanos) {
+    /**
+     * A peer has a flood. If a client of this member is lighter, the lane gets contention here too: otherwise a second heavy client at this member would take
+     * all that the peer's window leaves.
+     */
+    void onPeerFlood(Flood flood, long nowNanos) {
         sweep(nowNanos);
-        LaneQueue queue = queue(flood.lane());
         if (root.hasClientLighterThan(flood, nowNanos)) {
-            queue.contendUntil(nowNanos + PEER_CONTENTION_TIME.toNanos());
+            queue(flood.lane()).contendUntil(nowNanos + PEER_CONTENTION_TIME.toNanos());
         }
-        return queue.hasLighterFlow(nowNanos);
+    }
+
+    /** True if this member serves a flow that a flood in the lane delays. The answers of peers do not count, or two members would confirm each other. */
+    boolean hasLighterFlow(Lane lane, long nowNanos) {
+        return queue(lane).hasLighterFlow(nowNanos);
     }
 
     /** A peer has answered that it serves a lighter flow. */
@@ -132,6 +139,7 @@ final class FairScheduler {
     /** Ends a call that was admitted. Called once. */
     void end(ScheduledCall call, CallOutcome outcome, long nowNanos) {
         LaneQueue own = queue(call.lane);
+        call.workNanos = outcome.workNanos();
         own.leave(call, outcome.refusal().isEmpty() ? Exit.ANSWERED : Exit.FAILED, nowNanos);
         long responseCost = ScheduledCall.responseCost(outcome.responseBytes());
         if (responseCost > 0) {
@@ -186,6 +194,25 @@ final class FairScheduler {
 
     Status status(long nowNanos) {
         return new Status(queues.stream().map(queue -> queue.status(nowNanos)).toList(), root.count(), waitingBytes(), maxWaitingBytes);
+    }
+
+    /**
+     * Checks the invariants of all lanes and flows. It visits each open call, which takes too long under the lock of a member, so the simulation calls it.
+     *
+     * @throws IllegalStateException with the numbers that disagree
+     */
+    void checkInvariants(long nowNanos) {
+        queues.forEach(queue -> queue.checkInvariants(nowNanos));
+        int flows = root.checkInvariants();
+        check(flows == root.count(), "the tree has %d flows, and has counted %d", flows, root.count());
+        check(waitingBytes() <= maxWaitingBytes, "%d bytes wait, with a limit of %d", waitingBytes(), maxWaitingBytes);
+    }
+
+    /** @param violation a format for the two numbers */
+    static void check(boolean invariant, String violation, long first, long second) {
+        if (!invariant) {
+            throw new IllegalStateException(String.format(Locale.ROOT, violation, first, second));
+        }
     }
 
     private long waitingBytes() {

@@ -35,7 +35,7 @@ public final class FairnessComponent {
         services = !config.isOn("tenon-fairness") ? List.of() : List.of(
                 context.registerService(CallFilter.class, filter, new Hashtable<>()),
                 context.registerService(MetricSource.class, filter, new Hashtable<>()),
-                context.registerService(PeerEndpoint.class, peers.endpoint(filter::contendsWith), new Hashtable<>()));
+                context.registerService(PeerEndpoint.class, peers.endpoint(filter::answerPeer), new Hashtable<>()));
     }
 
     @Deactivate

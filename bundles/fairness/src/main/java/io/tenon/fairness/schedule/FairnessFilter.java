@@ -84,10 +84,12 @@ final class FairnessFilter implements CallFilter, MetricSource {
         }
     }
 
-    /** Answers a peer that has this flood. */
-    boolean contendsWith(Flood flood) {
+    /** Takes note of a peer's flood, and returns true if this member serves a lighter flow. */
+    boolean answerPeer(Flood flood) {
         synchronized (lock) {
-            return scheduler.contendsWith(flood, clockNanos.getAsLong());
+            long nowNanos = clockNanos.getAsLong();
+            scheduler.onPeerFlood(flood, nowNanos);
+            return scheduler.hasLighterFlow(flood.lane(), nowNanos);
         }
     }
 

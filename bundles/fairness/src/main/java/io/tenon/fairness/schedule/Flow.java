@@ -1,7 +1,10 @@
 package io.tenon.fairness.schedule;
 
+import static io.tenon.fairness.schedule.FairScheduler.check;
+
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * A node in the tree of flows: the member has clients, a client has connections, and a connection has prefixes. Each call belongs to a prefix. Owned by the
@@ -109,6 +112,18 @@ final class Flow {
     /** The number of flows in the whole tree. */
     int count() {
         return counts[Level.CLIENT.ordinal()] + counts[Level.CONNECTION.ordinal()] + counts[Level.PREFIX.ordinal()];
+    }
+
+    /** Returns the number of flows below this one. */
+    int checkInvariants() {
+        for (Lane lane : Lane.values()) {
+            FlowShare share = shares[lane.ordinal()];
+            if (share != null) {
+                share.checkInvariants(children.values().stream().map(child -> child.shares[lane.ordinal()]).filter(Objects::nonNull).toList());
+                check(level != Level.PREFIX || calls > 0 || share.demand() == 0, "a flow with %d calls demands %d", calls, share.demand());
+            }
+        }
+        return children.size() + children.values().stream().mapToInt(Flow::checkInvariants).sum();
     }
 
     /** True if the flow has a call in the lane, or had one a moment ago. */

@@ -1,10 +1,13 @@
 package io.tenon.fairness.schedule;
 
+import static io.tenon.fairness.schedule.FairScheduler.check;
+
 import io.tenon.fairness.schedule.Flow.Level;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.NavigableSet;
 import java.util.SequencedSet;
 import java.util.TreeSet;
@@ -87,6 +90,10 @@ final class FlowShare {
         this.parent = parent;
         this.level = level;
         this.rank = rank;
+    }
+
+    long demand() {
+        return demand;
     }
 
     int waitingCalls() {
@@ -253,6 +260,21 @@ final class FlowShare {
         return Collections.max(waitingChildren, Comparator.comparingLong(FlowShare::waitingBytes)).lastOfLargestQueue();
     }
 
+    /** @param children the shares of the flows right below this one */
+    void checkInvariants(List<FlowShare> children) {
+        check(0 <= lightCost && lightCost <= demand, "a flow has the light cost %d of a demand of %d", lightCost, demand);
+        check(0 <= prefixLead && prefixLead <= MAX_PREFIX_LEAD, "a prefix leads by %d, with a limit of %d", prefixLead, MAX_PREFIX_LEAD);
+        long below = queue == null ? children.stream().mapToLong(child -> child.waitingCalls).sum() : queue.size();
+        check(waitingCalls == below, "a flow has counted %d waiting calls, and has %d", waitingCalls, below);
+        long childDemand = children.stream().mapToLong(child -> child.demand).sum();
+        check(parent == null || level == Level.PREFIX || demand == childDemand, "a flow demands %d, and its children %d", demand, childDemand);
+        for (FlowShare child : children) {
+            boolean queued = waitingChildren != null && waitingChildren.contains(child) && waitingChildren.floor(child) == child;
+            check(queued == (child.waitingCalls > 0), "a flow with %d waiting calls and the tag %d is misplaced", child.waitingCalls, child.tag);
+            check(!queued || child.tag >= virtualTime, "a waiting flow has the tag %d at the virtual time %d", child.tag, virtualTime);
+        }
+    }
+
     /** The highest value of this period and the one before. */
     private static final class RecentPeak {
         private static final long PERIOD_NANOS = Duration.ofMillis(250).toNanos();
@@ -262,22 +284,18 @@ final class FlowShare {
         private long previous;
 
         void record(long value, long nowNanos) {
-            advance(nowNanos);
-            current = Math.max(current, value);
-        }
-
-        long value(long nowNanos) {
-            advance(nowNanos);
-            return Math.max(current, previous);
-        }
-
-        private void advance(long nowNanos) {
             long now = Math.floorDiv(nowNanos, PERIOD_NANOS);
             if (now != period) {
                 previous = now == period + 1 ? current : 0;
                 current = 0;
                 period = now;
             }
+            current = Math.max(current, value);
+        }
+
+        long value(long nowNanos) {
+            long age = Math.floorDiv(nowNanos, PERIOD_NANOS) - period;
+            return age == 0 ? Math.max(current, previous) : age == 1 ? current : 0;
         }
     }
 }

@@ -1,5 +1,7 @@
 package io.tenon.fairness.schedule;
 
+import static io.tenon.fairness.schedule.FairScheduler.check;
+
 import io.tenon.api.Refusal;
 import io.tenon.api.Refusals;
 import io.tenon.api.metrics.Histogram;
@@ -34,6 +36,8 @@ final class LaneQueue {
     private static final long MIN_STALL_NANOS = Duration.ofMillis(250).toNanos();
     /** The time between two scans of the queue, for each call in it. A scan holds the lock, and must not take more of the time as the queue grows. */
     private static final long SCAN_INTERVAL_NANOS_PER_CALL = 5_000;
+    /** While no write is answered, the window grows by 1,000 small puts or 4 MB in a second. */
+    private static final long SILENT_NANOS_PER_COST = 1_000_000;
     private static final int MAX_LATE_ANSWERS = 16;
     private static final long MAX_REST_NANOS = MIN_STALL_NANOS;
     private static final int MAX_CALLS_SCANNED_EACH_TICK = 10_000;
@@ -50,6 +54,8 @@ final class LaneQueue {
     private long inWindowCost;
     /** The cost of the calls in the phase {@code UNLIMITED}. */
     private long unlimitedCost;
+    /** The number of calls in the phase {@code LIGHT}. */
+    private int lightCalls;
     /** The flow whose last write has kept the apply loop busy for long. Null before the first such write. */
     private FlowShare resting;
     /** The next write of that flow waits until then. At most {@link #MAX_REST_NANOS} ahead. */
@@ -122,10 +128,12 @@ final class LaneQueue {
 
     /** The light flows of a peer are not measured here. They wait about as long as the calls of this lane, so the own limit stands for them. */
     private long limit(long nowNanos) {
-        long limit = Math.max(window.ownLimit(nowNanos), peerContendedUntilNanos - nowNanos > 0 ? 0 : window.lightLimit(nowNanos));
-        // With syncs of a second, the deadlines of a burst would pass before the window has had a few answers.
+        // While the light limit delays calls, it must not keep a probe from renewing the base time.
+        boolean ownOnly = peerContendedUntilNanos - nowNanos > 0 || (!waiting.isEmpty() && window.isProbing(nowNanos));
+        long limit = Math.max(window.ownLimit(nowNanos), ownOnly ? 0 : window.lightLimit(nowNanos));
+        // Writes that a change of the leader has lost would otherwise fill the window until they time out.
         long silentNanos = lane == Lane.WRITE && !inWindow.isEmpty() ? Math.min(nowNanos - inWindow.getFirst().sinceNanos, nowNanos - answeredNanos) : 0;
-        return silentNanos < MIN_STALL_NANOS ? limit : Math.max(limit, silentNanos / AdaptiveWindow.MAX_NANOS_PER_COST);
+        return silentNanos < MIN_STALL_NANOS ? limit : Math.max(limit, silentNanos / SILENT_NANOS_PER_COST);
     }
 
     /** A call of a flow that is much lighter than another one of this lane has begun or ended, in any lane. */
@@ -167,6 +175,7 @@ final class LaneQueue {
             run(call, Phase.UNLIMITED);
         } else if (share.isLight(call.cost(), nowNanos)) {
             call.phase = Phase.LIGHT;
+            lightCalls++;
             share.addLightCost(call.cost());
             share.charge(call.cost(), call.key, nowNanos);
         } else if (waiting.isEmpty() && inWindowCost < limit(nowNanos) && !isResting(share, nowNanos)) {
@@ -191,7 +200,10 @@ final class LaneQueue {
                 return;
             }
             case WAITING -> removeWaiting(call, nowNanos);
-            case LIGHT -> call.share().addLightCost(-call.cost());
+            case LIGHT -> {
+                lightCalls--;
+                call.share().addLightCost(-call.cost());
+            }
             case IN_WINDOW -> removeFromWindow(call);
             case UNLIMITED -> unlimitedCost -= call.cost();
             case STALLED -> { }
@@ -280,6 +292,17 @@ final class LaneQueue {
         return new Status(lane, isContended(nowNanos), waiting.size(), limit(nowNanos), window.targetNanos(), refusedCalls, waits);
     }
 
+    void checkInvariants(long nowNanos) {
+        long windowCost = inWindow.stream().filter(call -> call.phase == Phase.IN_WINDOW).mapToLong(ScheduledCall::cost).sum();
+        check(windowCost == inWindowCost, "the calls in the window cost %d, and were counted as %d", windowCost, inWindowCost);
+        long calls = waiting.stream().filter(call -> call.phase == Phase.WAITING).count();
+        check(calls == member.waitingCalls(), "%d calls wait in the lane, and %d in its flows", calls, member.waitingCalls());
+        long bytes = waiting.stream().mapToLong(ScheduledCall::heldBytes).sum();
+        check(bytes == member.waitingBytes(), "%d bytes wait in the lane, and %d in its flows", bytes, member.waitingBytes());
+        check(unlimitedCost >= 0 && oldestCredit >= 0, "the unlimited cost is %d, and the credit of the oldest calls %d", unlimitedCost, oldestCredit);
+        check(restUntilNanos - nowNanos <= MAX_REST_NANOS, "a rest lasts for %d ns, with a limit of %d", restUntilNanos - nowNanos, MAX_REST_NANOS);
+    }
+
     /** The edge ends a call whose answer has begun. */
     private boolean isAbandoned(ScheduledCall call) {
         return lane != Lane.PIECE && !call.waiter.isWanted();
@@ -309,6 +332,7 @@ final class LaneQueue {
     private void run(ScheduledCall call, Phase phase) {
         call.phase = phase;
         call.costAhead = inWindowCost + unlimitedCost;
+        call.behindLightCall = lightCalls > 0;
         if (phase == Phase.IN_WINDOW) {
             inWindow.add(call);
             inWindowCost += call.cost();

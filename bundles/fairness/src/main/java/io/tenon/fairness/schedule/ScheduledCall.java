@@ -30,7 +30,7 @@ final class ScheduledCall {
     final Lane firstLane;
     final Waiter waiter;
     final long dueNanos;
-    private final long arrivedNanos;
+    final long arrivedNanos;
     private final long requestCost;
     private final int requestBytes;
     /** The cost by the kind and size of the request; at least 1 after {@link #join}. */
@@ -47,6 +47,10 @@ final class ScheduledCall {
     long sinceNanos;
     /** The cost that ran in its lane when it began, without that of light flows. */
     long costAhead;
+    /** Whether a call of a light flow ran in its lane then. */
+    boolean behindLightCall;
+    /** The time for which it has kept a thread busy; 0 until it ends. */
+    long workNanos;
 
     /** The relation of a call to its lane. */
     enum Phase {

@@ -49,7 +49,10 @@ class ContentionProtocolTest {
 
         TestMember(long id) {
             protocol = new ContentionProtocol(new LocalMember(id, CLUSTER), (base, request, _, reply) -> deliver(base, request, reply), () -> MEMBERS);
-            endpoint = protocol.endpoint(flood -> scheduler.contendsWith(flood, nowNanos));
+            endpoint = protocol.endpoint(flood -> {
+                scheduler.onPeerFlood(flood, nowNanos);
+                return scheduler.hasLighterFlow(flood.lane(), nowNanos);
+            });
         }
 
         private void ask(Flood flood) {
@@ -117,6 +120,25 @@ class ContentionProtocolTest {
         second.serve(client("quiet", 2), "/leases/b");
         nowNanos += Duration.ofMillis(100).toNanos();
         assertTrue(first.delaysFlood());
+    }
+
+    @Test
+    void fastLocalClientDoesNotHideLightFlowOfPeer() {
+        assertFalse(first.delaysFlood());
+        first.scheduler.end(first.begin(client("local", 3), "/leases/c"), CallOutcome.answered(1, 0), nowNanos);
+        assertFalse(first.delaysFlood());
+        second.serve(client("quiet", 2), "/leases/b");
+        nowNanos += FairScheduler.QUESTION_INTERVAL.toNanos();
+        assertTrue(first.delaysFlood());
+    }
+
+    @Test
+    void onlyFloodOfPeerAndNoQueryBeginsContention() {
+        second.serve(client("quiet", 2), "/leases/b");
+        assertFalse(second.scheduler.hasLighterFlow(Lane.WRITE, nowNanos + FairScheduler.CONTENTION_TIME.toNanos()));
+        assertFalse(second.scheduler.hasLighterFlow(Lane.WRITE, nowNanos));
+        assertTrue(first.delaysFlood());
+        assertTrue(second.scheduler.hasLighterFlow(Lane.WRITE, nowNanos));
     }
 
     @Test

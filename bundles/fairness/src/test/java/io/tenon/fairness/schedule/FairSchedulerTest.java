@@ -188,10 +188,12 @@ class FairSchedulerTest {
         assertBetween(23, 27, ((double) small.servedBytes / SMALL) / (large.servedBytes / 100_000.0));
     }
 
-    @Test
-    void largeAnswersAreChargedAfterwards() {
+    /** With 16 open calls, the flow is small enough to be light. */
+    @ParameterizedTest
+    @ValueSource(ints = {16, 200})
+    void largeAnswersAreChargedAfterwards(int openGets) {
         SimulatedLoad load = new SimulatedLoad(Queues.FAIR, SYNC);
-        Sender large = load.keepOpen(200, _ -> new Request(HEAVY, "key", Lane.GET, 160 << 10));
+        Sender large = load.keepOpen(openGets, _ -> new Request(HEAVY, "key", Lane.GET, 160 << 10));
         Sender small = load.keepOpen(1_000, _ -> new Request(QUIET, "key", Lane.GET, SMALL));
         load.run(ofSeconds(2));
         load.run(ofSeconds(3));
@@ -236,7 +238,7 @@ class FairSchedulerTest {
 
     /** The beginning of the flood has its own test: it passes until it is noticed. */
     @ParameterizedTest
-    @ValueSource(ints = {32, 128})
+    @ValueSource(ints = {32, 128, 512})
     void quietConnectionKeepsUpBesideWideFloodOfItsClient(int connections) {
         SimulatedLoad load = new SimulatedLoad(Queues.FAIR, SYNC);
         Sender quiet = quiet(load, client("heavy", -1));
@@ -247,6 +249,19 @@ class FairSchedulerTest {
         load.run(ofSeconds(8));
         assertEquals(0, quiet.refused);
         assertBetween(0, 4, quiet.p99Millis() / aloneMillis);
+    }
+
+    /** Another client shows the contention. An equal share among the 33 connections would be 300 of the 500 puts of a second. */
+    @Test
+    void quietConnectionKeepsUpBesideFloodOfItsPrefix() {
+        SimulatedLoad load = new SimulatedLoad(Queues.FAIR, SYNC);
+        Sender quiet = load.every(ofMillis(2), _ -> new Request(client("heavy", -1), "/registry/pods/a", Lane.WRITE, SMALL));
+        quiet(load, QUIET);
+        load.run(ofSeconds(1));
+        Noise.SMALL_PUTS.start(load, number -> client("heavy", number % 32));
+        load.run(ofSeconds(3));
+        load.run(ofSeconds(2));
+        assertBetween(0, 50, quiet.p99Millis());
     }
 
     private static double bytesBesideLongWrites(Queues queues, int openWrites) {

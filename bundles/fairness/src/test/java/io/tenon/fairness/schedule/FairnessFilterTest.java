@@ -76,6 +76,33 @@ class FairnessFilterTest {
         assertEquals(1, metric("contended[lane, write]"));
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, true", "20, false"})
+    void ownWorkOfLightCallIsNoDelay(int workMillis, boolean throttled) {
+        for (int i = 0; i < 100; i++) {
+            send(HEAVY, Kind.WRITE);
+        }
+        CallPermit slow = send(client("quiet", 2), Kind.GET).answer();
+        nowNanos.addAndGet(Duration.ofMillis(21).toNanos());
+        slow.release(worked(workMillis));
+        assertEquals(throttled, Stream.generate(() -> send(HEAVY, Kind.WRITE)).limit(100).anyMatch(call -> !call.done()));
+    }
+
+    private static CallOutcome worked(int millis) {
+        return new CallOutcome(Optional.empty(), 1, true, KeyAccess.Branch.ALWAYS, 0, Duration.ofMillis(millis).toNanos(), Optional.empty());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, true", "2, false"})
+    void oneSlowWriteDoesNotMakeItsFlowHeavy(int slowWrites, boolean light) {
+        Client other = client("other", 3);
+        for (int i = 0; i < slowWrites; i++) {
+            send(other, Kind.WRITE).answer().release(worked(7));
+        }
+        fill(Kind.WRITE);
+        assertEquals(light, send(other, Kind.WRITE).done());
+    }
+
     /** Causes contention, and fills the window. The last call waits. */
     private List<RecordedReply<CallPermit>> fill(Kind kind) {
         List<RecordedReply<CallPermit>> calls = new ArrayList<>();
@@ -151,12 +178,13 @@ class FairnessFilterTest {
         assertEquals(1, metric("refused_total[lane, write]"));
     }
 
-    @Test
-    void stalledListGivesUpItsPlace() {
-        RecordedReply<CallPermit> cancelled = fill(Kind.LIST).getLast();
+    @ParameterizedTest
+    @EnumSource(names = {"WRITE", "LIST"})
+    void stalledCallsDoNotBlockTheirLane(Kind kind) {
+        RecordedReply<CallPermit> cancelled = fill(kind).getLast();
         cancelled.cancel();
         cancelled.refusal();
-        ClientCall withoutDeadline = new ClientCall(HEAVY, Kind.LIST, "", call(HEAVY, Kind.LIST, "key").keys(), "", 0, 0, OptionalLong.empty());
+        ClientCall withoutDeadline = new ClientCall(HEAVY, kind, "", call(HEAVY, kind, "key").keys(), "", 0, 0, OptionalLong.empty());
         RecordedReply<CallPermit> waiting = RecordedReply.of(reply -> filter.admit(withoutDeadline, reply));
         assertFalse(waiting.done());
         nowNanos.addAndGet(Duration.ofMillis(300).toNanos());
@@ -195,13 +223,26 @@ class FairnessFilterTest {
     @Test
     void burstLosesTheCostOfLongWritesBeforeIt() {
         for (int i = 0; i < 2; i++) {
-            send(HEAVY, Kind.WRITE).answer().release(new CallOutcome(Optional.empty(), 1, true, KeyAccess.Branch.ALWAYS, 0, 7_000_000, Optional.empty()));
+            send(HEAVY, Kind.WRITE).answer().release(worked(7));
         }
         List<RecordedReply<CallPermit>> calls = fill(Kind.WRITE);
         List<RecordedReply<CallPermit>> burst = Stream.generate(() -> send(HEAVY, Kind.WRITE)).limit(10).toList();
         CallOutcome withoutTime = CallOutcome.refused(Refusals.REQUEST_CANCELED);
         calls.get(calls.size() - 2).answer().release(withoutTime);
         burst.getLast().answer();
+    }
+
+    @Test
+    void loadThatBeginsUnevenlyContendsOnlyBriefly() {
+        for (int i = 0; i < 100; i++) {
+            send(HEAVY, Kind.WRITE);
+        }
+        CallPermit first = send(client("heavy", 2), Kind.WRITE).answer();
+        send(client("heavy", 2), Kind.WRITE);
+        first.release(ANSWERED);
+        assertEquals(1, metric("contended[lane, write]"));
+        nowNanos.addAndGet(Duration.ofSeconds(1).toNanos());
+        assertEquals(0, metric("contended[lane, write]"));
     }
 
     @Test

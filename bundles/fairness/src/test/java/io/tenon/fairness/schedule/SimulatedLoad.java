@@ -27,8 +27,8 @@ final class SimulatedLoad {
     private static final long CALL_NANOS = 200_000;
     /** A load begins four times as fast as the member can serve small calls. */
     private static final long ARRIVAL_NANOS = CALL_NANOS / 8;
-    private static final long NANOS_PER_BYTE = 5;
     private static final long NETWORK_NANOS = 100_000;
+    private static final int TICKS_PER_CHECK = 7;
     /** The clock overflows during each run. */
     private static final long ORIGIN_NANOS = Long.MAX_VALUE - 1_000_000_000;
 
@@ -42,12 +42,14 @@ final class SimulatedLoad {
     private final Queues queues;
     private DoubleSupplier syncMillis;
     private long diskNanosPerByte = 1;
+    private long processorNanosPerByte = 5;
     private long applyFreeNanos;
     private Duration deadline = Duration.ofSeconds(5);
     private boolean syncing;
     private long leaderFromNanos;
     private long nowNanos;
     private long order;
+    private int ticks;
 
     enum Queues { FAIR, FIRST_COME }
 
@@ -91,6 +93,10 @@ final class SimulatedLoad {
 
     void diskWrites(int megabytesPerSecond) {
         diskNanosPerByte = 1_000 / megabytesPerSecond;
+    }
+
+    void processorsHandle(int megabytesPerSecond) {
+        processorNanosPerByte = 1_000L * processorFreeNanos.length / megabytesPerSecond;
     }
 
     /** No write and no get is answered for this time. */
@@ -155,6 +161,9 @@ final class SimulatedLoad {
 
     private void tick() {
         scheduler.tick(clock());
+        if (++ticks % TICKS_PER_CHECK == 0) {
+            scheduler.checkInvariants(clock());
+        }
         after(FairScheduler.TICK.toNanos(), this::tick);
     }
 
@@ -166,10 +175,13 @@ final class SimulatedLoad {
         return (long) (nanos * (0.5 + random.nextDouble()));
     }
 
-    private void compute(long sizeBytes, Runnable then) {
+    /** Returns the time of the work, without its wait for a processor. */
+    private long compute(long sizeBytes, Runnable then) {
         int first = processorFreeNanos[0] <= processorFreeNanos[1] ? 0 : 1;
-        processorFreeNanos[first] = Math.max(nowNanos, processorFreeNanos[first]) + about(CALL_NANOS + sizeBytes * NANOS_PER_BYTE);
+        long workNanos = about(CALL_NANOS + sizeBytes * processorNanosPerByte);
+        processorFreeNanos[first] = Math.max(nowNanos, processorFreeNanos[first]) + workNanos;
         after(processorFreeNanos[first] - nowNanos, then);
+        return workNanos;
     }
 
     private long untilLeaderNanos() {
@@ -199,6 +211,10 @@ final class SimulatedLoad {
         double p99Millis() {
             return tookNanos.stream().sorted().skip(tookNanos.size() * 99L / 100).findFirst().orElseThrow() / 1e6;
         }
+
+        double meanMillis() {
+            return tookNanos.stream().mapToLong(Long::longValue).average().orElseThrow() / 1e6;
+        }
     }
 
     private final class Call implements ScheduledCall.Waiter {
@@ -208,6 +224,7 @@ final class SimulatedLoad {
         private final long sentNanos = nowNanos;
         private final ScheduledCall scheduled;
         private long listedBytes;
+        private long workNanos;
 
         Call(Sender sender, Request request, Runnable onEnd) {
             this.sender = sender;
@@ -231,7 +248,7 @@ final class SimulatedLoad {
         public void proceed() {
             switch (request.lane()) {
                 case WRITE -> compute(request.sizeBytes(), this::log);
-                case GET -> after(untilLeaderNanos(), () -> compute(request.sizeBytes(), this::answer));
+                case GET -> after(untilLeaderNanos(), () -> workNanos = compute(request.sizeBytes(), this::answer));
                 case LIST, PIECE -> compute(PIECE_BYTES, this::onPiece);
             }
         }
@@ -244,7 +261,8 @@ final class SimulatedLoad {
         }
 
         private void apply() {
-            applyFreeNanos = Math.max(nowNanos, applyFreeNanos) + request.apply().toNanos();
+            workNanos = request.apply().toNanos();
+            applyFreeNanos = Math.max(nowNanos, applyFreeNanos) + workNanos;
             after(applyFreeNanos - nowNanos, this::answer);
         }
 
@@ -272,8 +290,8 @@ final class SimulatedLoad {
 
         private void end(long responseBytes) {
             if (queues == Queues.FAIR) {
-                scheduler.end(scheduled, new CallOutcome(Optional.empty(), 1, false, KeyAccess.Branch.ALWAYS, responseBytes, request.apply().toNanos(),
-                        Optional.empty()), clock());
+                scheduler.end(scheduled, new CallOutcome(Optional.empty(), 1, false, KeyAccess.Branch.ALWAYS, responseBytes, workNanos, Optional.empty()),
+                        clock());
             }
             sender.tookNanos.add(nowNanos - sentNanos);
             onEnd.run();

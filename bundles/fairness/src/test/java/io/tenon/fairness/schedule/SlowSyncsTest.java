@@ -56,7 +56,7 @@ class SlowSyncsTest {
         Sender fair = heavyWriter(Queues.FAIR, disk, sizeBytes, quiet);
         double part = (double) fair.servedBytes / heavyWriter(Queues.FIRST_COME, disk, sizeBytes, quiet).servedBytes;
         assertEquals(0, fair.refused);
-        assertTrue(part >= (disk == Disk.LOG_NORMAL && sizeBytes == 100_000 ? 1.0 / 3 : 0.5), "the part of the throughput is " + part);
+        assertTrue(part >= 0.5, "the part of the throughput is " + part);
     }
 
     private static Sender quietBeside(SimulatedLoad load, int heavyCalls, int sizeBytes) {
@@ -74,6 +74,32 @@ class SlowSyncsTest {
         load.run(Duration.ofSeconds(10));
         assertEquals(0, heavy.refused);
         assertTrue(heavy.p99Millis() < 4_500, heavy.p99Millis() + " ms");
+    }
+
+    /** Without fair queues, the puts take 3.5 s of their deadline of 5 s. */
+    @Test
+    void lastingFloodMeetsItsDeadlineOnSlowDisk() {
+        SimulatedLoad load = new SimulatedLoad(Queues.FAIR, Duration.ofMillis(50));
+        load.diskWrites(15);
+        quietBeside(load, 0, 0);
+        Sender heavy = load.keepOpen(500, _ -> new Request(SimulatedLoad.client("heavy", 1), "/pods/a", Lane.WRITE, 100_000));
+        load.run(Duration.ofSeconds(10));
+        int refusedAtFirst = heavy.refused;
+        load.run(Duration.ofSeconds(30));
+        assertEquals(refusedAtFirst, heavy.refused);
+    }
+
+    private static double bytesBesideOwnLease(Queues queues) {
+        GeneratedLoad.Machine machine = new GeneratedLoad.Machine(GeneratedLoad.Syncs.EVERY_TENTH_VERY_SLOW, 5, 1_000, 400);
+        GeneratedLoad.Light lease = new GeneratedLoad.Light(GeneratedLoad.Kind.PUT, GeneratedLoad.Neighbour.OTHER_CONNECTION, Duration.ofSeconds(2));
+        return new GeneratedLoad(1, machine, new GeneratedLoad.Busy(Lane.WRITE, 100_000, 200), lease).run(queues).busy().servedBytes;
+    }
+
+    /** The 200 open puts take about as long as one slow sync. */
+    @Test
+    void backlogAsShortAsSlowSyncsIsNotThrottled() {
+        double part = bytesBesideOwnLease(Queues.FAIR) / bytesBesideOwnLease(Queues.FIRST_COME);
+        assertTrue(part >= 0.8, "the part of the throughput is " + part);
     }
 
     /** The 100 open puts take this disk 2 s. */
