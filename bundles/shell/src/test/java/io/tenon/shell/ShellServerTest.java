@@ -1,5 +1,6 @@
 package io.tenon.shell;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,6 +9,7 @@ import io.tenon.api.Refusals;
 import io.tenon.api.Reply;
 import io.tenon.api.call.ClientCall;
 import io.tenon.api.call.EndedCall;
+import io.tenon.servers.Await;
 import io.tenon.shell.ShellServer.PeerCredentials;
 import io.tenon.shell.ShellServer.ShellSocket;
 import io.tenon.shell.command.Command;
@@ -22,19 +24,24 @@ import java.lang.reflect.Proxy;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.apache.felix.gogo.runtime.CommandProcessorImpl;
 import org.apache.felix.gogo.runtime.threadio.ThreadIOImpl;
 import org.apache.felix.service.command.CommandProcessor;
@@ -45,6 +52,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.osgi.framework.Constants;
 
 /** With the real Gogo, outside a framework. */
 class ShellServerTest {
@@ -54,6 +62,7 @@ class ShellServerTest {
     private CommandProcessorImpl processor;
     private Path socket;
     private ShellServer server;
+    private Optional<Path> lock = Optional.empty();
     private final FilterChain calls = new FilterChain();
 
     /** Commands of the test; Gogo finds them by name. */
@@ -95,7 +104,7 @@ class ShellServerTest {
 
     private ShellServer server(CommandProcessor processor, Optional<Path> socket) {
         return new ShellServer(processor, new CommandRegistry(() -> List.of(new Greeting(), new Settings())), calls,
-                new ShellServer.Entrance("m1", socket));
+                new ShellServer.Entrance("m1", socket, lock));
     }
 
     /** Completes the words after {@code greet}. */
@@ -402,6 +411,61 @@ class ShellServerTest {
         try (SocketChannel channel = connect()) {
             assertEquals("hello you\n|0", ask(channel, "greet you"));
         }
+    }
+
+    private void restartOnDemand() throws IOException {
+        server.close();
+        lock = Optional.of(Files.write(directory.resolve("felix-0.lock"), new byte[0]));
+        server = server(processor, Optional.of(socket));
+        Await.until("a file in the place of the socket", () -> Files.isRegularFile(socket));
+    }
+
+    /** As the clients of all releases do it. */
+    private Optional<SocketChannel> connectOrProbe() {
+        try {
+            return Optional.of(connect());
+        } catch (IOException noSocket) {
+            assertDoesNotThrow(() -> FileChannel.open(lock.orElseThrow(), StandardOpenOption.WRITE).close());
+            return Optional.empty();
+        }
+    }
+
+    @Test
+    void socketExistsOnlyWhileAClientConnects() throws Exception {
+        restartOnDemand();
+        for (int round = 0; round < 3; round++) {
+            try (SocketChannel channel = Await.value("a connection", this::connectOrProbe, Optional::isPresent).orElseThrow()) {
+                assertEquals("hello you\n|0", ask(channel, "greet you"));
+                assertEquals(0, Files.readAllBytes(socket).length);
+            }
+        }
+        server.close();
+        assertFalse(Files.exists(socket));
+    }
+
+    @Test
+    void readingTheLockIsNoProbe() throws IOException {
+        Path file = Files.createFile(directory.resolve("felix-0.lock"));
+        try (LockProbes probes = new LockProbes(file)) {
+            Files.copy(file, directory.resolve("copy"));
+            assertFalse(probes.clear());
+            FileChannel.open(file, StandardOpenOption.WRITE).close();
+            assertTrue(probes.clear());
+        }
+    }
+
+    @Test
+    void socketIsPermanentWhereClientsDoNotProbe() throws IOException {
+        Path tenon = Files.createDirectories(directory.resolve("member/tenon"));
+        Map<String, String> properties = new HashMap<>(Map.of(Constants.FRAMEWORK_STORAGE, tenon.resolve("felix-0").toString()));
+        Supplier<Optional<Path>> probed = () -> ShellServer.Entrance.of("m1", directory, name -> Optional.ofNullable(properties.get(name))).lock();
+        assertEquals(Optional.empty(), probed.get(), "an embedded member");
+        assertEquals(Optional.of(Files.createFile(tenon.resolve("felix-0.lock"))), probed.get());
+        properties.put(ShellSocket.PROPERTY, "/run/x");
+        assertEquals(Optional.empty(), probed.get(), "a path of the operator");
+        properties.remove(ShellSocket.PROPERTY);
+        Files.createFile(tenon.resolve("shell-stopped"));
+        assertEquals(Optional.empty(), probed.get(), "a kept stop");
     }
 
     @Test

@@ -49,7 +49,8 @@ public final class NodeConnection implements AutoCloseable {
     }
 
     /**
-     * Connects to a node, which opens its shell shortly after it has begun to serve. So this retries while a process uses the data directory.
+     * Connects to a node, which opens its shell shortly after it has begun to serve. So this retries while a process uses the data directory. The test of
+     * the lock also makes the node create its socket (ADR 95).
      *
      * @throws IOException if no node answers in time, or if no process uses the data directory
      */
@@ -92,7 +93,8 @@ public final class NodeConnection implements AutoCloseable {
         return false;
     }
 
-    private static boolean isHeld(Path lock) throws IOException {
+    /** Synchronized, because the JDK refuses two attempts of one process at the same time. */
+    private static synchronized boolean isHeld(Path lock) throws IOException {
         try (FileChannel channel = FileChannel.open(lock, StandardOpenOption.WRITE); var mine = channel.tryLock()) {
             return mine == null;
         }
