@@ -1,5 +1,7 @@
 package io.tenon.cluster;
 
+import io.tenon.api.cluster.ClusterMember;
+import io.tenon.api.consensus.ConfState;
 import io.tenon.api.consensus.Message;
 import io.tenon.api.consensus.Snapshot;
 import io.tenon.bolt.BoltFile;
@@ -53,6 +55,17 @@ public final class EtcdDatabase implements DatabaseForm {
         try (BoltFile bolt = BoltFile.open(file)) {
             return new ReceivedDatabase(bolt).laterSnapshot(message).orElse(message.snapshot());
         }
+    }
+
+    @Override
+    public Members members(String tree) {
+        return new MemberRows(tree);
+    }
+
+    @Override
+    public Snapshot snapshotOfRestore(List<ClusterMember> members) {
+        // The log of a new cluster has an entry for each member, in the first term.
+        return new Snapshot(members.size(), 1, ConfState.ofVoters(members.stream().map(ClusterMember::id).toList()), SnapshotMessage.of(members));
     }
 
     /**

@@ -68,7 +68,7 @@ final class SnapshotFiles {
         write(content, resources.loops()::nowNanos, resources.times());
     }
 
-    /** Writes the file that etcd 3.8 has left out; durable on return. The metrics do not count it, because no snapshot is taken. */
+    /** Writes the file that etcd 3.8 has left out, or that a new log begins with; durable on return. No snapshot is taken, so no metric counts it. */
     void writeMissing(Snapshot content) throws LogException {
         write(content, () -> 0, new WalCounts());
     }

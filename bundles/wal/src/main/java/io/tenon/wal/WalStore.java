@@ -10,6 +10,7 @@ import io.tenon.spi.log.LogBeginning;
 import io.tenon.spi.log.LogException;
 import io.tenon.spi.log.LogIdentity;
 import io.tenon.spi.log.LogLocation;
+import io.tenon.spi.log.LogRecovery;
 import io.tenon.spi.log.LogSession;
 import io.tenon.spi.log.LogStore;
 import io.tenon.spi.state.Handover;
@@ -57,12 +58,39 @@ public final class WalStore implements LogStore, MetricSource {
         if (!Segment.in(disk, directory).isEmpty()) {
             throw new LogException("there is a log in " + directory + " already");
         }
+        if (!beginning.snapshot().isEmpty()) {
+            refuseOtherLog(location, beginning, loops);
+            new SnapshotFiles(disk, location.snapshotDirectory()).writeMissing(beginning.snapshot());
+        }
         try {
             createDirectory(directory, beginning);
         } catch (IOException failed) {
             throw LogErrors.io("create the log in", directory, failed);
         }
         return open(location, loops);
+    }
+
+    /**
+     * A restore without {@code --wal-dir} leaves its log in {@code member/wal}. A new log may replace that one only if it has nothing but its beginning:
+     * {@code tenon util} puts the last requests of a backup there, and a member that has run there has votes and writes in it. If the
+     * restore was told of several members, the flags must name as many, or this member could form a second cluster beside the restored one.
+     */
+    private void refuseOtherLog(LogLocation location, LogBeginning beginning, LoopHost loops) throws LogException {
+        Path usual = location.snapshotDirectory().resolveSibling("wal");
+        if (Segment.in(disk, usual).isEmpty()) {
+            return;
+        }
+        try (InspectedLog log = inspect(new LogLocation(usual, location.snapshotDirectory(), location.segmentBytes(), location.sync(), location.retention()),
+                loops)) {
+            LogRecovery found = log.recovery();
+            boolean hasMore = found.lastIndex() > found.snapshot().index() || found.hardState().term() > 1;
+            int voters = found.snapshot().confState().voters().size();
+            if (hasMore || (voters > 1 && voters != beginning.snapshot().confState().voters().size())) {
+                throw new LogException("there is no log in " + location.walDirectory() + ", but the log in " + usual
+                        + (hasMore ? " has more than the restored database" : " was restored for " + voters + " members, unlike --initial-cluster")
+                        + "; move its files to " + location.walDirectory() + ", or start without --wal-dir");
+            }
+        }
     }
 
     /**
@@ -87,6 +115,9 @@ public final class WalStore implements LogStore, MetricSource {
             }
             if (!beginning.hardState().equals(HardState.EMPTY)) {
                 records.state(beginning.hardState());
+            }
+            if (!beginning.snapshot().isEmpty()) {
+                records.message(RecordType.SNAPSHOT, RecordMessages.mark(beginning.snapshot()));
             }
             records.flush();
             file.sync();

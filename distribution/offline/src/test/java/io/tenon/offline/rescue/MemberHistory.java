@@ -241,7 +241,11 @@ record MemberHistory(Path directory, List<Path> olderCopies, State truth, Map<St
 
     /** The state that a member serves on a directory. */
     static State served(Path directory) throws IOException {
-        try (OfflineMember member = start(directory, Map.of())) {
+        return served(directory, Map.of());
+    }
+
+    static State served(Path directory, Map<String, String> flags) throws IOException {
+        try (OfflineMember member = start(directory, flags)) {
             awaitLeader(member);
             State state = stateOf(member);
             member.flush();

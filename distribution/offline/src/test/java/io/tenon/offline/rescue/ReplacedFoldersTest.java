@@ -1,19 +1,30 @@
 package io.tenon.offline.rescue;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
+import io.tenon.api.consensus.Entry;
+import io.tenon.api.consensus.EntryType;
+import io.tenon.api.consensus.HardState;
 import io.tenon.api.disk.DurableFiles;
 import io.tenon.offline.UtilResult;
 import io.tenon.offline.rescue.MemberHistory.State;
+import io.tenon.offline.store.MemberFolder;
+import io.tenon.offline.store.OfflineLog;
+import io.tenon.servers.Await;
+import io.tenon.spi.log.LogBeginning;
+import io.tenon.wal.DamagedLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,6 +36,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Runbooks for etcd copy, replace and empty {@code member/wal} and {@code member/snap}. A start does what the operator meant, or names the command. */
 @Tag("full")
 class ReplacedFoldersTest {
+    private static final Map<String, String> FORCED = Map.of("force-new-cluster", "true");
+
     private final Random random = new Random(1);
 
     @TempDir
@@ -50,6 +63,10 @@ class ReplacedFoldersTest {
 
     private String refusal() {
         return assertThrows(IOException.class, () -> MemberHistory.served(data)).getMessage();
+    }
+
+    private static String refusal(Path directory, Map<String, String> flags) {
+        return assertThrows(IOException.class, () -> MemberHistory.served(directory, flags)).getMessage();
     }
 
     private void assertRefused(String advice) {
@@ -157,6 +174,83 @@ class ReplacedFoldersTest {
         DurableFiles.deleteTree(data.resolve("member/tenon"));
         DurableFiles.deleteTree(data.resolve("member/wal"));
         assertRefused("--skip-hash-check");
+    }
+
+    @Test
+    void placeholderAloneIsRefusedUntilItIsRemoved() throws IOException {
+        make("mvstore");
+        DurableFiles.deleteTree(data.resolve("member/wal"));
+        assertRefused("member/tenon.old && rm " + data.resolve("member/snap/db"));
+        DurableFiles.deleteTree(data.resolve("member/tenon"));
+        assertRefused("To start without data, run: rm " + data.resolve("member/snap/db"));
+        Files.delete(data.resolve("member/snap/db"));
+        assertEquals(1, MemberHistory.served(data).revision());
+    }
+
+    /** The position of a restored database is the number of members that the restore was given. */
+    @ParameterizedTest
+    @CsvSource({"mvstore,3", "bolt,3", "mvstore,1"})
+    void restoredDatabaseGetsALogInTheWalDir(String engine, int members) throws IOException {
+        make(engine);
+        Path other = folder.resolve("other");
+        UtilResult.of("snapshot", "restore", data.resolve("snapshots/earlier.db"), "--data-dir", other, "--initial-cluster",
+                "default=http://localhost:2380" + (members == 3 ? ",b=http://localhost:2,c=http://localhost:3" : "")).ok();
+        Map<String, String> flags = Map.of("tenon-storage-engine", engine, "wal-dir", folder.resolve("wal").toString());
+        if (members == 3) {
+            assertTrue(refusal(other, flags).contains("was restored for 3 members"));
+            DurableFiles.deleteTree(other.resolve("member/wal"));
+        }
+        assertEquals(saved, MemberHistory.served(other, flags));
+        assertEquals(saved, MemberHistory.served(other, flags));
+        // The new log knows that it lacks the restored keys.
+        DurableFiles.deleteTree(other.resolve("member/tenon"));
+        Files.delete(other.resolve("member/snap/db"));
+        String refusal = refusal(other, flags);
+        assertTrue(refusal.contains("begins with a restored snapshot"), refusal);
+    }
+
+    @Test
+    void newWalDirDoesNotHideALogWithLaterWrites() throws IOException {
+        make("mvstore");
+        replace(restored, "member/snap/db");
+        DurableFiles.deleteTree(data.resolve("member/tenon"));
+        String refusal = refusal(data, Map.of("wal-dir", folder.resolve("wal").toString()));
+        assertTrue(refusal.contains("has more than the restored database"), refusal);
+    }
+
+    /** Replaces the log as "etcdctl backup" does, and leaves only etcd's folders. */
+    private void blankLog() throws IOException {
+        MemberFolder member = new MemberFolder(data, Optional.empty());
+        LogBeginning blanked;
+        try (OfflineLog log = OfflineLog.open(member.log())) {
+            List<Entry> entries = log.inspected().read(1, log.inspected().recovery().lastIndex() + 1, Long.MAX_VALUE).stream()
+                    .map(entry -> new Entry(entry.term(), entry.index(), EntryType.NORMAL, ByteString.EMPTY)).toList();
+            blanked = new LogBeginning(log.inspected().identity(), entries, new HardState(entries.getLast().term(), 0, entries.size()));
+        }
+        DurableFiles.deleteTree(data.resolve("member/wal"));
+        DurableFiles.deleteTree(data.resolve("member/tenon"));
+        OfflineLog.create(member.log(), blanked).close();
+    }
+
+    @Test
+    void backupWithThePlaceholderIsRefused() throws IOException {
+        make("mvstore");
+        blankLog();
+        String refusal = refusal(data, FORCED);
+        assertTrue(refusal.contains("was made by \"etcdctl backup\""), refusal);
+    }
+
+    @Test
+    void backupWithADatabaseStartsAsANewCluster() throws IOException {
+        make("bolt");
+        blankLog();
+        assertRefused("start once with --force-new-cluster");
+        try (OfflineMember member = MemberHistory.start(data, FORCED)) {
+            // Without a snapshot, a new member would get the blank entries instead of the keys.
+            Await.until("a snapshot", () -> assertDoesNotThrow(() -> DamagedLog.newestSnapshot(data.resolve("member/snap"))).isPresent());
+            member.flush();
+        }
+        assertEquals(latest, MemberHistory.served(data));
     }
 
     /** The init containers of k0smotron and HyperShift remove a member that lacks this file. Releases up to 0.2.0 did not write it. */

@@ -1,6 +1,7 @@
 package io.tenon.spi.log;
 
 import io.tenon.api.consensus.Entry;
+import io.tenon.api.consensus.EntryType;
 import io.tenon.spi.storage.EngineSession;
 import java.util.List;
 import org.osgi.annotation.versioning.ProviderType;
@@ -23,6 +24,14 @@ public interface InspectedLog extends AutoCloseable {
      * entry.
      */
     boolean beginsWithRestore();
+
+    /**
+     * True if the log is known to be the copy that {@code etcdctl backup} or {@code etcdutl backup} makes. These tools blank the changes of members, with
+     * which every other log begins, and may blank the requests of the v3 API.
+     */
+    default boolean isFromBackup() throws LogException {
+        return recovery().firstIndex() == 1 && recovery().lastIndex() > 0 && read(1, 2, 0).getFirst().type() == EntryType.NORMAL;
+    }
 
     /**
      * Refuses a log that has only the record of its snapshot, as etcd 3.8 writes it, if the version of this store keeps data in the snapshot's file.

@@ -1,5 +1,6 @@
 package io.tenon.runtime.member;
 
+import io.tenon.api.cluster.MemberJson;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.consensus.ConfChange;
 import io.tenon.api.consensus.ConfState;
@@ -100,7 +101,7 @@ public final class Node {
 
     /** True if there is a database of etcd, which a start may have to read. */
     public boolean needsDatabaseForm() {
-        return engines.needsDatabaseForm();
+        return environment.databaseFiles().inherited(0).isPresent();
     }
 
     /** True if there is no log yet: then the flags decide the node's identity. Blocks on the disk. */
@@ -177,7 +178,13 @@ public final class Node {
             return from.log().inspect(location, host);
         }
         LogBeginning beginning = environment.bootstrap().decide();
-        engines.beforeNewLog();
+        if (engines.beforeNewLog()) {
+            // As in etcd, the flags decide the members. The snapshot tells later members, and later starts, that the entries do not have all data.
+            LOG.warn("the restored database has no log in the log's folder; making one from the flags wal-dir={}", location.walDirectory());
+            var members = beginning.entries().stream().map(entry -> MemberJson.read(ConfChangeParser.parse(entry).context().toStringUtf8()).member());
+            beginning = new LogBeginning(beginning.identity(), beginning.entries(), beginning.hardState(),
+                    environment.databaseFiles().form().snapshotOfRestore(members.toList()));
+        }
         LogSession log = from.log().create(location, beginning, host);
         LOG.info("made a new log member={} cluster={} data-dir={}", Long.toHexString(beginning.identity().memberId()),
                 Long.toHexString(beginning.identity().clusterId()), config.dataDirectory());
@@ -196,7 +203,7 @@ public final class Node {
         }
     }
 
-    private void startApplying(NodeParts parts, boolean changedByOthers) {
+    private void startApplying(NodeParts parts, boolean changedByOthers) throws IOException {
         parts.applyLoop().onTick(new Snapshotter(parts, config.storage())::check);
         parts.applyLoop().start();
         parts.applyLoop().mustRun(() -> {

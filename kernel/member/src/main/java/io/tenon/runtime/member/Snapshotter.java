@@ -8,6 +8,7 @@ import io.tenon.runtime.member.SnapshotTrigger.Due;
 import io.tenon.runtime.member.SnapshotTrigger.Flush;
 import io.tenon.runtime.member.consensus.CurrentLog;
 import io.tenon.runtime.member.storage.StorageCoordinator;
+import io.tenon.spi.log.InspectedLog;
 import io.tenon.spi.log.LogException;
 import io.tenon.spi.state.MembershipPort;
 import java.util.function.Consumer;
@@ -25,23 +26,29 @@ final class Snapshotter {
     private final SnapshotTrigger trigger;
     /** Entries below the snapshot that stay for slow followers. */
     private final long entriesKept;
+    /** The log of a backup may lack data, so it needs a snapshot for new members as soon as it has a voter, which is after its present end. */
+    private long dueAfterIndex;
     private boolean running;
 
-    Snapshotter(NodeParts node, NodeConfig.Storage options) {
+    Snapshotter(NodeParts node, NodeConfig.Storage options) throws LogException {
         this.node = node;
         trigger = new SnapshotTrigger(options.snapshotCount(), node.log().recovery().snapshot().index());
         entriesKept = options.snapshotCatchUpEntries();
+        InspectedLog log = InspectedLog.of(node.log().session().orElseThrow());
+        dueAfterIndex = log.recovery().snapshot().isEmpty() && log.isFromBackup() ? log.recovery().lastIndex() : Long.MAX_VALUE;
     }
 
     void check(long nowNanos) {
         LogMark applied = node.applyLoop().applied();
         trigger.cut(node.snapshots().installedIndex());
         long bytes = node.applyLoop().appliedBytes();
-        Due due = trigger.due(applied.index(), bytes, node.generations().flushesWholeStore() ? Flush.WHOLE_STORE : Flush.CHANGES);
+        Due due = applied.index() > dueAfterIndex ? Due.SNAPSHOT
+                : trigger.due(applied.index(), bytes, node.generations().flushesWholeStore() ? Flush.WHOLE_STORE : Flush.CHANGES);
         if (running || due == Due.NOTHING || !node.storage().attached() || !node.machines().complete() || node.consensus().get().isEmpty()) {
             return;
         }
         running = true;
+        dueAfterIndex = Long.MAX_VALUE;
         MembershipPort membership = node.machines().membership();
         Snapshot snapshot = new Snapshot(applied.index(), applied.term(), membership.confState(), membership.snapshotData());
         Runnable onSaved = () -> {

@@ -124,6 +124,7 @@ class EtcdDatabaseIT {
             assertEquals("OK", Etcdctl.ok(tenon.endpoint(), "put", "one", "more"));
             assertEquals(DatabasePlaceholder.TEXT, Files.readString(EtcdServer.database(data)));
             assertTrue(Files.exists(EtcdServer.database(data).resolveSibling("db.imported")));
+            assertTrue(tenon.log().contains("copies of member/snap/db are no backups any more"), tenon::log);
             tenon.stop();
             // "kubeadm upgrade" writes etcd's image into the manifest.
             String refusal = assertThrows(IllegalStateException.class, () -> EtcdServer.start(data).close()).getMessage();
@@ -174,21 +175,16 @@ class EtcdDatabaseIT {
 
     /** Many guides set these two flags for the member, and restore without them. */
     @Test
-    void adviceAfterRestoreWithoutWalDirServesTheKeys() throws IOException {
+    void restoreWithoutWalDirIsServed() {
         Path backup = folder.resolve("backup.db");
         try (EtcdServer go = EtcdServer.start(folder.resolve("first"))) {
             Etcdctl.ok(go.endpoint(), "put", "a", "b");
             Etcdctl.ok(go.endpoint(), "snapshot", "save", backup.toString());
         }
         Path data = restore(backup, "second");
-        Path wal = folder.resolve("wal");
-        try (TenonServer tenon = TenonServer.launchWith(Map.of(), data, "--wal-dir=" + wal, "--initial-cluster-token=guide")) {
-            tenon.awaitExit();
-            assertTrue(tenon.log().contains("replace the files in the --wal-dir with those in member/wal"), tenon::log);
-            Files.move(wal, folder.resolve("replaced"));
-            Files.move(data.resolve("member/wal"), wal);
-            tenon.start();
+        try (TenonServer tenon = TenonServer.start(data, "--wal-dir=" + folder.resolve("wal"), "--initial-cluster-token=guide")) {
             assertEquals("a\nb", Etcdctl.ok(tenon.endpoint(), "get", "a"));
+            assertEquals("OK", Etcdctl.ok(tenon.endpoint(), "put", "a", "c"));
         }
     }
 

@@ -42,6 +42,7 @@ public final class ImportedConfState {
 
     /**
      * @param members ids of the members that the database names
+     * @return no voters for a backup that "etcdutl backup" has made
      * @throws IOException the member cannot continue from this position; the message says why and what to do
      */
     public static ConfState configuration(InspectedLog log, LogMark database, Set<Long> members) throws IOException {
@@ -125,9 +126,9 @@ public final class ImportedConfState {
         }
         voters.removeAll(refused);
         learners.removeAll(refused);
-        if (voters.isEmpty()) {
+        if (voters.isEmpty() && !log.isFromBackup()) {
             throw new IOException("no voter is left of those in the log beside it; give the --wal-dir that belongs to it, or restore the member "
-                    + "from a backup. After a restore without --wal-dir, replace the files in the --wal-dir with those in member/wal");
+                    + "from a backup. After a restore, the --wal-dir has to be empty");
         }
     }
 }

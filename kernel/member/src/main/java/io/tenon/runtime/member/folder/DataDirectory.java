@@ -37,6 +37,11 @@ public record DataDirectory(Path root, Path wal, Path snap, Path engines) {
                 member.resolve("tenon"));
     }
 
+    /** The path of etcd's database, or of the placeholder. */
+    Path database() {
+        return snap.resolve("db");
+    }
+
     /**
      * Makes missing folders, for the owner alone. On return all names in the directory are durable, also those that another process has just
      * made or renamed: later steps, such as removing an engine's old folder, rely on them.

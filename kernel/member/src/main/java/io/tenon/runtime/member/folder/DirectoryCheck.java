@@ -1,6 +1,7 @@
 package io.tenon.runtime.member.folder;
 
 import io.tenon.api.cluster.MemberIds;
+import io.tenon.api.config.ManagingBundle;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.api.maintenance.SnapshotTrailer;
@@ -45,21 +46,47 @@ final class DirectoryCheck {
         data = DataDirectory.of(config);
     }
 
-    /** Called before a log is created: no data of an earlier log may be left. */
-    void beforeNewLog() throws IOException, StartRefusedException {
+    /**
+     * Called before a log is created: no data of an earlier log may be left.
+     *
+     * @return true if there is a restored database, with which the new log begins
+     */
+    boolean beforeNewLog() throws IOException, StartRefusedException {
         Optional<Path> database = databaseFiles.inherited(0);
         boolean hasStore = directory.manifest().isPresent() || !directory.folders().isEmpty();
         boolean joins = config.bootstrap().state() == NodeConfig.Bootstrap.State.EXISTING;
+        String noLog = "there is no log in " + data.wal() + ", but there is ";
+        String removal = "rm " + quoted(data.database());
         if (hasStore || database.isPresent() ? joins : directory.fingerprint().isPresent()) {
             // The cluster has accepted this member as one without data, or only the fingerprint is left.
             displace("the log was removed", database.stream().toList());
         } else if (hasStore) {
-            throw new StartRefusedException("there is no log in " + data.wal() + ", but there is a store in " + data.engines() + ". If the log is elsewhere, "
-                    + "give its --wal-dir. If it is lost, run: " + recovery() + ". To start without the old data, run: " + moveStoreAway());
-        } else if (database.isPresent() && databaseFiles.placeOf(database.get()).term() > BOOTSTRAP_TERM) {
-            throw new StartRefusedException("there is no log in " + data.wal() + ", but there is a database " + database.get() + ". If the log is elsewhere, "
-                    + "give its --wal-dir. To start a new cluster with the data of the database, run: " + restore(database.get()));
+            throw new StartRefusedException(noLog + "a store in " + data.engines() + ". If the log is elsewhere, give its --wal-dir. If it is lost, run: "
+                    + recovery() + ". To start without the old data, run: " + moveStoreAway() + (databaseFiles.hasPlaceholder() ? " && " + removal : ""));
+        } else if (database.isPresent()) {
+            LogMark place = databaseFiles.placeOf(database.get());
+            if (place.term() > BOOTSTRAP_TERM) {
+                throw new StartRefusedException(noLog + "a database " + database.get() + ". If the log is elsewhere, give its --wal-dir. To start a new "
+                        + "cluster with the data of the database, run: " + restore(database.get()));
+            }
+            // The other founders of a managed cluster have no data.
+            return place.term() == BOOTSTRAP_TERM && ManagingBundle.of(config.flags()).isEmpty();
         }
+        if (databaseFiles.hasPlaceholder() && !joins) {
+            throw new StartRefusedException(noLog + "the placeholder " + data.database() + ". It has no data, and its store is missing in " + data.engines()
+                    + ". Restore a snapshot, or a copy of the whole folder member. To start without data, run: " + removal);
+        }
+        return false;
+    }
+
+    /**
+     * The position at which a database continues a log. That of a restored database only counts the members that the restore was given, so it becomes that of
+     * the log's snapshot, if the log has nothing else yet.
+     */
+    static LogMark placeIn(InspectedLog log, LogMark database) {
+        LogRecovery found = log.recovery();
+        return database.term() == BOOTSTRAP_TERM && found.lastTerm() == BOOTSTRAP_TERM && found.snapshot().index() == found.lastIndex()
+                ? new LogMark(BOOTSTRAP_TERM, found.lastIndex()) : database;
     }
 
     /** Why a log is not the one that the store was made from; empty if it is, or if that is not recorded. */
@@ -100,17 +127,17 @@ final class DirectoryCheck {
         LOG.warn("the previous store is not used any more, and may be removed reason=\"{}\" kept-in={}", reason, kept);
     }
 
-    StartRefusedException otherLog(InspectedLog log, String mismatch) {
+    StartRefusedException otherLog(InspectedLog log, String mismatch) throws IOException {
         return new StartRefusedException("the log in " + data.wal() + " does not belong to the store in " + data.engines() + ": " + mismatch
                 + ". A copy of a member needs member/tenon as well as member/wal and member/snap, all from one moment. Put the right folders in place, or "
-                + "give the right --wal-dir. " + (hasAllData(log) ? "To use this log without the store, run: " + moveStoreAway() + ". " : "")
+                + "give the right --wal-dir. " + (gap(log).isEmpty() ? "To use this log without the store, run: " + moveStoreAway() + ". " : "")
                 + "To keep the store's data, run: " + recovery());
     }
 
     /** Refuses a database in {@code member/snap} that the store was not imported from: it would be ignored, and the old data served. */
-    void requireImported(Path database, LogMark store) throws IOException, StartRefusedException {
+    void requireImported(InspectedLog log, Path database, LogMark store) throws IOException, StartRefusedException {
         // The first fingerprint is written after the import has ended.
-        if (directory.fingerprint().isPresent() || !databaseFiles.placeOf(database).equals(store)) {
+        if (directory.fingerprint().isPresent() || !placeIn(log, databaseFiles.placeOf(database)).equals(store)) {
             throw copiedDatabase(database, "this member keeps its data in " + data.engines() + ". To keep those, remove the file (see docs/recovery.md)");
         }
     }
@@ -120,13 +147,12 @@ final class DirectoryCheck {
         if (!(session instanceof SharedStore shared && shared.changedByOthers())) {
             return;
         }
-        Path database = data.snap().resolve("db");
         LogMark place = session.applied();
         boolean restored = place.term() == BOOTSTRAP_TERM && directory.fingerprint().filter(known -> known.entry().term() > BOOTSTRAP_TERM).isPresent();
         if (restored || place.index() < log.recovery().snapshot().index()) {
-            throw copiedDatabase(database, "it is at entry " + place.index() + " of another log, or is an older copy. " + putBack());
+            throw copiedDatabase(data.database(), "it is at entry " + place.index() + " of another log, or is an older copy. " + putBack());
         }
-        requireOfLog(log, database, place);
+        requireOfLog(log, data.database(), place);
     }
 
     /**
@@ -154,15 +180,20 @@ final class DirectoryCheck {
                 + "the file, run on each member, with its --name, --initial-cluster and --initial-advertise-peer-urls: " + restore(database));
     }
 
-    private static boolean hasAllData(InspectedLog log) {
-        return !log.beginsWithRestore() && log.recovery().firstIndex() <= 1;
+    /** The reason why the entries of a log do not contain all data; empty if they do. */
+    private Optional<String> gap(InspectedLog log) throws IOException {
+        if (log.beginsWithRestore() || log.recovery().firstIndex() > 1) {
+            return Optional.of(log.beginsWithRestore() ? "begins with a restored snapshot" : "begins at entry " + log.recovery().firstIndex());
+        }
+        // Without the placeholder, this may be an old backup of the v2 API, which has no database.
+        return databaseFiles.hasPlaceholder() && log.isFromBackup() ? Optional.of("was made by \"etcdctl backup\"") : Optional.empty();
     }
 
     /** Refuses to fill an empty store from a log that does not have all data. */
-    void requireCompleteLog(InspectedLog log) throws StartRefusedException {
-        if (!hasAllData(log)) {
-            throw new StartRefusedException("the store in " + data.engines() + " is missing or empty, and the log in " + data.wal()
-                    + (log.beginsWithRestore() ? " begins with a restored snapshot" : " begins at entry " + log.recovery().firstIndex())
+    void requireCompleteLog(InspectedLog log) throws IOException, StartRefusedException {
+        Optional<String> gap = gap(log);
+        if (gap.isPresent()) {
+            throw new StartRefusedException("the store in " + data.engines() + " is missing or empty, and the log in " + data.wal() + " " + gap.get()
                     + ", so it does not have all data. A copy of a member needs member/tenon as well as member/wal and member/snap. If other members "
                     + "serve, remove this member and add it again (a learner with --learner). Otherwise run: " + recovery());
         }
@@ -173,7 +204,7 @@ final class DirectoryCheck {
         try (EngineView view = session.view()) {
             if (view.count(Bucket.KEY) > 0) {
                 throw new StartRefusedException("the store in " + data.engines() + " is an incomplete import, and the database "
-                        + data.snap().resolve("db") + " is gone. Put the database back, and run: " + moveStoreAway() + ". Without it, run: " + recovery());
+                        + data.database() + " is gone. Put the database back, and run: " + moveStoreAway() + ". Without it, run: " + recovery());
             }
         }
     }

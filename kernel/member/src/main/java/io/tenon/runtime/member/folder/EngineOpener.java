@@ -2,9 +2,11 @@ package io.tenon.runtime.member.folder;
 
 import io.tenon.api.config.ManagingBundle;
 import io.tenon.api.config.NodeConfig;
+import io.tenon.api.consensus.ConfState;
 import io.tenon.api.consensus.HardState;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.api.consensus.Snapshot;
+import io.tenon.runtime.member.bootstrap.ForceNewCluster;
 import io.tenon.runtime.member.bootstrap.ImportedConfState;
 import io.tenon.runtime.member.bootstrap.StartRefusedException;
 import io.tenon.runtime.member.snapshot.EtcdDatabaseFiles;
@@ -24,6 +26,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -62,9 +65,9 @@ public final class EngineOpener {
         }
     }
 
-    /** Called before a log is created: refuses, or moves aside, the data that belong to an earlier log. */
-    public void beforeNewLog() throws IOException, StartRefusedException {
-        check.beforeNewLog();
+    /** Called before a log is created: refuses, or moves aside, the data that belong to an earlier log. True if a restored database is left. */
+    public boolean beforeNewLog() throws IOException, StartRefusedException {
+        return check.beforeNewLog();
     }
 
     /**
@@ -86,6 +89,10 @@ public final class EngineOpener {
         inherit(log, engine);
         if (directory.manifest().isEmpty() && directory.folders().isEmpty()) {
             check.requireCompleteLog(log);
+            if (databaseFiles.hasPlaceholder()) {
+                LOG.warn("member/snap/db is a placeholder, and its store is missing; a new store is filled from the log, or by the leader. A copy "
+                        + "of a member needs member/tenon as well data-dir={} last-index={}", config.dataDirectory(), log.recovery().lastIndex());
+            }
         }
         EngineSession session = finishInstallation(log.recovery().snapshot(), engine, open(engine));
         try {
@@ -150,7 +157,7 @@ public final class EngineOpener {
         Optional<Path> database = databaseFiles.inherited(snapshotIndex);
         // Beside an older generation, the file is that of the previous engine, which a crash kept from being removed.
         if (database.isPresent() && !engine.keepsEtcdDatabase() && !generations.hasReplaced(directory.manifest().orElseThrow())) {
-            check.requireImported(database.get(), session.applied());
+            check.requireImported(log, database.get(), session.applied());
             databaseFiles.setInheritedAside(snapshotIndex);
         }
         check.requireContinued(log, session);
@@ -207,6 +214,10 @@ public final class EngineOpener {
                 importDatabase(log, database.get(), first);
             }
             directory.replaceManifest(first);
+            if (!engine.keepsEtcdDatabase()) {
+                LOG.warn("copies of member/snap/db are no backups any more, because the data is in member/tenon now; use \"etcdctl snapshot save\", or "
+                        + "copy the whole folder member data-dir={} engine={}", config.dataDirectory(), engine.id());
+            }
             // Beside a store that was complete already, the file may be another one: that is checked when the store is open.
             if (imports || engine.keepsEtcdDatabase()) {
                 databaseFiles.setInheritedAside(snapshotIndex);
@@ -219,14 +230,8 @@ public final class EngineOpener {
         refuseOtherFolders(directory.folder(first));
         directory.create(directory.folder(first));
         try (EngineSession session = generations.open(first)) {
-            new EtcdDatabaseImport(database, databaseFiles).into(session, log.recovery().snapshot().data().toStringUtf8(), (mark, members) -> {
-                try {
-                    check.requireOfLog(log, database, mark);
-                } catch (StartRefusedException refused) {
-                    throw new IOException(refused.getMessage(), refused);
-                }
-                return ImportedConfState.configuration(log, mark, members);
-            });
+            new EtcdDatabaseImport(database, databaseFiles).into(session, log.recovery().snapshot().data().toStringUtf8(),
+                    found -> DirectoryCheck.placeIn(log, found), (mark, members) -> configuration(log, database, mark, members));
             log.requireSnapshotFile(session);
         } catch (IOException failed) {
             generations.discard(first, Optional.empty());
@@ -237,9 +242,17 @@ public final class EngineOpener {
         }
     }
 
-    /** True if there is a database of etcd, which a start may have to read. */
-    public boolean needsDatabaseForm() {
-        return databaseFiles.inherited(0).isPresent();
+    private ConfState configuration(InspectedLog log, Path database, LogMark mark, Set<Long> members) throws IOException {
+        try {
+            check.requireOfLog(log, database, mark);
+            ConfState found = ImportedConfState.configuration(log, mark, members);
+            if (found.voters().isEmpty() && !ForceNewCluster.isAskedFor(config)) {
+                throw new StartRefusedException("the log has no members, as in a directory of \"etcdutl backup\"; start once with --force-new-cluster");
+            }
+            return found;
+        } catch (StartRefusedException refused) {
+            throw new IOException(refused.getMessage(), refused);
+        }
     }
 
     /** Log and engine agree: no other generation is needed, and {@link #openFor} has refused a database that is not this member's. */

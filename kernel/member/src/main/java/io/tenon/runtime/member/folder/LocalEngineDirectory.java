@@ -78,7 +78,7 @@ public final class LocalEngineDirectory implements EngineDirectory {
 
     @Override
     public Optional<Path> etcdDatabase() {
-        return Optional.of(data.snap().resolve("db"));
+        return Optional.of(data.database());
     }
 
     @Override

@@ -70,7 +70,7 @@ public final class EtcdDatabaseFiles {
     }
 
     /** @throws IOException there is no provider */
-    DatabaseForm form() throws IOException {
+    public DatabaseForm form() throws IOException {
         return form.orElseThrow(() -> new IOException("no deployed bundle supports etcd's database file"));
     }
 
@@ -128,6 +128,11 @@ public final class EtcdDatabaseFiles {
     private Stream<Path> allInherited(long snapshotIndex) {
         return folder.stream().flatMap(at -> Stream.of(at.resolve(CAME_WITH_SNAPSHOT.formatted(snapshotIndex)), at.resolve(LIVE)))
                 .filter(file -> Files.isRegularFile(file) && !DatabasePlaceholder.isAt(file));
+    }
+
+    /** True if the placeholder is at the path of etcd's database. */
+    public boolean hasPlaceholder() {
+        return folder.filter(at -> DatabasePlaceholder.isAt(at.resolve(LIVE))).isPresent();
     }
 
     /** The place in the log of a database; reads the whole file. */

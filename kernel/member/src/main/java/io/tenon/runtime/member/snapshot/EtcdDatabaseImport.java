@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,13 +47,14 @@ public final class EtcdDatabaseImport {
      * Durable on return; a partly filled store has no log position.
      *
      * @param tree the v2 store as JSON of the log's snapshot, empty without one
+     * @param place gives the store's log position for that of the database
      * @throws IOException with a whole sentence: what is wrong and with which file
      */
-    public void into(EngineSession session, String tree, Configuration configuration) throws IOException {
+    public void into(EngineSession session, String tree, UnaryOperator<LogMark> place, Configuration configuration) throws IOException {
         databaseFiles.importing();
         LOG.info("importing etcd's database file={} size={}", file, Files.size(file));
         try {
-            LogMark mark = new StoreImport(session, this::progress).read(new IncomingDatabase(databaseFiles.form(), file, configuration, tree));
+            LogMark mark = new StoreImport(session, this::progress).read(new IncomingDatabase(databaseFiles.form(), file, place, configuration, tree));
             LOG.info("imported etcd's database file={} applied-index={} applied-term={}", file, mark.index(), mark.term());
         } catch (IOException | EngineCorruptException refused) {
             throw new IOException("etcd's database " + file + " cannot be imported: " + refused.getMessage()

@@ -13,11 +13,13 @@ import io.tenon.spi.storage.export.DatabaseForm;
 import io.tenon.spi.storage.export.ExportedRows;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 
 /** A complete state for an empty store. */
 interface IncomingState {
@@ -63,17 +65,19 @@ interface IncomingState {
     /**
      * A state as etcd's database file. It has no checksums, so counts and digests are computed from the rows that were read.
      *
+     * @param place         gives the store's log position for that of the file
      * @param configuration finds the configuration at the file's log position, or refuses the position. The configuration in the file is ignored:
      *                      etcd leaves an old one there when a cluster was restored from a backup
      * @param tree          the v2 store that belongs to it, as JSON; empty without one
      */
-    record IncomingDatabase(DatabaseForm form, Path file, EtcdDatabaseImport.Configuration configuration, String tree) implements IncomingState {
+    record IncomingDatabase(DatabaseForm form, Path file, UnaryOperator<LogMark> place, EtcdDatabaseImport.Configuration configuration, String tree)
+            implements IncomingState {
         private static final byte[] CONF_STATE = "confState".getBytes(StandardCharsets.US_ASCII);
 
         @Override
         public Summary read(ExportedRows rows) throws IOException {
             LogPositionRows position = new LogPositionRows();
-            MemberRows members = new MemberRows(tree);
+            DatabaseForm.Members members = form.members(tree);
             Map<Bucket, BucketTally> tallies = new EnumMap<>(Bucket.class);
             ExportedRows counted = (bucket, key, value) -> {
                 tallies.merge(bucket, BucketTally.EMPTY.plus(key, value), (before, one) -> before.plus(key, value));
@@ -83,16 +87,19 @@ interface IncomingState {
                 position.see(bucket, key, value);
                 if (bucket == Bucket.MEMBERS) {
                     members.row(key, value);
-                } else if (bucket != Bucket.META || !Arrays.equals(key, CONF_STATE)) {
+                } else if (!LogPositionRows.isOne(bucket, key) && (bucket != Bucket.META || !Arrays.equals(key, CONF_STATE))) {
                     counted.row(bucket, key, value);
                 }
             });
-            ConfState settled = configuration.at(position.mark(), members.ids());
+            LogMark mark = place.apply(position.mark());
+            ConfState settled = configuration.at(mark, members.ids());
+            counted.row(Bucket.META, LogPositionRows.INDEX, ByteBuffer.allocate(Long.BYTES).putLong(mark.index()).array());
+            counted.row(Bucket.META, LogPositionRows.TERM, ByteBuffer.allocate(Long.BYTES).putLong(mark.term()).array());
             counted.row(Bucket.META, CONF_STATE, utf8(ConfStateJson.write(settled)));
             for (ClusterMember member : members.of(settled).values()) {
                 counted.row(Bucket.MEMBERS, utf8(MemberIds.hex(member.id())), utf8(MemberJson.write(member)));
             }
-            return new Summary(position.mark(), tallies);
+            return new Summary(mark, tallies);
         }
 
         private static byte[] utf8(String text) {

@@ -69,7 +69,7 @@ final class SnapshotInbox implements PeerInbox {
             Path file = parts.databaseFiles().save(message.snapshot().index(), database, meter());
             try {
                 Snapshot snapshot = form.snapshotOf(file, message);
-                return take(snapshot, new IncomingDatabase(form, file, (found, members) -> confState(found, snapshot), snapshot.data().toStringUtf8()));
+                return take(snapshot, new IncomingDatabase(form, file, mark -> mark, (mark, _) -> confState(mark, snapshot), snapshot.data().toStringUtf8()));
             } finally {
                 parts.databaseFiles().discard(file);
             }

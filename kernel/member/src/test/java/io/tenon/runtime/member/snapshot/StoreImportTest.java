@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.tenon.api.cluster.ClusterMember;
+import io.tenon.api.cluster.MemberIds;
 import io.tenon.api.consensus.ConfState;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.runtime.member.snapshot.IncomingState.IncomingDatabase;
@@ -28,7 +30,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -76,6 +80,11 @@ class StoreImportTest {
             }
 
             @Override
+            public Members members(String tree) {
+                return new FakeMembers(new HashSet<>());
+            }
+
+            @Override
             public void read(Path file, ExportedRows rows) throws IOException {
                 rows.row(Bucket.KEY, key(1), new byte[10]);
                 rows.row(Bucket.MEMBERS, bytes("2"), bytes("{}"));
@@ -91,31 +100,32 @@ class StoreImportTest {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    private static final String TREE = """
-            {"Root":{"Path":"/","Children":{"0":{"Path":"/0","Children":{"members":{"Path":"/0/members","Children":{
-            "2":{"Path":"/0/members/2","Children":{
-              "attributes":{"Value":"{\\"name\\":\\"m2\\",\\"clientURLs\\":[\\"http://c2:1\\"]}","Children":null},
-              "raftAttributes":{"Value":"{\\"peerURLs\\":[\\"http://p2:1\\"]}","Children":null}}},
-            "3":{"Path":"/0/members/3","Children":{
-              "raftAttributes":{"Value":"{\\"peerURLs\\":[\\"http://p3:1\\"]}","Children":null}}}}}}}}}}""";
-
     @Test
-    void membersComeFromConfigurationAndV2Tree() throws IOException {
-        new StoreImport(receiver, this::see).read(new IncomingDatabase(form(key(812), key(3)), Path.of("db"), (mark, members) -> {
-            assertEquals(Set.of(0xf74c15fc7ff3553aL, 2L, 3L), members);
-            return new ConfState(List.of(2L), List.of(3L), List.of(), List.of(), false);
-        }, TREE));
+    void rowsOfMembersAreThoseOfTheConfiguration() throws IOException {
+        read(form(key(812), key(3)));
         try (EngineView view = receiver.view()) {
-            assertEquals("{\"id\":2,\"peerURLs\":[\"http://p2:1\"],\"name\":\"m2\",\"clientURLs\":[\"http://c2:1\"]}",
+            assertEquals("{\"id\":2,\"peerURLs\":[\"http://p2:1\"],\"name\":\"m2\"}",
                     new String(view.get(Bucket.MEMBERS, bytes("2")).orElseThrow(), StandardCharsets.UTF_8));
-            assertEquals("{\"id\":3,\"peerURLs\":[\"http://p3:1\"],\"isLearner\":true}",
-                    new String(view.get(Bucket.MEMBERS, bytes("3")).orElseThrow(), StandardCharsets.UTF_8));
             assertTrue(view.get(Bucket.MEMBERS, bytes("f74c15fc7ff3553a")).isEmpty(), "it belongs to the cluster of the backup");
         }
     }
 
+    /** Completes only the member 2. */
+    private record FakeMembers(Set<Long> ids) implements DatabaseForm.Members {
+
+        @Override
+        public void row(byte[] key, byte[] value) {
+            ids.add(MemberIds.parseHex(new String(key, StandardCharsets.UTF_8)));
+        }
+
+        @Override
+        public Map<Long, ClusterMember> of(ConfState configuration) {
+            return Map.of(2L, ClusterMember.ofBootstrap(2, "m2", List.of("http://p2:1")));
+        }
+    }
+
     private void read(DatabaseForm form) throws IOException {
-        new StoreImport(receiver, this::see).read(new IncomingDatabase(form, Path.of("db"), (mark, members) -> {
+        new StoreImport(receiver, this::see).read(new IncomingDatabase(form, Path.of("db"), mark -> mark, (mark, members) -> {
             assertEquals(MARK, mark);
             assertEquals(Set.of(0xf74c15fc7ff3553aL, 2L), members);
             return ConfState.ofVoters(List.of(1L, 2L));
