@@ -25,6 +25,7 @@ import io.tenon.offline.snapshot.BackupCommand;
 import io.tenon.offline.snapshot.HashKvCommand;
 import io.tenon.offline.snapshot.SnapshotCommand;
 import io.tenon.offline.store.StoredVersion;
+import io.tenon.runtime.member.folder.EngineOpener;
 import io.tenon.spi.command.CommandException;
 import io.tenon.wal.disk.FileInUseException;
 import java.io.IOException;
@@ -178,6 +179,8 @@ public final class Util extends CommandGroup {
         Logger root = logback.getLogger(Logger.ROOT_LOGGER_NAME);
         root.setLevel(Level.WARN);
         root.addAppender(errors);
+        // Its warnings are about the start of a member, and would name the scratch folders of a command.
+        logback.getLogger(EngineOpener.class).setLevel(Level.ERROR);
         logback.getLogger("io.netty").setLevel(Level.ERROR);
         GrpcLog.LOGGER.setLevel(java.util.logging.Level.SEVERE);
     }

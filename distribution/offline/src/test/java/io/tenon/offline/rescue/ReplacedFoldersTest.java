@@ -233,11 +233,13 @@ class ReplacedFoldersTest {
     }
 
     @Test
-    void backupWithThePlaceholderIsRefused() throws IOException {
+    void backupIsRefusedWhileItHasThePlaceholder() throws IOException {
         make("mvstore");
         blankLog();
         String refusal = refusal(data, FORCED);
         assertTrue(refusal.contains("was made by \"etcdctl backup\""), refusal);
+        Files.delete(data.resolve("member/snap/db"));
+        assertEquals(1, MemberHistory.served(data, FORCED).revision());
     }
 
     @Test

@@ -154,6 +154,18 @@ class EtcdDatabaseIT {
     }
 
     @Test
+    void etcdKilledBeforeItsFirstCommitIsServed() {
+        Path data = folder.resolve("data");
+        try (EtcdServer go = EtcdServer.start(data, "--backend-batch-interval=1h")) {
+            Etcdctl.ok(go.endpoint(), "put", "a", "b");
+            go.kill();
+        }
+        try (TenonServer tenon = TenonServer.start(data)) {
+            assertEquals("a\nb", Etcdctl.ok(tenon.endpoint(), "get", "a"));
+        }
+    }
+
+    @Test
     void restoredDirectoryTakesMembersFromLog() {
         Path backup = folder.resolve("backup.db");
         try (EtcdServer go = EtcdServer.start(folder.resolve("first"))) {

@@ -185,8 +185,9 @@ final class DirectoryCheck {
         if (log.beginsWithRestore() || log.recovery().firstIndex() > 1) {
             return Optional.of(log.beginsWithRestore() ? "begins with a restored snapshot" : "begins at entry " + log.recovery().firstIndex());
         }
-        // Without the placeholder, this may be an old backup of the v2 API, which has no database.
-        return databaseFiles.hasPlaceholder() && log.isFromBackup() ? Optional.of("was made by \"etcdctl backup\"") : Optional.empty();
+        // A backup may also come without data in a database, as one of the v2 API does. Its first start takes a snapshot.
+        boolean hadStore = !log.recovery().snapshot().isEmpty() || (directory.manifest().isEmpty() && databaseFiles.hasPlaceholder());
+        return hadStore && log.isFromBackup() ? Optional.of("was made by \"etcdctl backup\"") : Optional.empty();
     }
 
     /** Refuses to fill an empty store from a log that does not have all data. */

@@ -58,9 +58,8 @@ public final class EngineOpener {
 
     /** Without MANIFEST it is unknown which folder holds the data; a new empty one beside them would hide all of them. */
     private void refuseOtherFolders(Path folder) throws IOException, StartRefusedException {
-        Optional<Path> other = directory.folders().stream().findFirst();
-        if (other.isPresent()) {
-            throw new StartRefusedException("MANIFEST is missing in " + folder.getParent() + ", but there is data in " + other.get()
+        if (!directory.folders().isEmpty()) {
+            throw new StartRefusedException("MANIFEST is missing in " + folder.getParent() + ", but there is data in " + directory.folders().getFirst()
                     + " and not in " + folder + "; restore MANIFEST from a backup, or run \"tenon util recover\" (docs/recovery.md)");
         }
     }
@@ -108,12 +107,11 @@ public final class EngineOpener {
     public void requireUndamaged(EngineSession session, DamageRecorder damage) throws IOException, StartRefusedException {
         try {
             damage.checkRecorded(session);
-        } catch (EngineCorruptException remains) {
-            try (session) {
-                throw stillDamaged(remains);
-            }
         } catch (IOException | RuntimeException failure) {
             try (session) {
+                if (failure instanceof EngineCorruptException remains) {
+                    throw stillDamaged(remains);
+                }
                 throw failure;
             }
         }
@@ -206,7 +204,11 @@ public final class EngineOpener {
             return;
         }
         Optional<Path> database = databaseFiles.inherited(snapshotIndex);
-        if (database.isPresent() && there.isEmpty()) {
+        if (database.isPresent() && there.isEmpty() && snapshotIndex == 0 && directory.folders().isEmpty() && databaseFiles.isUnused(database.get())) {
+            // As in etcd, the log has all data.
+            databaseFiles.setInheritedAside(snapshotIndex);
+            warnOfPlaceholder(engine);
+        } else if (database.isPresent() && there.isEmpty()) {
             generations.engine(Optional.of(engine));
             Manifest first = new Manifest(engine.id(), engine.formatVersion(), 1);
             boolean imports = generations.discardUnfinished(first);
@@ -214,14 +216,18 @@ public final class EngineOpener {
                 importDatabase(log, database.get(), first);
             }
             directory.replaceManifest(first);
-            if (!engine.keepsEtcdDatabase()) {
-                LOG.warn("copies of member/snap/db are no backups any more, because the data is in member/tenon now; use \"etcdctl snapshot save\", or "
-                        + "copy the whole folder member data-dir={} engine={}", config.dataDirectory(), engine.id());
-            }
+            warnOfPlaceholder(engine);
             // Beside a store that was complete already, the file may be another one: that is checked when the store is open.
             if (imports || engine.keepsEtcdDatabase()) {
                 databaseFiles.setInheritedAside(snapshotIndex);
             }
+        }
+    }
+
+    private void warnOfPlaceholder(StorageEngine engine) {
+        if (!engine.keepsEtcdDatabase()) {
+            LOG.warn("copies of member/snap/db are no backups any more, because the data is in member/tenon now; use \"etcdctl snapshot save\", or copy "
+                    + "the whole folder member data-dir={} engine={}", config.dataDirectory(), engine.id());
         }
     }
 

@@ -31,6 +31,8 @@ public final class EtcdDatabaseFiles {
     private static final String LIVE = "db";
     private static final String CAME_WITH_SNAPSHOT = "%016x.snap.db";
     private static final int COPY_BYTES = 256 << 10;
+    /** A new database has 16 MiB; a much larger file is not read to find out. */
+    private static final int MAX_UNUSED_BYTES = 32 << 20;
 
     private final Optional<Path> folder;
     private volatile Optional<DatabaseForm> form = Optional.empty();
@@ -147,6 +149,15 @@ public final class EtcdDatabaseFiles {
         boolean[] found = {false};
         read(database, (bucket, _, _) -> found[0] |= bucket == Bucket.KEY);
         return found[0];
+    }
+
+    /** True for the database of an etcd that has ended before its first commit. */
+    public boolean isUnused(Path database) {
+        try {
+            return Files.size(database) <= MAX_UNUSED_BYTES && placeOf(database).equals(LogMark.ZERO) && !hasKeys(database);
+        } catch (IOException reportedByTheImport) {
+            return false;
+        }
     }
 
     private void read(Path database, ExportedRows rows) throws IOException {
