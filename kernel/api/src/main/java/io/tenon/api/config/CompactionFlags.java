@@ -19,23 +19,12 @@ final class CompactionFlags {
             default -> throw BadFlagException.refused("unknown auto-compaction-mode \"" + values.text("auto-compaction-mode") + "\"");
         };
         String retention = values.text("auto-compaction-retention");
-        var period = periodic ? period(retention) : Duration.ZERO;
-        long revisions = periodic ? 0 : revisions(retention);
+        boolean isCount = retention.matches("\\+?[0-9]{1,15}");
+        Duration period = periodic ? duration(isCount ? retention + "h" : retention) : Duration.ZERO;
+        // In the mode revision, a duration means its nanoseconds, as in etcd.
+        long revisions = periodic ? 0 : isCount ? Long.parseLong(retention) : duration(retention).toNanos();
         int batchLimit = values.count("compaction-batch-limit");
         return new Compaction(period, revisions, batchLimit <= 0 ? DEFAULT_BATCH_LIMIT : batchLimit, values.duration("compaction-sleep-interval"));
-    }
-
-    private static Duration period(String retention) {
-        return duration(isCount(retention) ? retention + "h" : retention);
-    }
-
-    /** A duration here means its nanoseconds, as in etcd. */
-    private static long revisions(String retention) {
-        return isCount(retention) ? Long.parseLong(retention) : duration(retention).toNanos();
-    }
-
-    private static boolean isCount(String retention) {
-        return retention.matches("\\+?[0-9]{1,15}");
     }
 
     private static Duration duration(String retention) {

@@ -38,7 +38,7 @@ public record GivenFlags(Map<String, String> given, Compat compat) {
     }
 
     /**
-     * Returns the warnings, in the order of the flags and then of the feature gates.
+     * Returns the warnings about names, invisible characters in values, and feature gates, in this order.
      *
      * @throws BadFlagException the value of {@code --feature-gates} is invalid
      */
@@ -46,6 +46,9 @@ public record GivenFlags(Map<String, String> given, Compat compat) {
         var notices = new ArrayList<Notice>();
         Map<String, Flag> table = FlagTable.of(compat);
         given.forEach((name, value) -> Optional.ofNullable(table.get(name)).flatMap(flag -> notice(flag, value)).ifPresent(notices::add));
+        // People put blanks and line breaks between the items of a list.
+        given.forEach((name, value) -> SmallTextFile.invisibleCharacter(value.contains(",") ? value.replaceAll("\\s", "") : value)
+                .ifPresent(found -> notices.add(new Notice("the value of --" + name + " has " + found, name, ""))));
         FeatureGates.warnings(given).forEach(text -> notices.add(new Notice(text, "feature-gates", "")));
         return notices;
     }

@@ -11,6 +11,8 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /** Reads a short text file that a person wrote, as editors and shells of any system save it (ADR 62). Any thread may call it. */
@@ -19,6 +21,8 @@ public final class SmallTextFile {
     private static final String BYTE_ORDER_MARK = "\ufeff";
     /** Of UTF-16 without a byte order mark, at least one in so many bytes is zero. This tells it from random bytes, such as a binary key. */
     private static final int MAX_BYTES_PER_ZERO = 8;
+    /** A control, format or separator character. A plain space counts only at either end. */
+    private static final Pattern INVISIBLE = Pattern.compile("\\A | \\z|[\\p{Cc}\\p{Cf}\\p{Z}&&[^ ]]");
 
     private SmallTextFile() {
     }
@@ -67,6 +71,16 @@ public final class SmallTextFile {
             throw new EncodingException(charset, 1 + (int) text.chars().filter(each -> each == '\n').count());
         }
         return text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text;
+    }
+
+    /**
+     * Names the last character of a typed value that an editor does not show, for a warning: "the invisible character SPACE at its end". The result contains
+     * no visible character of the value and no position, so the value may be a secret.
+     */
+    public static Optional<String> invisibleCharacter(String value) {
+        return INVISIBLE.matcher(value).results().reduce((_, later) -> later)
+                .map(found -> "the invisible character " + Character.getName(found.group().codePointAt(0))
+                        + (found.end() == value.length() ? " at its end" : found.start() == 0 ? " at its start" : ""));
     }
 
     /** By the byte order mark, or by the place of the zero in a text that begins with ASCII. */

@@ -139,4 +139,14 @@ class FlagsOfAllVersionsTest {
             }
         }
     }
+
+    @Test
+    void invisibleCharacterInAValueIsNamed() {
+        String prefix = "the value of --data-dir has the invisible character ";
+        Map.of("/data\r", "CARRIAGE RETURN (CR) at its end", "/data ", "SPACE at its end", " /data", "SPACE at its start", "/my\u00a0data", "NO-BREAK SPACE",
+                "/a,\u200b/b", "ZERO WIDTH SPACE")
+                .forEach((value, name) -> assertEquals(List.of(prefix + name + ": "), notices(Compat.V3_5, "data-dir", value)));
+        assertEquals(List.of(), notices(Compat.V3_5, "data-dir", "/my däta"));
+        assertEquals(List.of(), notices(Compat.V3_5, "cors", "a,\r\n b\n"));
+    }
 }
