@@ -31,7 +31,8 @@ public record DeploySettings(Set<String> owners, boolean watches, Duration poll,
         List<String> lines = SmallTextFile.read(file).lines().toList();
         Map<String, String> values = new HashMap<>();
         for (int number = 1; number <= lines.size(); number++) {
-            String line = lines.get(number - 1).split("#", 2)[0].strip();
+            // Text that was copied from a web page has no-break spaces, and characters without a width.
+            String line = lines.get(number - 1).split("#", 2)[0].replaceAll("\\h", " ").replaceAll("\\p{Cf}", "").strip();
             if (line.isEmpty()) {
                 continue;
             }
@@ -39,32 +40,26 @@ public record DeploySettings(Set<String> owners, boolean watches, Duration poll,
             if (halves.length < 2 || !NAMES.contains(halves[0].strip())) {
                 throw new IOException(file + ", line " + number + ": \"" + line + "\" is none of " + NAMES.stream().sorted().toList());
             }
-            values.put(halves[0].strip(), halves[1].strip());
+            // Quotes around several owners stay: they may mean one name with a space, whose parts must not be trusted.
+            String quoted = halves[0].strip().equals("owners") ? "(?<![^\\s,])([\"'])([^\\s,\"']+)\\1(?![^\\s,])" : "^([\"'])(.*)\\1$";
+            values.put(halves[0].strip(), halves[1].strip().replaceAll(quoted, "$2"));
         }
-        try {
-            return of(values);
-        } catch (IllegalArgumentException bad) {
-            throw new IOException(file + ": " + bad.getMessage(), bad);
-        }
-    }
-
-    private static DeploySettings of(Map<String, String> values) {
         Set<String> owners = Stream.of(values.getOrDefault("owners", SELF).split("[,\\s]+")).filter(name -> !name.isEmpty()).collect(Collectors.toSet());
         String folder = values.getOrDefault("folder", "on");
         if (!Set.of("on", "off").contains(folder)) {
-            throw new IllegalArgumentException("folder is on or off, not " + folder);
+            throw new IOException(file + ": folder is on or off, not " + folder);
         }
-        return new DeploySettings(owners, folder.equals("on"), duration(values, "poll", DEFAULT.poll),
-                duration(values, "self-check", DEFAULT.selfCheck));
+        return new DeploySettings(owners, folder.equals("on"), duration(file, values, "poll", DEFAULT.poll),
+                duration(file, values, "self-check", DEFAULT.selfCheck));
     }
 
-    private static Duration duration(Map<String, String> values, String name, Duration fallback) {
+    private static Duration duration(Path file, Map<String, String> values, String name, Duration fallback) throws IOException {
         String text = values.get(name);
         if (text == null) {
             return fallback;
         }
         return Durations.parse(text).filter(duration -> duration.toMillis() > 0)
-                .orElseThrow(() -> new IllegalArgumentException(name + " is a time such as 500ms or 2s, not " + text));
+                .orElseThrow(() -> new IOException(file + ": " + name + " is a time such as 500ms or 2s, not " + text));
     }
 
     /** @param self the user that runs the server */

@@ -46,6 +46,18 @@ class DeploySettingsTest {
     }
 
     @Test
+    void invisibleCharactersAreNoPartOfAName() throws IOException {
+        assertEquals(Set.of("self", "root"), read("owners\u00a0=\u00a0self\u00a0ro\u200bot\u00a0").owners());
+    }
+
+    @Test
+    void valuesMayBeInQuotes() throws IOException {
+        assertEquals(new DeploySettings(Set.of("self", "root"), false, Duration.ofMinutes(2), DeploySettings.DEFAULT.selfCheck()),
+                read("owners = \"self\", 'root'\nfolder = \"off\"\npoll = '2 minutes'"));
+        assertEquals(Set.of("\"domain", "admin\""), read("owners = \"domain admin\"").owners(), "the user admin is not meant");
+    }
+
+    @Test
     void invalidLineIsReported() {
         for (String bad : List.of("owner = x", "poll = soon", "poll = 0s", "folder = maybe", "nonsense")) {
             IOException refused = assertThrows(IOException.class, () -> read("# first\n" + bad), bad);
