@@ -32,6 +32,7 @@ final class YamlReader {
     /** Of keys and values; those that a merge ({@code <<}) brings in count again. */
     private static final int NODES_MAX = 20_000;
     private static final String MERGE = "<<";
+    private static final String QUOTE_STAR = "; put a value that begins with * in quotes";
 
     private final String file;
     private final Iterator<Event> events;
@@ -66,7 +67,8 @@ final class YamlReader {
     /** The parser's message names tokens; the operator needs to know that the indentation is wrong. */
     private static String cause(MarkedYamlEngineException e) {
         String problem = String.valueOf(e.getProblem());
-        return problem.startsWith("expected <block end>") ? "is not indented as the lines above it, or something is missing before it" : problem;
+        return problem.startsWith("expected <block end>") ? "is not indented as the lines above it, or something is missing before it"
+                : problem + (String.valueOf(e.getContext()).endsWith("alias") ? QUOTE_STAR : "");
     }
 
     private Optional<YamlNode> document() throws ConfigFileException {
@@ -85,7 +87,7 @@ final class YamlReader {
         if (event instanceof AliasEvent alias) {
             YamlNode meant = anchors.get(alias.getAlias());
             if (meant == null) {
-                throw new FileLocation(file, line).refuse("*" + alias.getAlias() + " is undefined: there is no &" + alias.getAlias() + " before it");
+                throw new FileLocation(file, line).refuse("*%s is undefined: there is no &%<s before it".formatted(alias.getAlias()) + QUOTE_STAR);
             }
             return meant;
         }

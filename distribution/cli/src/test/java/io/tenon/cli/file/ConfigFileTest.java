@@ -191,7 +191,11 @@ class ConfigFileTest {
                 "client-transport-security:\n  allowed-cn: [admin]");
         assertRefused("f.yml: line 1: has no keys; a line of this file is \"name: value\"", "hello");
         assertRefused("f.yml: line 1: has no keys; a line of this file is \"name: value\"", "- a");
-        assertRefused("f.yml: line 1: *a is undefined: there is no &a before it", "name: *a");
+        assertRefused("f.yml: line 1: *a is undefined: there is no &a before it; put a value that begins with * in quotes", "name: *a");
+        for (String star : List.of("tenon-rate-limits: *=100/s", "tenon-rate-limits: [a=1/s, *=100/s]", "cors: *.example.com")) {
+            String message = assertThrows(ConfigFileException.class, () -> parse(star)).getMessage();
+            assertTrue(message.endsWith("put a value that begins with * in quotes"), message);
+        }
         assertRefused("f.yml: line 3: is not indented as the lines above it, or something is missing before it (the file is indented with tabs; use spaces)",
                 "socket-options:\n\treuse-port: true\n  reuse-address: true\n");
     }
