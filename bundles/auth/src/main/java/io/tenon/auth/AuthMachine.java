@@ -17,7 +17,6 @@ import io.tenon.api.auth.Gate;
 import io.tenon.api.config.AuthChoice;
 import io.tenon.api.config.Compat;
 import io.tenon.api.config.NodeConfig;
-import io.tenon.api.config.TokenOptions;
 import io.tenon.api.loop.ExpiryClock;
 import io.tenon.api.loop.LoopHost;
 import io.tenon.api.metrics.MetricSink;
@@ -97,10 +96,7 @@ public final class AuthMachine extends PasswordCalls implements StateMachine, Pe
     /** Stops the node if it cannot check the configured tokens. Until it has stopped, it accepts none of them. */
     private static AuthChoice checked(AuthChoice choice, NodeControl node) {
         try {
-            TokenOptions options = TokenOptions.parse(choice.token());
-            if (options.kind() == TokenOptions.Kind.JWT) {
-                JwtKeys.of(options);
-            }
+            TokenFlagCheck.check(choice).forEach(LOG::warn);
             return choice;
         } catch (IllegalArgumentException unusable) {
             node.fail(unusable.getMessage());

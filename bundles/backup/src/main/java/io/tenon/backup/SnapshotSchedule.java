@@ -64,6 +64,7 @@ public final class SnapshotSchedule implements MetricSource {
     @Activate
     public SnapshotSchedule(@Reference NodeConfig config, @Reference(target = Slot.TARGET) Maintenance maintenance) {
         this.maintenance = maintenance;
+        RetentionWarnings.of(config).forEach(LOG::warn);
         interval = config.duration("tenon-snapshot-every");
         hasMetrics = interval.isPositive() || config.text("tenon-backup-url").isEmpty();
         keptCount = config.number("tenon-snapshot-keep");

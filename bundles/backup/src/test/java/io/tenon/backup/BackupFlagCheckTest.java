@@ -11,6 +11,7 @@ import io.tenon.api.config.Flags;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.config.Secrets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -43,5 +44,21 @@ class BackupFlagCheckTest {
     void credentialsInTheUrlAreRefusedAndNotShown(String url) {
         assertFalse(assertThrows(BadFlagException.class, () -> checked("tenon-backup-url", url)).getMessage().contains("hunter2"));
         assertFalse(Secrets.shown("tenon-backup-url", url).contains("hunter2"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"tenon-backup-keep, 3M, 3 minutes", "tenon-backup-keep, 6m, 6 minutes", "tenon-backup-keep, 120M, 2 hours", "tenon-backup-keep, 7s, 7 seconds",
+        "tenon-backup-keep-daily, 7h, 7 hours", "tenon-backup-keep-weekly, 4d, 4 days", "tenon-backup-keep-monthly, 12m, 12 minutes",
+        "tenon-snapshot-every, 1m, 1 minute", "tenon-snapshot-every, 3M, 3 minutes"})
+    void unlikelyRetentionIsWarnedOf(String flag, String value, String reading) {
+        assertEquals(List.of("--" + flag + "=" + value + " is read as " + reading),
+                RetentionWarnings.of(checked(flag, value)).stream().map(warning -> warning.substring(0, warning.indexOf(','))).toList());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"tenon-backup-keep, 0", "tenon-backup-keep, 90m", "tenon-backup-keep, PT1H30M", "tenon-backup-keep-monthly, 4w", "tenon-snapshot-every, 5m",
+        "tenon-snapshot-keep, 0"})
+    void usualRetentionHasNoWarning(String flag, String value) {
+        assertEquals(List.of(), RetentionWarnings.of(checked(flag, value)));
     }
 }

@@ -115,6 +115,7 @@ final class RecorderThread {
         Path folder = folder(config);
         Files.createDirectories(folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         long quota = config.storage().quotaBytes() == Long.MAX_VALUE ? USUAL_QUOTA_BYTES : config.storage().quotaBytes();
+        RecycleBinWarnings.of(config).forEach(LOG::warn);
         long asked = config.number("tenon-recycle-bin-bytes");
         Duration age = config.duration("tenon-recycle-bin-age");
         long binBytes = age.isZero() ? 0 : asked > 0 ? asked : quota / BIN_PART_OF_QUOTA;

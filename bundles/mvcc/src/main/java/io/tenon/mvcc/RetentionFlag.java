@@ -12,11 +12,14 @@ import java.util.Map;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** {@code --auto-compaction-retention} may change while the node runs; the mode that gives it its unit stays. */
+/** {@code --auto-compaction-retention} may change while the node runs; the mode that gives it its unit stays. Also logs the {@link StoreFlagWarnings}. */
 @Component(service = LiveFlag.class, immediate = true)
 public final class RetentionFlag implements LiveFlag {
     static final String NAME = "auto-compaction-retention";
+    private static final Logger LOG = LoggerFactory.getLogger(RetentionFlag.class);
 
     private final Mvcc mvcc;
     private final Proposals proposals;
@@ -29,6 +32,7 @@ public final class RetentionFlag implements LiveFlag {
         this.mvcc = mvcc;
         this.proposals = proposals;
         this.config = config;
+        StoreFlagWarnings.of(config).forEach(LOG::warn);
         value = live.changed(NAME).orElse(config.flags().getOrDefault(NAME, "0"));
     }
 
@@ -55,6 +59,7 @@ public final class RetentionFlag implements LiveFlag {
         if (!proposals.onApplyLoop(() -> mvcc.compactBy(compaction))) {
             throw BadFlagException.refused("the apply queue is full; try again");
         }
+        StoreFlagWarnings.ofRetention(next, compaction).ifPresent(LOG::warn);
         value = next;
     }
 }

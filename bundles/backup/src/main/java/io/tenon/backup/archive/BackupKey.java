@@ -1,5 +1,6 @@
 package io.tenon.backup.archive;
 
+import io.tenon.api.config.SmallTextFile;
 import io.tenon.tls.NativeCrypto;
 import java.io.IOException;
 import java.io.InputStream;
@@ -9,14 +10,18 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.Optional;
 import javax.crypto.Cipher;
 import javax.crypto.KDF;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.HKDFParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The key of an encrypted backup. Each object has a key of its own, which is derived from this one. Thread-safe. */
 public final class BackupKey {
+    private static final Logger LOG = LoggerFactory.getLogger(BackupKey.class);
     private static final int KEY_BYTES = 32;
     private static final int MAX_FILE_BYTES = 1_024;
     private static final int ID_BYTES = 4;
@@ -42,6 +47,9 @@ public final class BackupKey {
             throw new IOException("the key file " + file + " cannot be read: " + FailureText.of(unreadable), unreadable);
         }
         if (content.length == KEY_BYTES) {
+            // A typed phrase may have this length by its line end. A copy of its visible characters then decrypts nothing. Random bytes are no UTF-8.
+            Optional.of(new String(content, StandardCharsets.UTF_8)).filter(typed -> typed.indexOf('\ufffd') < 0).flatMap(SmallTextFile::invisibleCharacter)
+                    .ifPresent(found -> LOG.warn("the key in {} is read with {}; keep an exact copy of the file", file, found));
             return new BackupKey(content);
         }
         // Both notations are ASCII, so this also removes byte order marks and the zeros of UTF-16.

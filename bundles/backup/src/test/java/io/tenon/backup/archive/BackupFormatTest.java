@@ -6,6 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -22,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 /** Encryption, and the golden backups of format 1. */
 class BackupFormatTest {
@@ -110,5 +115,24 @@ class BackupFormatTest {
         crc.update(name.getBytes(StandardCharsets.UTF_8));
         crc.update(object, 0, object.length - Integer.BYTES);
         return ByteBuffer.wrap(object).putInt(object.length - Integer.BYTES, (int) crc.getValue()).array();
+    }
+
+    @Test
+    void lineEndInATypedKeyIsLoggedWithoutTheKey() throws IOException {
+        var lines = new ListAppender<ILoggingEvent>();
+        lines.start();
+        Logger log = (Logger) LoggerFactory.getLogger(BackupKey.class);
+        log.setLevel(Level.WARN);
+        log.addAppender(lines);
+        Path file = folder.resolve("typed");
+        try {
+            BackupKey.read(Files.writeString(file, HEX + "\r\n"));
+            BackupKey.read(Files.write(file, HexFormat.of().parseHex("ff0a".repeat(16))));
+            BackupKey.read(Files.writeString(file, "x".repeat(31) + "\n"));
+        } finally {
+            log.detachAppender(lines);
+        }
+        assertEquals(List.of("the key in " + file + " is read with the invisible character LINE FEED (LF) at its end; keep an exact copy of the file"),
+                lines.list.stream().map(ILoggingEvent::getFormattedMessage).toList());
     }
 }

@@ -122,6 +122,8 @@ public final class RootAccount implements StartCheck {
             LOG.warn("cannot compare root's password with --{} reason=\"{}\"", FLAG, unusable.getMessage());
             return;
         }
+        SmallTextFile.invisibleCharacter(login.getPassword()).ifPresent(found -> LOG.warn("the password of --{} is read with {} hint=\"clients have to send "
+                + "that character too; if it is a mistake, correct the file, and run: etcdctl user passwd root\"", FLAG, found));
         auth.authenticate(login, NodeOwner.READER, Reply.of(_ -> LOG.info("root has the password of --{}", FLAG), refusal -> {
             if (refusal.equals(Refusals.AUTHENTICATION_FAILED_INVALID_USER_ID_OR_PASSWORD)) {
                 LOG.warn("root keeps its password, which differs from --{} hint=\"the file counts only while authentication is off; to change the "

@@ -42,9 +42,11 @@ class RootPasswordIT {
             server.awaitPrinted("root has the password of --tenon-root-password-file");
             passwordFileAloneLeavesV2OpenAndWarns(server);
             server.stop();
-            Files.writeString(file, "changed\n");
+            Files.writeString(file, "altered-sesame \r\n");
             server.start();
-            server.awaitPrinted("etcdctl user passwd root");
+            server.awaitPrinted("to change the password, run: etcdctl user passwd root");
+            server.awaitPrinted("the password of --tenon-root-password-file is read with the invisible character SPACE at its end");
+            assertFalse(server.log().contains("sesame"), server::log);
         }
     }
 
