@@ -10,11 +10,15 @@ import io.tenon.spi.call.CallPermit;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Token buckets of calls and bytes for each client, which hold the amount of one second. A call beyond them waits behind the client's earlier calls. It is
@@ -35,6 +39,7 @@ final class RateLimiter {
     /** The size of an answer is known only afterwards, so a bucket of bytes may be overdrawn, by at most the amount of this time. */
     static final int MAX_DEBT_SECONDS = 60;
     static final Duration MAX_DELAY = Duration.ofMinutes(2);
+    private static final Logger LOG = LoggerFactory.getLogger(RateLimiter.class);
     private static final Duration TICK = Duration.ofMillis(10);
     private static final int TICKS_PER_SWEEP = 10;
     private static final double SECOND_NANOS = 1e9;
@@ -45,6 +50,8 @@ final class RateLimiter {
     private final Rule noRule = new Rule("");
     /** Replaced as a whole, so that a client without a limit takes no lock. */
     private volatile Map<String, Rule> rules = Map.of();
+    /** The rules whose names are addresses or networks, the smallest network first. Replaced as a whole. */
+    private volatile List<NetworkRule> networks = List.of();
     /** In the order of their last use. */
     private final SequencedMap<String, Account> accounts = new LinkedHashMap<>();
     /** The accounts with waiting calls. They stay here if {@link #accounts} forgets them. */
@@ -64,6 +71,9 @@ final class RateLimiter {
         }
     }
 
+    private record NetworkRule(Network network, Rule rule) {
+    }
+
     private record Waiting(ClientCall call, Reply<CallPermit> reply, long untilNanos) {
     }
 
@@ -80,7 +90,13 @@ final class RateLimiter {
             Rule rule = rules.getOrDefault(limit.name(), new Rule(limit.name()));
             rule.limit = limit;
             next.put(limit.name(), rule);
+            if (Network.isMalformed(limit.name())) {
+                LOG.warn("--{}: {} is read as the name of a user or certificate; write an address without a port, or a network such as 10.0.0.0/24",
+                        LimitFlags.RATES, limit.name());
+            }
         }
+        networks = next.values().stream().flatMap(rule -> Network.named(rule.limit.name()).stream().map(network -> new NetworkRule(network, rule)))
+                .sorted(Comparator.comparingInt(each -> each.network.hostBits())).toList();
         rules = next;
         // Debts were made under the old limits, and would delay a client whose limit was raised for it.
         accounts.clear();
@@ -114,7 +130,13 @@ final class RateLimiter {
 
     private Rule ruleOf(String client) {
         Map<String, Rule> now = rules;
-        return now.getOrDefault(client, now.getOrDefault(EACH_CLIENT, noRule));
+        return Optional.ofNullable(now.get(client)).or(() -> ruleOfNetwork(client)).orElseGet(() -> now.getOrDefault(EACH_CLIENT, noRule));
+    }
+
+    private Optional<Rule> ruleOfNetwork(String client) {
+        List<NetworkRule> now = networks;
+        return now.isEmpty() ? Optional.empty()
+                : Network.parse(client).flatMap(address -> now.stream().filter(each -> each.network.contains(address)).findFirst()).map(NetworkRule::rule);
     }
 
     /** Returns the answer to give now. */

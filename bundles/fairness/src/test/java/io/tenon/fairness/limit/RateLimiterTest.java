@@ -179,4 +179,38 @@ class RateLimiterTest {
         timer.pass(Duration.ofMillis(10));
         assertEquals(100, done(replies));
     }
+
+    /** How many of nine calls pass at once. */
+    private long passed(String user, String host) {
+        Client client = new Client(Client.Edge.GRPC, user, "", host, 1);
+        ClientCall call = new ClientCall(client, Kind.GET, "", List.of(), "", 10, timer.nowNanos(), OptionalLong.empty());
+        return done(Stream.generate(() -> RecordedReply.<CallPermit>of(reply -> limiter.admit(call, reply))).limit(9).toList());
+    }
+
+    @Test
+    void addressMatchesInEveryNotation() {
+        for (String name : List.of("::1", "[::1]", "0:0:0:0:0:0:0:1", "::/120", "[::]/64", "localhost")) {
+            limit(name + "=2/s");
+            assertEquals(2, passed("", "::1"), name);
+            assertEquals(9, passed("", "0.0.0.1"), name);
+            timer.pass(Duration.ofMinutes(1));
+        }
+        assertEquals(2, passed("", "127.0.0.1"));
+        assertEquals(2, passed("localhost", "10.0.0.1"), "a user of this name");
+    }
+
+    @Test
+    void eachHostHasTheLimitOfItsSmallestNetwork() {
+        limit("*=1/s,10.0.0.0/8=2/s,10.0.0.9/24=3/s,10.0.0.1=4/s");
+        assertEquals(List.of(4L, 3L, 3L, 2L, 1L),
+                Stream.of("10.0.0.1", "10.0.0.2", "10.0.0.255", "10.0.1.0", "11.0.0.1").map(host -> passed("", host)).toList());
+        assertEquals(1, passed("alice", "10.0.0.1"), "a client with a name is not known by its host");
+    }
+
+    @Test
+    void nameThatOnlyResemblesAnAddressIsRecognized() {
+        List<String> malformed = List.of("10.0.0.1:2379", "[::1]:2379", "localhost:2379", "10.0.0.0/33", "10.0.0.256", "fe80::1%eth0");
+        assertEquals(malformed, Stream.concat(malformed.stream(), Stream.of("10.0.0.0/24", "[::1]", "localhost", "system:node:a", "10.0.0.1-agent", "*"))
+                .filter(Network::isMalformed).toList());
+    }
 }
