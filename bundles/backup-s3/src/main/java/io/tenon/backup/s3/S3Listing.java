@@ -68,7 +68,11 @@ final class S3Listing {
         if (object.key() == null || object.size() == null || !object.key().startsWith(folderKey)) {
             throw new IOException("the server lists an object without a name or a size, or from another folder");
         }
-        if (Arrays.compareUnsigned(object.key().getBytes(StandardCharsets.UTF_8), lastKey.getBytes(StandardCharsets.UTF_8)) <= 0) {
+        if (object.key().equals(lastKey)) {
+            // SeaweedFS with versioning lists the key of start-after again. That hides no object.
+            return;
+        }
+        if (Arrays.compareUnsigned(object.key().getBytes(StandardCharsets.UTF_8), lastKey.getBytes(StandardCharsets.UTF_8)) < 0) {
             throw new IOException("the server ignores start-after, or does not list objects in the order of their names");
         }
         lastKey = object.key();

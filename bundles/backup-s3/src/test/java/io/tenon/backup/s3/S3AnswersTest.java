@@ -217,6 +217,12 @@ class S3AnswersTest {
     }
 
     @Test
+    void keyOfStartAfterIsSkippedIfItIsListedAgain() throws IOException {
+        answers = List.of(pageBefore("", "p/a/1", "p/a/2"), lastPage("p/a/2", "p/a/3"));
+        assertEquals(List.of("a/2", "a/3"), target.list("a/", "a/1").stream().map(StoredObject::name).toList());
+    }
+
+    @Test
     void pageOfAnotherServiceIsNoEmptyListing() {
         assertListFails("check the endpoint", new Answer(200, "<html><body>Welcome</body></html>"));
         assertListFails("check the endpoint", new Answer(200, "<!doctype html><p>Welcome"));
@@ -226,7 +232,8 @@ class S3AnswersTest {
     @Test
     void listingThatCouldHideObjectsIsAFailure() {
         assertListFails("in the order of their names", lastPage("p/a/3", "p/a/2"));
-        assertListFails("ignores start-after", lastPage("p/a/1"));
+        assertListFails("ignores start-after", lastPage("p/a/0", "p/a/1"));
+        assertListFails("does not end", pageBefore("", "p/a/1"));
         assertListFails("another folder", lastPage("q"));
         assertListFails("does not end", pageBefore("same"));
         assertListFails("does not end", pageBefore(""));
