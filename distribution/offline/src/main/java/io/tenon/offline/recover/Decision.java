@@ -91,6 +91,10 @@ sealed interface Decision {
                 losses.add("the changes after revision " + best.revision() + ": " + source.name() + " shows that revision " + reach.revision() + " existed");
             } else if (hasSameLog && index > 0 && reach.index() > index && source.kind() == Source.Kind.DIRECTORY) {
                 losses.add("the writes among the log entries " + (index + 1) + " to " + reach.index() + ", which " + source.name() + " has had");
+            } else if (source.status() == Status.EXCLUDED && source.kind() == Source.Kind.BACKUP) {
+                // A timeline of a recovered cluster has another cluster id, and its revisions cannot be compared.
+                reach.time().filter(best.usable().time()::isBefore)
+                        .ifPresent(time -> losses.add("the changes in the excluded timeline " + source.name() + ", which goes on until " + Report.time(time)));
             }
         }
         if (best.usable().integrity() != Integrity.INTACT) {

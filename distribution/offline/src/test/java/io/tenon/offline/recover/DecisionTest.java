@@ -173,4 +173,13 @@ class DecisionTest {
         List<String> losses = ((Decision.Chosen) decision).losses();
         assertTrue(losses.size() == 2 && losses.getFirst().contains("revision 520 existed") && losses.getLast().contains("511 to 540"), losses.toString());
     }
+
+    @Test
+    void laterExcludedTimelineIsNamedAsLost() throws IOException {
+        Decision decision = decide(Overlap.NONE, List.of(new Sample("chosen", 500).timeline(50, 100).usable(),
+                new Sample("earlier", 20).cluster(2).timeline(0, 40).without(Status.EXCLUDED),
+                new Sample("successor", RAISED).cluster(3).timeline(200, 300).without(Status.EXCLUDED)));
+        List<String> losses = ((Decision.Chosen) decision).losses();
+        assertTrue(losses.size() == 1 && losses.getFirst().contains("excluded timeline successor"), losses.toString());
+    }
 }
