@@ -17,12 +17,18 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -33,6 +39,8 @@ import java.util.function.BooleanSupplier;
 final class PrivatePort implements WarmUp.Port, AutoCloseable {
     /** The name under which {@code top} and the audit log show the calls. It logs no user in. */
     static final String CLIENT_NAME = "tenon-warm-up";
+    /** For a warm-up that names no time. */
+    private static final Duration DEFAULT_CONNECT_TIMEOUT = Duration.ofMinutes(2);
 
     private final Shared shared;
     private final Path folder;
@@ -62,28 +70,52 @@ final class PrivatePort implements WarmUp.Port, AutoCloseable {
 
     @Override
     public Socket connect() throws IOException {
+        return connect(DEFAULT_CONNECT_TIMEOUT);
+    }
+
+    @Override
+    public Socket connect(Duration timeout) throws IOException {
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
         if (open.isEmpty()) {
             onBegin.run();
-            open = Optional.of(listen());
+            open = Optional.of(listen(deadlineNanos));
         }
         InetSocketAddress address = open.get().ports.addresses().getFirst();
+        Tls tls = open.get().tls;
         Socket socket = new Socket(Proxy.NO_PROXY);
         try {
             socket.setTcpNoDelay(true);
             socket.connect(address, Math.toIntExact(PortSettings.NEGOTIATION_TIMEOUT.toMillis()));
-            return open.get().tls.wrap(socket, address.getAddress().getHostAddress(), address.getPort());
+            return await(deadlineNanos, () -> tls.wrap(socket, address.getAddress().getHostAddress(), address.getPort()));
         } catch (IOException failure) {
             socket.close();
             throw failure;
         }
     }
 
-    private Open listen() throws IOException {
+    /** Cryptography cannot be interrupted, so it runs on a thread of its own. After the deadline that thread finishes alone, and its result is dropped. */
+    private static <T> T await(long deadlineNanos, Callable<T> work) throws IOException {
+        FutureTask<T> task = new FutureTask<>(work);
+        Thread.ofPlatform().name("tenon-warm-up-tls").daemon().start(task);
+        try {
+            return task.get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+        } catch (TimeoutException late) {
+            throw (IOException) new SocketTimeoutException("the time of the warm-up has passed").initCause(late);
+        } catch (ExecutionException failure) {
+            throw new IOException(failure.getCause().toString(), failure);
+        } catch (InterruptedException stop) {
+            Thread.currentThread().interrupt();
+            throw new IOException("the warm-up was interrupted", stop);
+        }
+    }
+
+    private Open listen(long deadlineNanos) throws IOException {
         InetAddress loopback = InetAddress.getLoopbackAddress();
-        IssuedCertificate issued = IssuedCertificate.create(CLIENT_NAME, List.of(loopback.getHostAddress()), Duration.ofDays(1));
-        Tls tls = Tls.of(new TlsSettings(Optional.of(new TlsSettings.Files(write(issued.certificate()), write(issued.key()))), Optional.empty(),
+        IssuedCertificate issued = await(deadlineNanos, () -> IssuedCertificate.create(CLIENT_NAME, List.of(loopback.getHostAddress()), Duration.ofDays(1)));
+        var settings = new TlsSettings(Optional.of(new TlsSettings.Files(write(issued.certificate()), write(issued.key()))), Optional.empty(),
                 Optional.of(write(issued.authority())), new TlsSettings.Access(true, List.of(), List.of(), Optional.empty(), false), Optional.empty(),
-                Protocols.DEFAULT));
+                Protocols.DEFAULT);
+        Tls tls = await(deadlineNanos, () -> Tls.of(settings));
         PortSettings usual = shared.settings;
         var address = new ListenAddress(new InetSocketAddress(loopback, 0), ListenAddress.Encryption.TLS, ListenAddress.Services.GRPC);
         var ports = new ClientPorts(new PortSettings(List.of(address), usual.limits(), 1, usual.negotiationTimeout(), usual.http()),

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -83,6 +84,14 @@ class PrivatePortTest {
         assertEquals(1, begun.get());
         assertEquals(List.of(), files());
         assertThrows(ConnectException.class, () -> new Socket(InetAddress.getLoopbackAddress(), number).close());
+    }
+
+    @Test
+    void firstConnectionEndsAtItsTimeout() throws IOException {
+        try (PrivatePort port = port()) {
+            assertThrows(SocketTimeoutException.class, () -> port.connect(Duration.ZERO).close());
+        }
+        assertEquals(List.of(), files());
     }
 
     @Test

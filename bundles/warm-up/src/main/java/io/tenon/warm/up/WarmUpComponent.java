@@ -18,6 +18,7 @@ import io.tenon.spi.transport.PeerBook;
 import io.tenon.warm.up.WarmUpRules.End;
 import io.tenon.warm.up.WarmUpRules.Sample;
 import java.io.IOException;
+import java.net.SocketTimeoutException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Hashtable;
@@ -104,9 +105,12 @@ public final class WarmUpComponent implements WarmUp {
 
     @Override
     public void run(Port port) throws IOException, InterruptedException {
-        boolean isVoterAmongOthers = peers.page().members().size() > 1 && consensus().filter(status -> !status.learner()).isPresent();
-        if (obsolete || !timeout.isPositive() || indexAtStart == 0 || !isVoterAmongOthers || commitIndex() - indexAtStart < MIN_MISSED_ENTRIES
-                || !logGrows()) {
+        if (obsolete) {
+            return;
+        }
+        Optional<String> skipped = reasonToSkip();
+        if (skipped.isPresent()) {
+            LOG.info("the warm-up is skipped reason=\"{}\"", skipped.get());
             return;
         }
         long beginNanos = System.nanoTime();
@@ -116,15 +120,39 @@ public final class WarmUpComponent implements WarmUp {
         shown.set(Optional.of(bundles.registerService(Lack.class, lack, new Hashtable<>())));
         try {
             WarmUpRules rules = new WarmUpRules(new Sample(beginNanos, commitIndex(), 0, 0, compilerNanos()), timeout);
-            try (GrpcConnection connection = new GrpcConnection(port.connect())) {
-                End end = send(connection, rules, port);
-                LOG.info("the warm-up has ended reason=\"{}\" calls={} took-ms={}", end.text(), connection.answers(),
-                        TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beginNanos));
+            try (GrpcConnection connection = connect(port, rules)) {
+                logEnd(send(connection, rules, port), connection.answers(), beginNanos);
+            } catch (SocketTimeoutException late) {
+                logEnd(End.TIMEOUT, 0, beginNanos);
             }
         } finally {
             obsolete = true;
             withdraw();
         }
+    }
+
+    private static void logEnd(End end, long calls, long beginNanos) {
+        LOG.info("the warm-up has ended reason=\"{}\" calls={} took-ms={}", end.text(), calls, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beginNanos));
+    }
+
+    private static GrpcConnection connect(Port port, WarmUpRules rules) throws IOException {
+        return new GrpcConnection(port.connect(rules.remaining(System.nanoTime())));
+    }
+
+    private Optional<String> reasonToSkip() throws InterruptedException {
+        if (!timeout.isPositive()) {
+            return Optional.of("--tenon-warm-up-timeout is 0");
+        }
+        if (indexAtStart == 0) {
+            return Optional.of("this is the member's first start");
+        }
+        if (peers.page().members().size() <= 1 || consensus().filter(status -> !status.learner()).isEmpty()) {
+            return Optional.of("the member is a learner, or the only member");
+        }
+        if (commitIndex() - indexAtStart < MIN_MISSED_ENTRIES) {
+            return Optional.of("the member has missed fewer than " + MIN_MISSED_ENTRIES + " entries");
+        }
+        return logGrows() ? Optional.empty() : Optional.of("the cluster is not busy now");
     }
 
     private boolean logGrows() throws InterruptedException {
@@ -145,7 +173,11 @@ public final class WarmUpComponent implements WarmUp {
             calls.step();
             if (handshakes < Math.min(maxHandshakes, connection.answers() / CALLS_PER_HANDSHAKE)) {
                 handshakes++;
-                shakeHands(port);
+                try {
+                    shakeHands(port, rules);
+                } catch (SocketTimeoutException late) {
+                    return End.TIMEOUT;
+                }
             }
             if (System.nanoTime() - sampledNanos >= SAMPLE_NANOS) {
                 sampledNanos = System.nanoTime();
@@ -159,8 +191,8 @@ public final class WarmUpComponent implements WarmUp {
     }
 
     /** An API server opens a connection for each resource, all at the same moment. */
-    private static void shakeHands(Port port) throws IOException {
-        try (GrpcConnection connection = new GrpcConnection(port.connect())) {
+    private static void shakeHands(Port port, WarmUpRules rules) throws IOException {
+        try (GrpcConnection connection = connect(port, rules)) {
             connection.call("/grpc.health.v1.Health/Check", Empty.getDefaultInstance(), _ -> { });
             // The answer shows that the server has checked the certificate. It would log a connection that ends earlier.
             for (int reads = 0; connection.openCalls() > 0 && reads < MAX_READS_OF_A_CHECK; reads++) {

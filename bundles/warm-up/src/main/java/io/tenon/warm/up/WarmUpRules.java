@@ -72,6 +72,11 @@ final class WarmUpRules {
         windowBegin = first;
     }
 
+    /** The time until the timeout; negative after it. */
+    Duration remaining(long nowNanos) {
+        return Duration.ofNanos(timeoutNanos - (nowNanos - beginNanos));
+    }
+
     /** Takes the next sample. Empty if the warm-up goes on. */
     Optional<End> next(Sample now) {
         if (now.nowNanos - beginNanos >= timeoutNanos) {

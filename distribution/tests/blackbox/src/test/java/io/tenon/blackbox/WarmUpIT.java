@@ -199,11 +199,13 @@ class WarmUpIT {
         stopWriting();
         member.start();
         assertFalse(member.log().contains(BEGINS), "an idle cluster");
+        assertTrue(member.log().contains("the warm-up is skipped"), member::log);
         member.stop();
         beginPuts();
         member.launch(List.of("--tenon-warm-up-timeout=0"));
         member.awaitReady();
         assertFalse(member.log().contains(BEGINS), "the flag is ignored");
+        assertTrue(member.log().contains("--tenon-warm-up-timeout is 0"), member::log);
     }
 
     @Test
