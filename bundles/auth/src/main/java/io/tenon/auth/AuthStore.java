@@ -191,7 +191,7 @@ final class AuthStore {
         return changed;
     }
 
-    /** Refuses a grant that would leave a wider permission for the same keys in the role, although it looks like its replacement (ADR 57). */
+    /** Refuses a grant that would leave a right to the same keys that it does not name, although it looks like its replacement (ADR 57). */
     static Optional<Refusal> refusalBeforeLogging(Role role, Permission given) {
         boolean keepsWider = given.getPermType() != Permission.Type.READWRITE && withPermission(role.getKeyPermissionList(), given).stream()
                 .anyMatch(one -> one.getKey().equals(given.getKey()) && one.getRangeEnd().equals(given.getRangeEnd())

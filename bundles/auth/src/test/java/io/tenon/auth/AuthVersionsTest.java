@@ -95,6 +95,15 @@ class AuthVersionsTest {
     }
 
     @Test
+    void writeGrantThatWouldLeaveTheReadPermissionIsRefused() throws TextFormat.ParseException {
+        start(Compat.V3_5);
+        node.applyAs("root", grant("permType: READ key: '/a'"));
+        node.applyAs("root", grant("permType: READ key: '/a' range_end: '/b'"));
+        assertTrue(checkGrant("root", grant("permType: WRITE key: '/a' range_end: '/b'")).refusal().text().contains("revoke-permission"));
+        assertTrue(checkGrant("root", grant("permType: READWRITE key: '/a' range_end: '/b'")).answer().hasHeader());
+    }
+
+    @Test
     void unknownTypeOfPermissionIsNotLogged() throws TextFormat.ParseException {
         start(Compat.V3_5);
         assertEquals(StatusCode.INVALID_ARGUMENT, checkGrant("root", grant("permType: 7 key: 'k'")).refusal().code());
