@@ -142,7 +142,7 @@ class BundleCheckIT {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             start-throws         | no configuration file
-            start-hangs          | its start does not end
+            start-hangs          | 'its start does not end|planted blocks the thread tenon-deploy-start'
             start-exits          | has ended with the exit code 7
             command-misspelled   | nmae has no public method
             api-without-path     | lacks the property tenon.http.path
