@@ -24,6 +24,8 @@ final class OnDemandSocket implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(OnDemandSocket.class);
     /** A client tries again after 20 ms. If it misses the socket, its next test of the lock is another request. */
     private static final long CONNECT_TIMEOUT_MILLIS = 1000;
+    /** For scripts that wait for a socket after a start, and only then run the shell. */
+    private static final long FIRST_CLIENT_TIMEOUT_MILLIS = 3000;
     /** For clients that have looked up the path before the socket was removed: closing it would reset their connections. */
     private static final long LATE_CLIENT_TIMEOUT_MILLIS = 10;
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(1);
@@ -45,7 +47,7 @@ final class OnDemandSocket implements Closeable {
      */
     void serve(ServerSocketChannel first, Consumer<SocketChannel> connections) {
         try (probes) {
-            offer(() -> first, LATE_CLIENT_TIMEOUT_MILLIS, connections);
+            offer(() -> first, FIRST_CLIENT_TIMEOUT_MILLIS, connections);
             while (!closed) {
                 probes.await();
                 if (probes.clear()) {
