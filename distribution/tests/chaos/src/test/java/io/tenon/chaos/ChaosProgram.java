@@ -2,6 +2,7 @@ package io.tenon.chaos;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.tenon.harness.ServerKind;
 import io.tenon.servers.ChildProcess;
 import io.tenon.testkit.TestEffort;
 import java.io.BufferedReader;
@@ -25,7 +26,8 @@ final class ChaosProgram {
     static int run(List<String> arguments, Path folder, List<String> lines) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx1g",
                 "-XX:+UseSerialGC", "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow", "-Dslf4j.internal.verbosity=ERROR",
-                "-XX:TieredStopAtLevel=" + (TestEffort.LONG ? 4 : 1), "-Djava.io.tmpdir=" + folder));
+                "-XX:TieredStopAtLevel=" + (TestEffort.LONG ? 4 : 1), "-Djava.io.tmpdir=" + folder,
+                "-Djava.library.path=" + ServerKind.image().resolve("lib/native").resolve(System.getProperty("os.arch"))));
         System.getProperties().forEach((name, value) -> {
             if (name.toString().startsWith("tenon.")) {
                 command.add("-D" + name + "=" + value);

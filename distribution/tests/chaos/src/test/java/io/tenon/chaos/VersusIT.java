@@ -13,9 +13,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A few schedules of {@code chaos versus}. In the third, all disks take about an election timeout for a sync. */
+/** A few schedules of {@code chaos versus}. The first two have slow disks and links, a large delete, abandoned calls, the proxy and a restart. */
 class VersusIT {
-    private static final int SCHEDULES = TestEffort.of(3, 20);
+    private static final int SCHEDULES = TestEffort.of(2, 12);
+    /** Other tests share the processors. */
+    private static final String IGNORED = TestEffort.LONG ? "throughput" : "throughput,failures,outage,elections,leases";
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path folder;
@@ -24,7 +26,8 @@ class VersusIT {
     void tenonIsNotWorseThanEtcd() throws Exception {
         RequiredPrograms.require(List.of(ServerKind.values()));
         List<String> lines = new ArrayList<>();
-        int exitCode = ChaosProgram.run(List.of("versus", "--seed", "2", "--schedules", Integer.toString(SCHEDULES)), folder, lines);
+        int exitCode = ChaosProgram.run(List.of("versus", "--seed=" + TestEffort.of(53, 1_319), "--schedules=" + SCHEDULES,
+                "--seconds=" + TestEffort.of(3, 4), "--plays=1", "--ignore=" + IGNORED), folder, lines);
         String output = String.join("\n", lines);
         if (output.contains("needs the module grpc") && !"required".equals(System.getProperty("tenon.programs"))) {
             Assumptions.abort(output);

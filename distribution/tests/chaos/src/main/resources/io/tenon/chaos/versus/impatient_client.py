@@ -25,14 +25,14 @@ def main(endpoint: str, authority: str, token: str, watch_request: str, put_requ
     try:
         next(watch)
     except grpc.RpcError as error:
-        print(f"the watch was not created: {error}", flush=True)
+        print(f"was not created: {error}", flush=True)
         return WATCH_ENDED
     for _ in range(4):
         for call in [put.future(bytes.fromhex(put_request), deadline, login) for deadline in DEADLINES_SECONDS * 60]:
             call.exception()
         time.sleep(0.3)
     if watch.done():
-        print(f"the watch has ended: {watch.code()} {watch.details()}", flush=True)
+        print(f"has ended: {watch.code()} {watch.details()}", flush=True)
         return WATCH_ENDED
     return 0
 
