@@ -58,7 +58,7 @@ record RelocatedInterpreter(KeyInterpreter original, ByteString prefix) implemen
     }
 
     private RestoreItem out(RestoreItem item) {
-        return new RestoreItem(out(item.key()), item.kind(), item.outcome(), item.reason());
+        return new RestoreItem(out(item.key()), item.kind(), item.outcome(), item.reason(), item.detail());
     }
 
     private List<RestoreItem> out(List<RestoreItem> items) {
@@ -160,7 +160,8 @@ record RelocatedInterpreter(KeyInterpreter original, ByteString prefix) implemen
 
     @Override
     public List<String> risks(List<RestoreItem> written) {
-        return original.risks(written.stream().map(item -> new RestoreItem(in(item.key()), item.kind(), item.outcome(), item.reason())).toList());
+        return original.risks(written.stream()
+                .map(item -> new RestoreItem(in(item.key()), item.kind(), item.outcome(), item.reason(), item.detail())).toList());
     }
 
     @Override

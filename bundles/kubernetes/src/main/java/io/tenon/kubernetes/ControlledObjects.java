@@ -1,6 +1,7 @@
 package io.tenon.kubernetes;
 
 import com.google.protobuf.ByteString;
+import io.tenon.api.history.RestoreItem.Detail;
 import io.tenon.api.history.RestoreItem.Outcome;
 import io.tenon.kubernetes.object.Fields;
 import io.tenon.kubernetes.object.HelmRecord;
@@ -71,7 +72,7 @@ final class ControlledObjects {
     boolean followsItsController(ObjectFacts dependent) {
         return isKeptInLine(dependent.key()) || controllerKeys(dependent).flatMap(key -> plan.candidate(key).stream()).anyMatch(owner -> {
             plan.decide(owner);
-            return owner.item().outcome() == Outcome.OVERWRITE || owner.item().reason().equals(PresentRules.LEFT_TO_CONTROLLER);
+            return owner.item().outcome() == Outcome.OVERWRITE || owner.item().detail() == Detail.LEFT_TO_CONTROLLER;
         });
     }
 

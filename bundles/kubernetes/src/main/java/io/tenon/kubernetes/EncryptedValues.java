@@ -1,5 +1,6 @@
 package io.tenon.kubernetes;
 
+import io.tenon.api.history.RestoreItem.Detail;
 import io.tenon.api.history.RestoreItem.Outcome;
 import io.tenon.kubernetes.object.ObjectFacts;
 import io.tenon.kubernetes.object.ObjectKey;
@@ -42,7 +43,7 @@ final class EncryptedValues {
         Optional<String> obstacle = key.is(ObjectKey.SERVICES) ? collision(object, "cluster IP or node port")
                 : key.is(PodNetworks.NODES) ? collision(object, "pod network") : key.is(ObjectKey.CLAIMS) ? lostVolume(object)
                 : key.definitionKey().flatMap(definition -> lostVersion(object, definition));
-        obstacle.ifPresent(reason -> object.conflict(reason + ADVICE));
+        obstacle.ifPresent(reason -> object.conflict(reason + ADVICE, Detail.NEEDS_RAW));
     }
 
     /** A revision in which the version that comes back is known to have existed; the later, the fewer objects are refused. */

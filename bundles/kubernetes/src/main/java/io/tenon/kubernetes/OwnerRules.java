@@ -1,6 +1,7 @@
 package io.tenon.kubernetes;
 
 import com.google.protobuf.ByteString;
+import io.tenon.api.history.RestoreItem.Detail;
 import io.tenon.kubernetes.PlannedObject.State;
 import io.tenon.kubernetes.object.Fields;
 import io.tenon.kubernetes.object.ObjectFacts;
@@ -58,7 +59,7 @@ final class OwnerRules {
                 }
             }
         }
-        if (!hasOwner && object.item().reason().equals(PresentRules.RESCUED)) {
+        if (!hasOwner && object.item().detail() == Detail.RESCUE) {
             object.adjust(ObjectUpdate::withoutOwners);
         } else if (!hasOwner && plan.isCluster()) {
             ObjectFacts.Owner owner = object.facts().owners().getFirst();
@@ -76,7 +77,8 @@ final class OwnerRules {
         ObjectKey account = new ObjectKey("serviceaccounts", secret.key().namespace(), annotations.member("kubernetes.io/service-account.name").text());
         if (plan.live(account).filter(now -> !now.mayHaveUid(annotations.member("kubernetes.io/service-account.uid").text())).isPresent()) {
             secret.conflict("its ServiceAccount was created again, so Kubernetes would delete this token. Create a new token"
-                    + (isCreatedWithNamespace(account) ? "" : "; or delete that account, which ends its new tokens, and run undo --since without an end"));
+                    + (isCreatedWithNamespace(account) ? "" : "; or delete that account, which ends its new tokens, and run undo --since without an end"),
+                    isCreatedWithNamespace(account) ? Detail.NONE : Detail.NEEDS_LONGER_SPAN);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.tenon.kubernetes;
 
+import io.tenon.api.history.RestoreItem.Detail;
 import io.tenon.api.history.RestoreItem.Outcome;
 import io.tenon.kubernetes.PlannedObject.State;
 import io.tenon.kubernetes.object.ObjectFacts;
@@ -62,7 +63,7 @@ final class PlanNotes {
 
     /** Kubernetes' own controllers are known to bring their dependents in line. Others may not. */
     private void nameControlledObjects() {
-        List<PlannedObject> left = plan.objects().stream().filter(object -> object.item().reason().equals(PresentRules.LEFT_TO_CONTROLLER)
+        List<PlannedObject> left = plan.objects().stream().filter(object -> object.item().detail() == Detail.LEFT_TO_CONTROLLER
                 && !ControlledObjects.isKeptInLine(object.key())).toList();
         if (!left.isEmpty()) {
             plan.note("Changed, and left to their controllers: " + left.stream().limit(MAX_NAMED_OBJECTS).map(object -> object.last().title())

@@ -2,6 +2,7 @@ package io.tenon.kubernetes;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.history.RestoreItem;
+import io.tenon.api.history.RestoreItem.Detail;
 import io.tenon.api.history.RestoreItem.Outcome;
 import io.tenon.kubernetes.object.MalformedObjectException;
 import io.tenon.kubernetes.object.ObjectFacts;
@@ -28,6 +29,7 @@ final class PlannedObject {
     private ObjectFacts facts;
     private Supplier<ByteString> value;
     private String remark = "";
+    private Detail detail = Detail.NONE;
     private State state = State.UNDECIDED;
     private Outcome outcome = Outcome.CREATE;
     private long seenRevision;
@@ -176,10 +178,9 @@ final class PlannedObject {
     }
 
     /** @param modRevision of the value that is replaced */
-    void overwrite(long modRevision, String reason) {
-        outcome = Outcome.OVERWRITE;
+    void overwrite(long modRevision, RestoreItem reported) {
         seenRevision = modRevision;
-        remark = reason;
+        decide(state, Outcome.OVERWRITE, reported.reason(), reported.detail());
     }
 
     /** For an object that is written, and still does not end as asked. */
@@ -212,11 +213,15 @@ final class PlannedObject {
     }
 
     void keep(Outcome kept, String reason) {
-        decide(State.KEPT, kept, reason);
+        keep(kept, reason, Detail.NONE);
+    }
+
+    void keep(Outcome kept, String reason, Detail typed) {
+        decide(State.KEPT, kept, reason, typed);
     }
 
     void leaveOut(String reason) {
-        decide(State.OMITTED, Outcome.SKIP, reason);
+        decide(State.OMITTED, Outcome.SKIP, reason, Detail.NONE);
     }
 
     /** Leaves out an object whose absence is not a part of the accident. Kubernetes makes no new one. */
@@ -230,17 +235,22 @@ final class PlannedObject {
     }
 
     void conflict(String reason) {
-        decide(State.OMITTED, Outcome.CONFLICT, reason);
+        conflict(reason, Detail.NONE);
     }
 
-    private void decide(State decided, Outcome reported, String reason) {
+    void conflict(String reason, Detail typed) {
+        decide(State.OMITTED, Outcome.CONFLICT, reason, typed);
+    }
+
+    private void decide(State decided, Outcome reported, String reason, Detail typed) {
         state = decided;
         outcome = reported;
         remark = reason;
+        detail = typed;
     }
 
     RestoreItem item() {
-        return new RestoreItem(candidate.key(), candidate.kind(), outcome, remark);
+        return new RestoreItem(candidate.key(), candidate.kind(), outcome, remark, detail);
     }
 
     RestorePlan.Write write() {

@@ -2,6 +2,7 @@ package io.tenon.kubernetes;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.history.RestoreItem;
+import io.tenon.api.history.RestoreItem.Detail;
 import io.tenon.api.history.RestoreItem.Outcome;
 import io.tenon.kubernetes.object.Fields;
 import io.tenon.kubernetes.object.MalformedObjectException;
@@ -30,8 +31,6 @@ import java.util.stream.Stream;
  * is written. Used once, by one thread.
  */
 final class PresentRules {
-    static final String LEFT_TO_CONTROLLER = "it is left to its controller";
-    static final String RESCUED = "its deletion is stopped, which saves its data";
     /** These have no status and no generation, so an encrypted one can be replaced as a whole. */
     static final Set<String> PLAIN_DATA = Set.of("configmaps", "secrets", "serviceaccounts", "roles", "rolebindings", "clusterroles",
             "clusterrolebindings");
@@ -57,8 +56,16 @@ final class PresentRules {
             return PresentRules.stays(object, outcome, reason);
         }
 
+        Replanned stays(Outcome outcome, String reason, Detail detail) {
+            return new Replanned(new RestoreItem(object.candidate().key(), object.candidate().kind(), outcome, reason, detail), Optional.empty());
+        }
+
         Replanned becomes(ByteString value, String reason) {
-            return new Replanned(stays(Outcome.OVERWRITE, reason).item(), Optional.of(value));
+            return becomes(value, reason, Detail.NONE);
+        }
+
+        Replanned becomes(ByteString value, String reason, Detail detail) {
+            return new Replanned(stays(Outcome.OVERWRITE, reason, detail).item(), Optional.of(value));
         }
     }
 
@@ -95,12 +102,12 @@ final class PresentRules {
             long seenRevision = stored.get().getModRevision();
             object.replace(() -> plan.keys().get(object.key().bytes()).flatMap(now -> pair(object, wanted.get(), now))
                     .flatMap(pair -> pair.stored.getModRevision() == seenRevision ? acceptedValue(pair) : reachedValue(pair)).orElseGet(wanted), decision.value().get());
-            object.overwrite(seenRevision, decision.item().reason());
+            object.overwrite(seenRevision, decision.item());
             whole.remainder.ifPresent(object::remainsInConflict);
         } else if (decision.item().outcome() == Outcome.CONFLICT) {
-            object.conflict(decision.item().reason());
+            object.conflict(decision.item().reason(), decision.item().detail());
         } else {
-            object.keep(decision.item().outcome(), decision.item().reason());
+            object.keep(decision.item().outcome(), decision.item().reason(), decision.item().detail());
         }
     }
 
@@ -162,7 +169,7 @@ final class PresentRules {
     /** Empty unless the present object or the version of a rollback has a mark of deletion. */
     private Optional<Replanned> decideMarked(Pair pair) {
         if (pair.present.isMarked()) {
-            return Optional.of(isRescued(pair) ? pair.becomes(unmarked(pair), RESCUED)
+            return Optional.of(isRescued(pair) ? pair.becomes(unmarked(pair), "its deletion is stopped, which saves its data", Detail.RESCUE)
                     : pair.stays(Outcome.CONFLICT, stillDeleted(pair)));
         }
         if (plan.task().purpose() == Purpose.ROLL_BACK && pair.object.last().isMarked()) {
@@ -197,9 +204,9 @@ final class PresentRules {
         ObjectKey key = pair.object.key();
         List<String> finalizers = pair.present.finalizers();
         return "it is still being deleted" + (finalizers.isEmpty() ? "" : " and waits for " + String.join(", ", finalizers)) + "; "
-                + plan.volumeAdvice(key) + (finalizers.isEmpty() || key.definitionKey().isEmpty() ? ""
+                + (finalizers.isEmpty() || key.definitionKey().isEmpty() ? ""
                         : "its operator may destroy what it manages, unless you stop that operator and remove the finalizer yourself; ")
-                + "repeat this command when it is gone";
+                + plan.volumeAdvice(key) + "repeat this command when it is gone";
     }
 
     private Replanned decideChanged(Pair pair, Optional<ObjectUpdate> update) {
@@ -211,7 +218,8 @@ final class PresentRules {
         if (!plan.isRollbackOfOneObject() && !key.is(ObjectKey.CLAIMS) && controlled.hasLivingController(pair.present)
                 && pair.object.last().hasController()) {
             // A Secret that its operator has created again usually has a new password.
-            return controlled.followsItsController(pair.present) && !(key.is("secrets") && pair.isOther()) ? pair.stays(Outcome.SKIP, LEFT_TO_CONTROLLER)
+            return controlled.followsItsController(pair.present) && !(key.is("secrets") && pair.isOther())
+                    ? pair.stays(Outcome.SKIP, "it is left to its controller", Detail.LEFT_TO_CONTROLLER)
                     : pair.stays(Outcome.CONFLICT, (pair.isOther() ? "it was created again with another spec" : "its spec has changed")
                     + ", and its controller may have done that; if not, or to set it back anyway, use restore --key KEY --at TIME");
         }
@@ -243,7 +251,7 @@ final class PresentRules {
         if (oldVolume.isPresent()) {
             return pair.stays(Outcome.CONFLICT, "it was created again on the volume " + pair.present.link().orElseThrow().key().name()
                     + ", and its old data is on " + oldVolume.get().key().name() + ". To go back: " + plan.volumeAdvice(key)
-                    + "scale its workload to 0, delete the new claim, and run undo --since without an end");
+                    + "scale its workload to 0, delete the new claim, and run undo --since without an end", Detail.NEEDS_LONGER_SPAN);
         }
         if (changesNoSpec(pair) && !isBlankDefault(pair)) {
             return pair.isOther() && key.is(ObjectKey.NAMESPACES) ? addOldLabels(pair) : pair.stays(Outcome.CONFLICT, update.isEmpty()
@@ -260,12 +268,19 @@ final class PresentRules {
             return PLAIN_DATA.contains(key.resource()) && isSameLife(pair) ? pair.becomes(pair.wanted, "")
                     : pair.stays(Outcome.CONFLICT, (pair.present.isEncrypted() || pair.object.facts().isEncrypted() ? "it is encrypted"
                             : "its fields cannot be read as " + pair.present.apiVersion())
-                            + ", so its present uid and status could not be kept; change it with kubectl, or overwrite all with --raw");
+                            + ", so its present uid and status could not be kept; change it with kubectl, or overwrite all with --raw", Detail.NEEDS_RAW);
         }
-        return update.get().obstacle().map(obstacle -> pair.stays(Outcome.CONFLICT, (pair.isOther() ? "it was created again, and " : "")
-                        + obstacle.replace("; delete the object", "; " + plan.volumeAdvice(key) + "delete the object")))
-                .orElseGet(() -> pair.becomes(update.get().value(),
-                        pair.isOther() ? "it was created again, and keeps its new uid" + keptLabels(update.get()) : ""));
+        return update.get().obstacle().map(obstacle -> refused(pair, obstacle)).orElseGet(() -> pair.becomes(update.get().value(),
+                pair.isOther() ? "it was created again, and keeps its new uid" + keptLabels(update.get()) : ""));
+    }
+
+    private Replanned refused(Pair pair, ObjectUpdate.Obstacle obstacle) {
+        String reason = (pair.isOther() ? "it was created again, and " : "") + obstacle.reason();
+        return switch (obstacle.remedy()) {
+            case NONE -> pair.stays(Outcome.CONFLICT, reason);
+            case DELETE_FIRST -> pair.stays(Outcome.CONFLICT, reason + "; " + plan.volumeAdvice(pair.object.key())
+                    + "delete the object, and restore it then. An undo needs --since without an end for that", Detail.NEEDS_LONGER_SPAN);
+        };
     }
 
     private static String keptLabels(ObjectUpdate update) {

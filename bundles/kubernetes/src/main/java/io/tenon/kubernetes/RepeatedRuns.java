@@ -1,6 +1,7 @@
 package io.tenon.kubernetes;
 
 import com.google.protobuf.ByteString;
+import io.tenon.api.history.RestoreItem.Detail;
 import io.tenon.api.history.RestoreItem.Outcome;
 import io.tenon.kubernetes.object.Fields;
 import io.tenon.kubernetes.object.ObjectKey;
@@ -37,7 +38,7 @@ final class RepeatedRuns {
             return;
         }
         if (object.facts().isEncrypted()) {
-            object.conflict("it is encrypted, and could repeat a run that has finished since" + ADVICE);
+            object.conflict("it is encrypted, and could repeat a run that has finished since" + ADVICE, Detail.NEEDS_RAW);
         } else if (object.key().is("cronjobs")) {
             skipMissedRuns(object);
         } else if (end(Fields.of(object.value().get())).isEmpty()) {
@@ -49,7 +50,7 @@ final class RepeatedRuns {
         if (job.facts().owners().stream().anyMatch(owner -> owner.isController() && owner.kind().equals("CronJob"))) {
             job.dismiss("it has probably finished since, and its controller starts the next run");
         } else {
-            job.conflict("it may have finished since, and would run again" + ADVICE);
+            job.conflict("it may have finished since, and would run again" + ADVICE, Detail.NEEDS_RAW);
         }
     }
 

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.tenon.api.Refusal;
 import io.tenon.api.StatusCode;
 import io.tenon.api.history.RestoreItem;
-import io.tenon.api.history.RestoreItem.Outcome;
+import io.tenon.api.history.RestoreItem.Detail;
 import io.tenon.kubernetes.PlannedObject.State;
 import io.tenon.kubernetes.object.ObjectFacts;
 import io.tenon.kubernetes.object.ObjectKey;
@@ -149,13 +149,13 @@ final class RestorePlanner {
                 object.edit(() -> rule.accept(object));
             }
         }
-        if (object.item().outcome() == Outcome.CONFLICT && object.item().reason().contains("--raw")) {
+        if (object.item().detail() == Detail.NEEDS_RAW) {
             // That advice would break every list of the kind if the key is retired.
             retiredKeys.obstacle(object.key().resource(), object.value().get())
                     .ifPresent(retired -> object.conflict(retired + ". Besides, " + object.item().reason()));
         }
         if (plan.isRollbackOfOneObject() && object.state() == State.OMITTED) {
-            object.conflict(object.item().reason());
+            object.conflict(object.item().reason(), object.item().detail());
         }
     }
 

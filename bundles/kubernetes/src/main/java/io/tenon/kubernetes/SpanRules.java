@@ -1,6 +1,7 @@
 package io.tenon.kubernetes;
 
 import com.google.protobuf.ByteString;
+import io.tenon.api.history.RestoreItem.Detail;
 import io.tenon.api.history.RestoreItem.Outcome;
 import io.tenon.kubernetes.object.Fields;
 import io.tenon.kubernetes.object.ObjectFacts;
@@ -78,7 +79,7 @@ final class SpanRules {
         } else if (controlled.isMaintained(object.key()) || controlled.hasLivingController(object.last())) {
             object.dismiss("it is left to its controller");
         } else {
-            object.conflict("it was deleted after the span; choose a later end to get it back, or --since without an end");
+            object.conflict("it was deleted after the span; choose a later end to get it back, or --since without an end", Detail.NEEDS_LONGER_SPAN);
         }
     }
 
@@ -125,7 +126,7 @@ final class SpanRules {
         Supplier<ByteString> state = isJob && object.last().isMarked() ? () -> StoredObject.of(last.get()).orElseThrow().withoutMark() : object.value();
         Supplier<Optional<ObjectUpdate>> update = () -> ObjectUpdate.of(object.key(), wanted.get(), state.get(), List.of());
         Optional<ObjectUpdate> possible = isCreatedAgain(span) ? Optional.empty() : update.get();
-        Optional<String> obstacle = possible.flatMap(ObjectUpdate::obstacle);
+        Optional<ObjectUpdate.Obstacle> obstacle = possible.flatMap(ObjectUpdate::obstacle);
         if (obstacle.isPresent() && !isJob && !object.key().is(ObjectKey.VOLUMES) && !object.key().is(ObjectKey.CRDS)
                 && !(object.key().is(ObjectKey.CLAIMS) && object.last().link().isPresent())) {
             // The conflict of an immutable field advises this deletion.

@@ -1,5 +1,6 @@
 package io.tenon.kubernetes;
 
+import io.tenon.api.history.RestoreItem.Detail;
 import io.tenon.api.history.RestoreItem.Outcome;
 import io.tenon.kubernetes.object.ObjectFacts;
 import io.tenon.kubernetes.object.ObjectKey;
@@ -17,7 +18,7 @@ final class VolumeRules {
     }
 
     void checkLink(PlannedObject object) {
-        if (object.item().reason().equals(PresentRules.RESCUED)) {
+        if (object.item().detail() == Detail.RESCUE) {
             return; // Its binding stays as it is.
         }
         if (object.key().is(ObjectKey.CLAIMS)) {

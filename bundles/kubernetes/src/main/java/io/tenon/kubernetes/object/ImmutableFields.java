@@ -2,6 +2,8 @@ package io.tenon.kubernetes.object;
 
 import static java.util.Map.entry;
 
+import io.tenon.kubernetes.object.ObjectUpdate.Obstacle;
+import io.tenon.kubernetes.object.ObjectUpdate.Remedy;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,23 +35,24 @@ final class ImmutableFields {
     private ImmutableFields() {
     }
 
-    /** Why an update is refused, as a part of a sentence. Changes both trees. */
-    static Optional<String> obstacle(ObjectKey key, Fields updated, Fields present) {
+    /** Why an update is refused. Changes both trees. */
+    static Optional<Obstacle> obstacle(ObjectKey key, Fields updated, Fields present) {
         String policy = "spec.persistentVolumeReclaimPolicy";
         if (key.is(ObjectKey.VOLUMES) && present.text(policy).equals("Retain") && !updated.text(policy).equals("Retain")) {
             // kube-apiserver would accept this, but the volume may be released by now.
-            return Optional.of("it keeps the reclaim policy Retain, which is safe; leave it so. Kubernetes could delete its storage with the old reclaim "
-                    + "policy, and does so at once if the volume is not Bound");
+            return Optional.of(new Obstacle("it keeps the reclaim policy Retain, which is safe; leave it so. Kubernetes could delete its storage with the "
+                    + "old reclaim policy, and does so at once if the volume is not Bound", Remedy.NONE));
         }
         if (key.is(ObjectKey.PODS)) {
             Stream.of(updated, present).flatMap(pod -> Stream.concat(pod.list("spec.containers").stream(), pod.list("spec.initContainers").stream()))
                     .forEach(container -> container.object().remove("image"));
         }
         return paths(key, updated, present).filter(path -> !JsonSpans.isSame(updated.at(path).json(), present.at(path).json())).findFirst()
-                .map(path -> "Kubernetes lets no update change its " + path.substring(0, Math.min(path.length(), MAX_NAME_CHARACTERS)) + (
-                        key.is(ObjectKey.CLAIMS) || key.is(ObjectKey.VOLUMES) || key.is(ObjectKey.CRDS) ? "; to delete and restore it could lose data"
-                                : (present.text("spec.type").equals("LoadBalancer") ? ". A deletion releases its load balancer, with its address" : "")
-                                        + "; delete the object, and restore it then. An undo needs --since without an end for that"));
+                .map(path -> "Kubernetes lets no update change its " + path.substring(0, Math.min(path.length(), MAX_NAME_CHARACTERS)))
+                .map(reason -> key.is(ObjectKey.CLAIMS) || key.is(ObjectKey.VOLUMES) || key.is(ObjectKey.CRDS)
+                        ? new Obstacle(reason + "; to delete and restore it could lose data", Remedy.NONE)
+                        : new Obstacle(reason + (present.text("spec.type").equals("LoadBalancer")
+                                ? ". A deletion releases its load balancer, with its address" : ""), Remedy.DELETE_FIRST));
     }
 
     private static Stream<String> paths(ObjectKey key, Fields updated, Fields present) {

@@ -180,19 +180,26 @@ public final class ObjectUpdate {
         return lostMetadata;
     }
 
-    /** Why kube-apiserver would refuse this update, as a part of a sentence. */
-    public Optional<String> obstacle() {
+    /** @param reason a part of a sentence */
+    public record Obstacle(String reason, Remedy remedy) {
+    }
+
+    /** How an object gets its old spec in spite of an obstacle. */
+    public enum Remedy { NONE, DELETE_FIRST }
+
+    /** Why kube-apiserver would refuse this update. */
+    public Optional<Obstacle> obstacle() {
         if (!wanted.apiVersion().equals(present.apiVersion())) {
-            return Optional.of("it is stored as " + present.apiVersion() + " now, and the old spec is one of " + wanted.apiVersion());
+            return Optional.of(new Obstacle("it is stored as " + present.apiVersion() + " now, and the old spec is one of " + wanted.apiVersion(), Remedy.NONE));
         }
         try {
             Optional<StoredObject> updated = StoredObject.of(value());
             if (updated.isEmpty()) {
-                return Optional.of("it would be too large with its present status");
+                return Optional.of(new Obstacle("it would be too large with its present status", Remedy.NONE));
             }
             return changesBody ? ImmutableFields.obstacle(key, updated.get().decode().fields(), present.decode().fields()) : Optional.empty();
         } catch (MalformedObjectException malformed) {
-            return Optional.of("it cannot be read: " + malformed.getMessage());
+            return Optional.of(new Obstacle("it cannot be read: " + malformed.getMessage(), Remedy.NONE));
         }
     }
 

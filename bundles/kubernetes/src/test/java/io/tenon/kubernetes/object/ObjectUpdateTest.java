@@ -50,7 +50,7 @@ class ObjectUpdateTest {
     }
 
     private static String obstacle(String resource, String wanted, String present) {
-        return update(resource, json("", wanted), json("", present)).obstacle().orElse("");
+        return update(resource, json("", wanted), json("", present)).obstacle().map(ObjectUpdate.Obstacle::reason).orElse("");
     }
 
     private static void assertJson(ByteString expected, ByteString actual) {

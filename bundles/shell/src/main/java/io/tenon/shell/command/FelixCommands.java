@@ -153,10 +153,12 @@ public final class FelixCommands {
         String type = arguments.next().orElseThrow(() -> arguments.complaint("which class?"));
         arguments.end();
         String answer = callOriginal("which", bundle, type);
-        if (!answer.startsWith("Loaded from")) {
+        try {
+            bundle.loadClass(type);
+            return answer;
+        } catch (ClassNotFoundException absent) {
             throw new Command.FailedCheck(answer);
         }
-        return answer;
     }
 
     /** Felix's commands have no interface, and their package is private. */

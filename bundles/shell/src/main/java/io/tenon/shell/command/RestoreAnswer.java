@@ -65,7 +65,7 @@ record RestoreAnswer(Kind request, RestoreResult result, RestoreListing listing,
         request.unknown().forEach(sentence -> end.remark("INCOMPLETE: " + sentence));
         // A relative time would mean a later span by now.
         boolean isWrittenSpan = isWritten() && request.undo.flatMap(UndoResult::revisions).isPresent();
-        if (isWrittenSpan && listing.problems().stream().anyMatch(problem -> problem.reason().contains("without an end"))) {
+        if (isWrittenSpan && listing.problems().stream().anyMatch(problem -> problem.detail() == RestoreItem.Detail.NEEDS_LONGER_SPAN)) {
             end.remark("a change after the span needs a longer one, which takes all later changes too; this is its preview:  "
                     + command.replaceFirst("(\\d+)-\\d+", "$1-now").replace(" --delete-created", ""));
         } else if (isWrittenSpan && !(listing.problems().isEmpty() && request.unknown().isEmpty())) {

@@ -94,13 +94,13 @@ class RestoreAnswerTest {
     void deletedObjectIsNotSaidToBeStillThere() {
         add("web", Outcome.CREATE);
         add("mail", Outcome.CREATE);
-        findings.count(new RestoreItem(ByteString.EMPTY, "Deployment", Outcome.OVERWRITE, "it is deleted, because it was created in the span"));
+        findings.count(new RestoreItem(ByteString.EMPTY, "Deployment", Outcome.OVERWRITE, "any words", RestoreItem.Detail.DELETION));
         assertEquals("2 objects restored or deleted; 5 s later the restored ones are still there", lines(Optional.of(Duration.ofSeconds(5))).getLast());
     }
 
     @Test
     void adviceToDeleteAnObjectEndsWithASpanThatIncludesThat() {
-        listing.add(new RestoreItem(ByteString.EMPTY, "Job", Outcome.CONFLICT, "delete the object. An undo needs --since without an end for that"));
+        listing.add(new RestoreItem(ByteString.EMPTY, "Job", Outcome.CONFLICT, "any words", RestoreItem.Detail.NEEDS_LONGER_SPAN));
         assertTrue(linesOfUndo().getLast().endsWith("  undo --revisions 5-now"));
     }
 }

@@ -46,11 +46,8 @@ public record KeyPattern(List<ByteString> parts) {
         StringBuilder text = new StringBuilder();
         for (int at = 0; at < key.size(); at++) {
             byte one = key.byteAt(at);
-            if (one > 0 && (Character.isLetterOrDigit(one) || PLAIN.indexOf(one) >= 0) && (at > 0 || one != '-')) {
-                text.append((char) one);
-            } else {
-                text.append("\\x").append(HexFormat.of().toHexDigits(one));
-            }
+            boolean isPlain = one > 0 && (Character.isLetterOrDigit(one) || PLAIN.indexOf(one) >= 0) && (at > 0 || one != '-');
+            text.append(isPlain ? Character.toString(one) : "\\x" + HexFormat.of().toHexDigits(one));
         }
         return text.toString();
     }

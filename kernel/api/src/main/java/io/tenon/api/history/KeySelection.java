@@ -25,13 +25,9 @@ public final class KeySelection implements RestoreOptions.Selection {
         }
 
         boolean matches(ByteString key, String kind) {
-            if (pattern.matches(key) || kind.isEmpty()) {
-                return pattern.matches(key);
-            }
             // With the slash, the pattern of a namespace also has the Namespace itself.
-            ByteString asFolder = key.concat(ByteString.copyFromUtf8("/"));
-            return pattern.matches(asFolder) || text.equalsIgnoreCase(kind) || text.equalsIgnoreCase(kind + "s")
-                    || key.toStringUtf8().contains("/" + text + "/");
+            return pattern.matches(key) || !kind.isEmpty() && (pattern.matches(key.concat(ByteString.copyFromUtf8("/")))
+                    || text.equalsIgnoreCase(kind) || text.equalsIgnoreCase(kind + "s") || key.toStringUtf8().contains("/" + text + "/"));
         }
     }
 

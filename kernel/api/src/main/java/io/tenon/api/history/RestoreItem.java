@@ -6,9 +6,15 @@ import com.google.protobuf.ByteString;
  * What a restore does with one key, or would do.
  *
  * @param kind   of the object in the value, such as {@code Secret}; empty if no bundle knows the value
- * @param reason why, as a part of a sentence; may be empty for a key that is written
+ * @param reason why, as a part of a sentence; may be empty for a key that is written. It is for people, and its words may change
+ * @param detail the part of the reason on which programs may decide
  */
-public record RestoreItem(ByteString key, String kind, Outcome outcome, String reason) {
+public record RestoreItem(ByteString key, String kind, Outcome outcome, String reason, Detail detail) {
+
+    /** Without a detail. */
+    public RestoreItem(ByteString key, String kind, Outcome outcome, String reason) {
+        this(key, kind, outcome, reason, Detail.NONE);
+    }
 
     /** Whether it is one of the many skipped objects that Kubernetes makes again. A preview only counts these. */
     public boolean isRoutine() {
@@ -17,8 +23,23 @@ public record RestoreItem(ByteString key, String kind, Outcome outcome, String r
 
     /** Whether the restore deletes the key. For programs that know no other outcome, that is an {@code OVERWRITE}. */
     public boolean isDeletion() {
-        return outcome == Outcome.OVERWRITE && reason.startsWith("it is deleted");
+        return outcome == Outcome.OVERWRITE && detail == Detail.DELETION;
     }
+
+    /**
+     * Refines an outcome. Later versions may have more.
+     *
+     * <ul>
+     * <li>{@code DELETION}: the write deletes the key.
+     * <li>{@code RESCUE}: the write stops a deletion that has begun.
+     * <li>{@code LEFT_TO_CONTROLLER}: the application sets the object back by itself.
+     * <li>{@code NEEDS_LONGER_SPAN}: the advice works only with a span that reaches to the present.
+     * <li>{@code NEEDS_RAW}: the reason advises {@link RestoreOptions.Handling#RAW}.
+     * <li>{@code LEASED}: only {@link RestoreOptions.Leased#FORCE} writes the key.
+     * <li>{@code LEASE_ENDED}: only {@link RestoreRequest.Leaseless#RESTORE_WITHOUT_LEASE} writes the key.
+     * </ul>
+     */
+    public enum Detail { NONE, DELETION, RESCUE, LEFT_TO_CONTROLLER, NEEDS_LONGER_SPAN, NEEDS_RAW, LEASED, LEASE_ENDED }
 
     /** What happens to a key. */
     public enum Outcome {

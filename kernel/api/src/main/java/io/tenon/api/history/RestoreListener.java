@@ -32,11 +32,11 @@ public interface RestoreListener {
     default void onRisk(String sentence) {
     }
 
-    /** In a dry run: gets each object that would be overwritten. The supplier works during this call; its lines begin with {@code -}, {@code +} or a blank. */
+    /** In a dry run: gets each key that would be overwritten. The supplier works during this call; its lines begin with {@code -}, {@code +} or a blank. */
     default void onOverwrite(RestoreItem item, Supplier<List<String>> diff) {
     }
 
-    /** Gets a conflict for each object that had none so far, and that differs from its state at the start of the span when the undo ends. */
+    /** Gets a conflict for each key that had none so far, and that differs from its state at the start of the span when the undo ends. */
     default void onDifference(RestoreItem item) {
         onItem(item);
     }

@@ -61,7 +61,7 @@ public final class RestoreListing {
     /** The key is copied, because a part of a row would keep the row in memory. */
     private static RestoreItem cut(RestoreItem item) {
         byte[] key = item.key().substring(0, Math.min(item.key().size(), MAX_KEY_BYTES)).toByteArray();
-        return new RestoreItem(ByteString.copyFrom(key), item.kind(), item.outcome(), item.reason());
+        return new RestoreItem(ByteString.copyFrom(key), item.kind(), item.outcome(), item.reason(), item.detail());
     }
 
     /** For {@link RestoreListener#onWatch}. */
@@ -76,10 +76,8 @@ public final class RestoreListing {
 
     /** For {@link RestoreListener#onNote}. */
     public void note(String sentence) {
-        if (notes.size() < MAX_NOTES) {
-            notes.add(sentence);
-        } else if (notes.size() == MAX_NOTES) {
-            notes.add("Further notes are left out.");
+        if (notes.size() <= MAX_NOTES) {
+            notes.add(notes.size() < MAX_NOTES ? sentence : "Further notes are left out.");
         }
     }
 

@@ -13,9 +13,10 @@ import java.util.OptionalLong;
  * @param watch     how long restored objects are watched afterwards
  * @param into      takes the place of the prefix of the request or the deletion. Keys that exist there are not changed
  * @param inexactRevision allows writing from the older snapshot with this revision, which a dry run has reported in its {@link RestoreOrigin}
+ * @param leased    what happens to plain keys of living leases
  */
 public record RestoreOptions(Optional<String> namespace, Optional<Selection> selection, Handling handling, Duration watch, Optional<ByteString> into,
-                             OptionalLong inexactRevision) {
+                             OptionalLong inexactRevision, Leased leased) {
     /** All keys, and no watch. */
     public static final RestoreOptions ALL = new RestoreOptions(Optional.empty(), Optional.empty(), Handling.INTERPRETED, Duration.ZERO);
 
@@ -23,6 +24,18 @@ public record RestoreOptions(Optional<String> namespace, Optional<Selection> sel
     public RestoreOptions(Optional<String> namespace, Optional<Selection> selection, Handling handling, Duration watch) {
         this(namespace, selection, handling, watch, Optional.empty(), OptionalLong.empty());
     }
+
+    /** Leaves the keys of living leases alone. */
+    public RestoreOptions(Optional<String> namespace, Optional<Selection> selection, Handling handling, Duration watch, Optional<ByteString> into,
+                          OptionalLong inexactRevision) {
+        this(namespace, selection, handling, watch, into, inexactRevision, Leased.LEAVE);
+    }
+
+    /**
+     * A key that a living lease holds, or would get back, may be a lock. A write would take it from its holder, or give it to a client that has released it.
+     * {@code LEAVE} makes such a key a conflict, and {@code FORCE} writes or deletes it.
+     */
+    public enum Leased { LEAVE, FORCE }
 
     /** Chooses keys. Called on the thread of the restore. */
     @FunctionalInterface

@@ -82,10 +82,10 @@ public record RestorePlan(List<Stage> stages, List<RestoreItem> kept, List<Resto
         /**
          * Deletes a key. A bundle {@code history} that does not know {@link Role#REMOVED} asks for the value, and so gets a refusal.
          *
-         * @param item is one for which {@link RestoreItem#isDeletion} holds
+         * @param item is an {@code OVERWRITE}; the write has it with the detail {@code DELETION}
          */
         public static Write deletion(RestoreItem item, long seenRevision) {
-            return new Write(item, () -> {
+            return new Write(new RestoreItem(item.key(), item.kind(), item.outcome(), item.reason(), RestoreItem.Detail.DELETION), () -> {
                 throw Refusal.of(StatusCode.FAILED_PRECONDITION, "this restore deletes a key, which needs a newer bundle history").asException();
             }, seenRevision, Optional.empty(), Role.REMOVED);
         }
