@@ -20,7 +20,7 @@ export function undoDialog(page) {
 class UndoDialog extends LightElement {
   /** The task is {title, hint, route, query, shell, details}: the request to the node, the same as a command, and more content for the preview. */
   static properties = {task: {attribute: false}};
-  /** The last request: its choices {withoutLease, keys, filter, offset}, isWriting, the last line of the node's answer, and the text of a failure. */
+  /** The last request: its choices such as withoutLease and keys, isWriting, the last line of the node's answer, and the text of a failure. */
   restore;
   /** The keys that are ticked in the preview. */
   ticked = new Set();
@@ -35,12 +35,12 @@ class UndoDialog extends LightElement {
   }
 
   /** GET is the dry run. The dialog stays open after a write only if that is incomplete. An inexact restore names the revision of its preview. */
-  async run(method, {withoutLease, deleteCreated, keys, filter, offset, inexactRevision = 0}) {
-    const restore = {withoutLease, deleteCreated, keys, filter, offset, isWriting: method === 'POST'};
+  async run(method, {withoutLease, forceLeased, deleteCreated, keys, filter, offset, inexactRevision = 0}) {
+    const restore = {withoutLease, forceLeased, deleteCreated, keys, filter, offset, isWriting: method === 'POST'};
     this.#request = new AbortController();
     this.set({restore});
     try {
-      const query = {...this.#query, withoutLease, deleteCreated, keys: keys.join('\n'), filter, offset, inexactRevision, brief: true};
+      const query = {...this.#query, withoutLease, forceLeased, deleteCreated, keys: keys.join('\n'), filter, offset, inexactRevision, brief: true};
       for await (const line of api.lines(method, this.task.route, query, this.#request.signal)) {
         Object.assign(restore, line);
         this.requestUpdate();
@@ -80,7 +80,8 @@ class UndoDialog extends LightElement {
       : done || failure ? html`<div class="bar end"><button @click=${() => this.close()}>Close</button></div>` : nothing;
     return dialog(this.task.title, html`
       <p class="hint">${this.task.hint} ${this.task.shell
-        ? html`In the shell: ${command(this.task.shell + (restore.deleteCreated ? ' --delete-created' : ''))}` : nothing}</p>
+        ? html`In the shell: ${command(this.task.shell + (restore.deleteCreated ? ' --delete-created' : '')
+          + (restore.forceLeased ? ' --force-leased' : ''))}` : nothing}</p>
       ${failure ? html`<p class="notice error sentence" role="alert">${failure}</p>`
         : !done ? waiting(restore) : isWriting ? incomplete(restore) : this.preview(restore)}
       ${buttons}`, () => this.close());
@@ -104,6 +105,7 @@ class UndoDialog extends LightElement {
   preview(restore) {
     const {withoutLease, result, kinds, problems, listed, offset, filter} = restore;
     const isOneKey = this.task.route === 'revert';
+    const hasProblem = detail => problems.some(item => item.detail === detail);
     const again = changes => this.run('GET', {...restore, ...changes});
     const tick = key => event => {
       this.ticked[event.target.checked ? 'add' : 'delete'](key);
@@ -116,13 +118,17 @@ class UndoDialog extends LightElement {
         ${Object.entries(kinds).map(([kind, count]) => html`${badge(`${format.count(count)} ${kind}`)} `)}</p>
       ${isOneKey ? nothing : risks(restore)}
       ${remarks(restore)}
-      ${restore.deleteCreated || restore.notes.some(note => note.includes('--delete-created')) ? html`<label class="check">
+      ${restore.revisions ? html`<label class="check">
         <input type="checkbox" name="deleteCreated" .checked=${restore.deleteCreated} @change=${() => again({deleteCreated: !restore.deleteCreated})}>
-        Also delete the objects that were created in the span</label>` : nothing}
+        Also delete the keys that were created in the span</label>` : nothing}
       ${problems.length > 0 && !isOneKey ? html`<p class="notice error">Left out because of a conflict: ${format.keys(problems.length)}.
         <button @click=${() => again({filter: 'conflict', offset: 0})}>Show</button></p>` : nothing}
-      ${result.leaseEnded > 0 ? html`<label class="check"><input type="checkbox" .checked=${withoutLease} @change=${() => again({withoutLease: !withoutLease})}>
+      ${withoutLease || result.leaseEnded > 0 || hasProblem('lease ended') ? html`<label class="check">
+        <input type="checkbox" .checked=${withoutLease} @change=${() => again({withoutLease: !withoutLease})}>
         Also restore keys whose lease has ended, without a lease</label>` : nothing}
+      ${restore.forceLeased || hasProblem('leased') ? html`<label class="check">
+        <input type="checkbox" name="forceLeased" .checked=${restore.forceLeased} @change=${() => again({forceLeased: !restore.forceLeased})}>
+        Also change keys of living leases. This takes a lock from its holder, or gives it to a client that has released it</label>` : nothing}
       ${isOneKey ? html`${items(restore.items)}${result.restored > 0 ? this.task.details : nothing}` : html`<form class="bar" @submit=${submitted(fields => again({filter: fields.filter, offset: 0}))}>
         <input name="filter" class="grow" type="search" .value=${filter} aria-label="Filter the list" placeholder="Show only a key, kind or outcome">
         <button>Filter</button>
@@ -174,12 +180,10 @@ function restoredText({result, problems, unknown, complete, watchSeconds}) {
     + (unknown.length > 0 ? ' Some changes are not known.' : '');
 }
 
-const isDeletion = item => item.outcome === 'overwrite' && item.reason?.startsWith('it is deleted');
-
 function items(list, first = []) {
   return html`<div class="scroll">${table(list, [
     ...first,
-    {title: 'Outcome', cell: item => badge(isDeletion(item) ? 'delete' : item.outcome, OUTCOMES[item.outcome])},
+    {title: 'Outcome', cell: item => badge(item.detail === 'deletion' ? 'delete' : item.outcome, OUTCOMES[item.outcome])},
     ...list.some(item => item.kind) ? [{title: 'Kind', cell: item => item.kind}] : [],
     {title: 'Key', kind: 'key', cell: item => html`${item.key}${item.reason ? html`<br><small class="reason">${item.reason}</small>` : nothing}`},
   ], 'No key matches.')}</div>`;

@@ -29,6 +29,8 @@ final class DeletedGroups {
     static final int MAX_ACTION_KEYS = 500_000;
     /** New ones in a namespace and minute. More are one command for many objects, and are grouped like other single keys. */
     static final int MAX_ACTIONS_A_MINUTE = 50;
+    /** Not by time, because the clock may have been set back; and not by number, because missed deletions are recorded late. */
+    static final Comparator<Group> NEWEST_FIRST = Comparator.comparingLong(Group::firstRevision).thenComparingLong(Group::number).reversed();
     private static final int MAX_TITLE_CHARACTERS = 400;
     /** Of a key that is kept for display. */
     private static final int MOST_KEY_BYTES = 128;
@@ -261,7 +263,9 @@ final class DeletedGroups {
         ByteString key = cut(deletion.first());
         ByteString family = family(deletion.first());
         Group before = open.get(new Kin(family, request));
+        // The clock may have been set back. Missed deletions come in any order.
         boolean continues = before != null && seconds - before.seconds < SECONDS_OF_GROUP && before.keys < MOST_SINGLE_KEYS
+                && (request == Request.UNKNOWN || before.seconds - seconds < SECONDS_OF_GROUP)
                 && (marks.isRoutine || !before.marks.isRoutine);
         Group group = continues ? before.with(seconds, deletion) : new Group(nextNumber++, seconds, deletion.revision(), deletion.revision(), 1,
                 request, family, folder(key), key, key, deletion.user(), Optional.empty(), marks);

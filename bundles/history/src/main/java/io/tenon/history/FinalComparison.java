@@ -3,10 +3,13 @@ package io.tenon.history;
 import com.google.protobuf.ByteString;
 import io.tenon.api.history.KeyPattern;
 import io.tenon.api.history.RestoreItem;
+import io.tenon.api.history.RestoreItem.Detail;
 import io.tenon.api.history.RestoreItem.Outcome;
+import io.tenon.history.KeyTrace.Kept;
 import io.tenon.spi.history.KeyInterpreter.KeyReader;
 import io.tenon.spi.history.UndoTask;
 import io.tenon.spi.history.UndoTask.ChangedKey;
+import io.tenon.wire.mvccpb.KeyValue;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -20,8 +23,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Ends the undo of a span: compares the store with the state at its start, and reports each object that differs (ADR 85). It does not know the plan, so no
- * rule that skips an object can hide a difference. Used once, by one thread; blocks.
+ * Ends the undo of a span: compares the store with the state at its start, and reports each key that differs (ADR 85). It does not know the plan, so no
+ * rule that skips a key can hide a difference. Used once, by one thread; blocks.
  */
 record FinalComparison(Installations installations, KeyReader now, UndoneLines listener) {
     /** The controllers get more time for as long as the differences reach a new state within this time. */
@@ -30,6 +33,34 @@ record FinalComparison(Installations installations, KeyReader now, UndoneLines l
     private static final long POLL_MILLIS = 1_000;
     private static final int MAX_NOTES = 30;
     private static final int MAX_NAMED_KEYS = 10;
+
+    /** @param before empty if the key did not exist at the start of the span */
+    record PlainKey(ByteString key, Optional<Kept> before) {
+    }
+
+    /**
+     * Another lease is no difference if the earlier one has ended: the key's owner has registered it again, or the operator has asked for it without a lease.
+     *
+     * @param leases those that exist now
+     */
+    void compare(PlainKey plain, Set<Long> leases) {
+        Optional<KeyValue> present = now.get(plain.key);
+        long lease = plain.before.map(before -> before.header().getLease()).orElse(0L);
+        boolean hasLeaseEnded = lease != 0 && !leases.contains(lease);
+        if (plain.before.isEmpty()) {
+            present.ifPresent(_ -> report(plain, "it did not exist at the start of the span", Detail.NONE));
+        } else if (present.isEmpty()) {
+            report(plain, hasLeaseEnded ? "it is absent, and its lease has ended" : "it is absent", hasLeaseEnded ? Detail.LEASE_ENDED : Detail.NONE);
+        } else if (!present.get().getValue().equals(plain.before.get().value().get())) {
+            report(plain, "it has another value", Detail.NONE);
+        } else if (present.get().getLease() != lease && !hasLeaseEnded) {
+            report(plain, "it has this value, but another lease", Detail.NONE);
+        }
+    }
+
+    private void report(PlainKey plain, String reason, Detail detail) {
+        listener.onDifference(new RestoreItem(plain.key, "", Outcome.CONFLICT, reason, detail));
+    }
 
     /** @param watch zero if the operator does not wait for the controllers; their pending work is then no difference */
     void run(UndoTask task, Duration watch) throws InterruptedException {

@@ -6,8 +6,10 @@ import io.tenon.api.Refusals;
 import io.tenon.api.RefusedException;
 import io.tenon.api.StatusCode;
 import io.tenon.api.history.RestoreItem;
+import io.tenon.api.history.RestoreItem.Detail;
 import io.tenon.api.history.RestoreItem.Outcome;
 import io.tenon.api.history.RestoreListener;
+import io.tenon.api.history.RestoreOptions.Leased;
 import io.tenon.api.history.RestoreRequest.Leaseless;
 import io.tenon.api.history.RestoreRequest.Mode;
 import io.tenon.api.history.RestoreResult;
@@ -69,6 +71,7 @@ final class KeyRestorer {
     private final NodeRequests node;
     private final Settings settings;
     private final RestoreListener listener;
+    private final PlainPreview preview;
     private final int maxKeys;
     private final List<WantedKey> unsent = new ArrayList<>();
     private long unsentBytes;
@@ -98,7 +101,7 @@ final class KeyRestorer {
     enum Existing { KEEP, REPLACE }
 
     /** @param needsOwnRevision is asked for keys that are not in a unit */
-    record Settings(Mode mode, Leaseless leaseless, Existing existing, Predicate<KeyValue> needsOwnRevision,
+    record Settings(Mode mode, Leaseless leaseless, Leased leased, Existing existing, Predicate<KeyValue> needsOwnRevision,
                     BiPredicate<ByteString, ByteString> sharesRevision) {
     }
 
@@ -120,6 +123,7 @@ final class KeyRestorer {
         this.node = node;
         this.settings = settings;
         this.listener = listener;
+        preview = new PlainPreview(listener);
         // The comparisons of a nested transaction count, too.
         maxKeys = Math.max(1, node.mostOperations() - MAX_COMPARISONS);
         leases = node.leases();
@@ -191,7 +195,7 @@ final class KeyRestorer {
      * @param needed must have been written by this restore; its answer has come
      */
     private Optional<List<Guard>> guards(WantedKey wanted, Optional<ByteString> head, Optional<ByteString> needed) throws InterruptedException {
-        Optional<ByteString> lacking = head.filter(key -> unwritten.get(key) == Outcome.CONFLICT).or(() -> needed.filter(unwritten::containsKey));
+        Optional<ByteString> lacking = head.filter(this::isConflict).or(() -> needed.filter(unwritten::containsKey));
         if (lacking.isPresent()) {
             keep(wanted, Outcome.CONFLICT, Guard.lacks(lacking.get()));
             return Optional.empty();
@@ -232,10 +236,14 @@ final class KeyRestorer {
     }
 
     private void keep(WantedKey wanted, Outcome outcome, String reason) {
+        keep(wanted, outcome, reason, Detail.NONE);
+    }
+
+    private void keep(WantedKey wanted, Outcome outcome, String reason, Detail detail) {
         if (wanted.plan().isPresent()) {
             unwritten.put(wanted.key(), outcome);
         }
-        keep(new RestoreItem(wanted.key(), wanted.kind(), outcome, reason));
+        keep(new RestoreItem(wanted.key(), wanted.kind(), outcome, reason, detail));
     }
 
     /** The outcome of a key that does not end as asked. An object or a planned key never passes for a success. */
@@ -263,6 +271,16 @@ final class KeyRestorer {
     /** Whether a key has not ended as asked. */
     boolean hasConflict() {
         return keptConflict || unwritten.containsValue(Outcome.CONFLICT);
+    }
+
+    /** Whether a planned write has ended as a conflict. */
+    boolean isConflict(ByteString key) {
+        return unwritten.get(key) == Outcome.CONFLICT;
+    }
+
+    /** In a dry run, after the last plain key. */
+    void reportRisks() {
+        preview.reportRisks();
     }
 
     long restored() {
@@ -357,7 +375,7 @@ final class KeyRestorer {
         } else if (now.isEmpty() && wanted.deletedAgain().getAsBoolean()) {
             skipDeletedAgain(wanted);
         } else {
-            return attach(new KeyWrite(wanted, revision, 0, guards, 0));
+            return attach(new KeyWrite(wanted, revision, 0, guards, 0), now);
         }
         return Optional.empty();
     }
@@ -372,8 +390,11 @@ final class KeyRestorer {
         }
         RestorePlan.Replanned again = replanner.get().replan(now.get());
         if (again.value().isEmpty()) {
-            keep(wanted, again.item().outcome(), again.item().reason());
+            keep(wanted, again.item().outcome(), again.item().reason(), again.item().detail());
             return Optional.empty();
+        }
+        if (wanted.isPlain()) {
+            return attach(new KeyWrite(wanted, now.get().getModRevision(), 0, write.guards(), write.attempts()), now);
         }
         ByteString value = again.value().get();
         RestorePlan.Write first = wanted.plan().orElseThrow();
@@ -382,16 +403,36 @@ final class KeyRestorer {
         return Optional.of(new KeyWrite(new WantedKey(plan), plan.seenRevision(), 0, write.guards(), write.attempts()));
     }
 
-    /** Chooses the lease; empty if the key is left out, because its own has ended. */
-    private Optional<KeyWrite> attach(KeyWrite write) {
+    /**
+     * Chooses the lease; empty if the key is left out because of a lease. Every write of a plain key passes here. Only a put attaches a key to a lease, so the
+     * transaction's comparison of the mod revision also fails if a client has taken the key since it was read.
+     *
+     * @param now has the revision that the transaction compares
+     */
+    private Optional<KeyWrite> attach(KeyWrite write, Optional<KeyValue> now) {
         WantedKey wanted = write.wanted();
         boolean ended = wanted.lease() != 0 && !leases.contains(wanted.lease());
-        leaseEnded += ended ? 1 : 0;
-        if (ended && settings.leaseless == Leaseless.LEAVE_OUT) {
-            listener.onItem(new RestoreItem(wanted.key(), wanted.kind(), Outcome.SKIP, "its lease has ended"));
+        boolean isHeld = now.filter(present -> present.getLease() != 0).isPresent();
+        if (wanted.isPlain() && settings.leased == Leased.LEAVE && (isHeld || wanted.lease() != 0 && !ended)) {
+            keep(wanted, Outcome.CONFLICT, (isHeld ? "a living lease holds it" : "the holder of its living lease may have released it")
+                    + "; if it is no lock, add --force-leased", Detail.LEASED);
             return Optional.empty();
         }
-        return Optional.of(new KeyWrite(wanted, write.seenRevision(), ended ? 0 : wanted.lease(), write.guards(), write.attempts()));
+        // An absent key would have gone with its lease anyway, but an existing one keeps the wrong value.
+        if (ended && settings.leaseless == Leaseless.LEAVE_OUT && now.isPresent() && wanted.plan().isPresent()) {
+            keep(wanted, Outcome.CONFLICT, "the lease of its earlier value has ended; add --without-lease", Detail.LEASE_ENDED);
+            return Optional.empty();
+        }
+        leaseEnded += ended ? 1 : 0;
+        if (ended && settings.leaseless == Leaseless.LEAVE_OUT) {
+            listener.onItem(new RestoreItem(wanted.key(), wanted.kind(), Outcome.SKIP, "its lease has ended", Detail.LEASE_ENDED));
+            return Optional.empty();
+        }
+        KeyWrite attached = new KeyWrite(wanted, write.seenRevision(), ended ? 0 : wanted.lease(), write.guards(), write.attempts());
+        if (wanted.isPlain() && settings.mode == Mode.DRY_RUN) {
+            preview.add(attached, now);
+        }
+        return Optional.of(attached);
     }
 
     /** @param revision in which the key was written */
@@ -400,8 +441,7 @@ final class KeyRestorer {
         restored++;
         bytes += wanted.sizeBytes();
         withLease += write.lease() == 0 ? 0 : 1;
-        RestoreItem item = wanted.plan().map(RestorePlan.Write::item)
-                .orElseGet(() -> new RestoreItem(wanted.key(), wanted.kind(), write.seenRevision() == 0 ? Outcome.CREATE : Outcome.OVERWRITE, ""));
+        RestoreItem item = write.item();
         listener.onItem(item);
         if ((wanted.has(Role.OBJECT) || wanted.has(Role.DERIVED)) && settings.mode == Mode.WRITE) {
             RestorePlan.Write plan = wanted.plan().orElseThrow();
@@ -493,6 +533,7 @@ final class KeyRestorer {
             keep(wanted, missed(wanted), "clients wrote it during each of " + MAX_ATTEMPTS + " attempts");
             return Optional.empty();
         }
+        leaseEnded -= write.lease() == wanted.lease() ? 0 : 1; // the next attempt counts it again
         if (revision != write.seenRevision()) {
             return replan(write, now);
         }
@@ -503,8 +544,7 @@ final class KeyRestorer {
                 return Optional.empty();
             }
         }
-        leaseEnded -= write.lease() == wanted.lease() ? 0 : 1; // counted once more
-        return attach(write);
+        return attach(write, now);
     }
 
     /** Ends the restore unless all refusals pass by themselves. */

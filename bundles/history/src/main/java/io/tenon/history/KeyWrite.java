@@ -2,6 +2,9 @@ package io.tenon.history;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.history.KeyPattern;
+import io.tenon.api.history.RestoreItem;
+import io.tenon.api.history.RestoreItem.Outcome;
+import io.tenon.spi.history.RestorePlan;
 import io.tenon.spi.history.RestorePlan.Role;
 import io.tenon.wire.etcdserverpb.Compare;
 import io.tenon.wire.etcdserverpb.Compare.CompareResult;
@@ -42,6 +45,12 @@ record KeyWrite(WantedKey wanted, long seenRevision, long lease, List<Guard> gua
         String failure() {
             return relation == CompareResult.EQUAL && createRevision == 0 ? KeyPattern.word(key) + " was created during the restore" : lacks(key);
         }
+    }
+
+    /** What is reported if the key is written. */
+    RestoreItem item() {
+        return wanted.plan().filter(_ -> !wanted.isPlain() || wanted.has(Role.REMOVED)).map(RestorePlan.Write::item)
+                .orElseGet(() -> new RestoreItem(wanted.key(), wanted.kind(), seenRevision == 0 ? Outcome.CREATE : Outcome.OVERWRITE, ""));
     }
 
     KeyWrite afterFailure() {

@@ -81,6 +81,11 @@ final class NodeRequests {
         }
     }
 
+    /** Also true for a moment while the bundle auth is replaced. */
+    boolean hasAuthentication() {
+        return !services.gate.isOpen();
+    }
+
     int mostOperations() {
         return config.limits().maxTxnOps();
     }

@@ -13,12 +13,20 @@ sealed interface PlainUndo {
     record Write(Kept version, long seenRevision) implements PlainUndo {
     }
 
+    /** The key is deleted, unless it is no longer as it was read. */
+    record Delete(long seenRevision) implements PlainUndo {
+    }
+
     /** The key stays as it is, and is reported. */
     record Keep(Outcome outcome, String reason) implements PlainUndo {
     }
 
     /** The span has created the key, which stays. */
     record Created() implements PlainUndo {
+    }
+
+    /** The span has created and deleted the key. It did not exist at the start, so it does not come back. */
+    record CreatedAndDeleted() implements PlainUndo {
     }
 
     /** The span has left nothing to undo. */
@@ -30,7 +38,7 @@ sealed interface PlainUndo {
         Kept after = trace.newest(span).orElseThrow();
         Optional<Kept> before = trace.at(span.first() - 1);
         if (trace.finalDeletion(span) > 0) {
-            return ofDeleted(before.orElse(after), present, trace);
+            return before.isPresent() ? ofDeleted(before.get(), present, trace) : new CreatedAndDeleted();
         }
         if (before.isEmpty()) {
             return present.isPresent() ? new Created() : new Nothing();
@@ -50,6 +58,16 @@ sealed interface PlainUndo {
         }
         return after.hasContentOf(present.get()) ? new Write(before.get(), present.get().getModRevision())
                 : new Keep(Outcome.CONFLICT, "it was changed again after the span");
+    }
+
+    /**
+     * For {@code --delete-created}.
+     *
+     * @param created the version with which the span has left the key
+     */
+    static PlainUndo ofCreated(Kept created, KeyValue present) {
+        return created.createRevision() == present.getCreateRevision() && created.hasContentOf(present) ? new Delete(present.getModRevision())
+                : new Keep(Outcome.CONFLICT, "it was created in the span, and stays: it was changed after the span");
     }
 
     /** For a key that was deleted, in a span or by a line. */

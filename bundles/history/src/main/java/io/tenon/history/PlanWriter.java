@@ -5,6 +5,7 @@ import io.tenon.api.history.KeyPattern;
 import io.tenon.api.history.RestoreItem;
 import io.tenon.api.history.RestoreItem.Outcome;
 import io.tenon.api.history.RestoreListener;
+import io.tenon.api.history.RestoreOptions.Leased;
 import io.tenon.api.history.RestoreRequest.Leaseless;
 import io.tenon.api.history.RestoreRequest.Mode;
 import io.tenon.api.history.RestoreResult;
@@ -42,7 +43,7 @@ final class PlanWriter implements AutoCloseable {
      * @param existing is for keys without a plan
      * @param watch    how long a delayed write waits, and how long the written objects are watched
      */
-    record Manner(Mode mode, Leaseless leaseless, Existing existing, Duration watch) {
+    record Manner(Mode mode, Leaseless leaseless, Leased leased, Existing existing, Duration watch) {
     }
 
     /** @param installations while they have no interpreter, any key may be an object, and gets a revision of its own */
@@ -51,7 +52,7 @@ final class PlanWriter implements AutoCloseable {
         this.installations = installations;
         this.listener = listener;
         this.manner = manner;
-        restorer = new KeyRestorer(node, new KeyRestorer.Settings(manner.mode, manner.leaseless, manner.existing, this::needsOwnRevision,
+        restorer = new KeyRestorer(node, new KeyRestorer.Settings(manner.mode, manner.leaseless, manner.leased, manner.existing, this::needsOwnRevision,
                 (first, second) -> installations.of(first).filter(known -> known.sharesRevision(first, second)).isPresent()), listener);
     }
 
@@ -83,12 +84,13 @@ final class PlanWriter implements AutoCloseable {
     }
 
     /**
-     * Committed on return.
+     * Follows the last plain key. Committed on return.
      *
      * @param isWhole the plans have all objects of the accident
      */
     void write(List<RestorePlan> plans, boolean isWhole, KeyReader now) throws InterruptedException {
         if (manner.mode == Mode.DRY_RUN) {
+            restorer.reportRisks();
             preview(plans.stream().flatMap(plan -> plan.stages().stream()).flatMap(stage -> stage.units().stream()).flatMap(List::stream)
                     .filter(write -> installations.of(write.item().key()).isPresent()).toList(), now);
         }

@@ -41,7 +41,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -225,7 +224,7 @@ public final class RecoveryService implements KeyRecovery, HistoryKeeper, Metric
                 .collect(Collectors.toMap(Group::number, group -> values(group, readable, open.bin(), archive)));
         Optional<ScheduledSnapshots.Listing> listing = known.containsValue(Optional.empty()) ? lister.list(DELETED_LISTING_TIMEOUT) : Optional.empty();
         Map<Long, DeletedGroup.Burst> bursts = bursts(groups, open);
-        return groups.stream().sorted(Comparator.comparingLong(Group::seconds).thenComparingLong(Group::number).reversed())
+        return groups.stream().sorted(DeletedGroups.NEWEST_FIRST)
                 .map(group -> new DeletedGroup(group.number(), Instant.ofEpochSecond(group.seconds()), group.keys(), group.prefix(), group.namespace(),
                         group.first(), group.last(), group.request(), group.user(),
                         known.get(group.number()).or(() -> listing.map(saved -> values(group, saved.newestFirst()))).orElse(DeletedGroup.Values.UNKNOWN),

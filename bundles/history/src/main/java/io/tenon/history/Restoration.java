@@ -6,6 +6,7 @@ import io.tenon.api.StatusCode;
 import io.tenon.api.history.KeyPattern;
 import io.tenon.api.history.RestoreListener;
 import io.tenon.api.history.RestoreOptions;
+import io.tenon.api.history.RestoreOptions.Leased;
 import io.tenon.api.history.RestoreOrigin;
 import io.tenon.api.history.RestoreRequest;
 import io.tenon.api.history.RestoreRequest.Mode;
@@ -60,7 +61,8 @@ final class Restoration {
         interpretation = member.records.recorder().earlier().interpretation();
         sources = new SourceChoice(member, interpretation.history(), listener);
         installations = interpretation.installations();
-        var manner = new PlanWriter.Manner(request.mode(), request.leaseless(), replaces() ? Existing.REPLACE : Existing.KEEP, options.watch());
+        var manner = new PlanWriter.Manner(request.mode(), request.leaseless(), makesCopies() ? Leased.FORCE : options.leased(),
+                replaces() ? Existing.REPLACE : Existing.KEEP, options.watch());
         writer = new PlanWriter(member.node, installations, manner, listener);
         restorer = writer.keys();
         spool = new ValueSpool(member.folder);
@@ -71,6 +73,17 @@ final class Restoration {
             case RestoreRequest.Deleted _ -> false;
             case RestoreRequest.PastTime _, RestoreRequest.PastRevision _ -> options.into().isEmpty();
             case RestoreRequest.Backup _ -> options.namespace().isPresent();
+        };
+    }
+
+    /** A copy gets another name and replaces nothing, so no client holds it or has released it. */
+    private boolean makesCopies() {
+        return switch (request.source()) {
+            case RestoreRequest.Deleted deleted -> options.into().isPresent()
+                    && !options.into().get().equals(DeletedGroups.numbered(member.records.recorder().groups(), deleted.number()).prefix());
+            case RestoreRequest.PastTime past -> !options.into().orElse(past.prefix()).equals(past.prefix());
+            case RestoreRequest.PastRevision past -> !options.into().orElse(past.prefix()).equals(past.prefix());
+            case RestoreRequest.Backup backup -> options.namespace().isEmpty() && !options.into().orElse(backup.into()).equals(backup.prefix());
         };
     }
 

@@ -44,6 +44,7 @@ final class SpanReader {
     private List<CompleteRevisions.Span> changeGaps = List.of();
     /** Whether an object was written between the start of the span and the compaction. */
     private boolean hasWrittenObjects;
+    private boolean mayLackDeletions;
 
     SpanReader(RecorderThread.Opened records, Revisions span, UndoFilter filter, KeyTraces traces) {
         this.records = records;
@@ -62,6 +63,11 @@ final class SpanReader {
     /** Sentences on the changes that the sources lack. */
     List<String> unknown() {
         return List.copyOf(unknown);
+    }
+
+    /** Whether a key that seems to be new may have been deleted and created again. */
+    boolean mayLackDeletions() {
+        return mayLackDeletions;
     }
 
     /** The part of the span that the keyspace's history lacks. */
@@ -201,7 +207,9 @@ final class SpanReader {
             });
             records.recorder().changes().inBin(span.last() + 1, compacted, next);
         }
-        reportGaps("deletions", records.bin().gaps(part.first(), part.last()));
+        List<CompleteRevisions.Span> gaps = records.bin().gaps(part.first(), part.last());
+        mayLackDeletions = !gaps.isEmpty() || records.bin().purgedRevision() >= part.first();
+        reportGaps("deletions", gaps);
         if (filter.mayMatchObjects() && hasObjects()) {
             changeGaps = records.recorder().changes().bin().gaps(part.first(), compacted);
             reportGaps("changes of objects", changeGaps);

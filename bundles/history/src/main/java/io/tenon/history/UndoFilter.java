@@ -44,7 +44,8 @@ final class UndoFilter {
         filter.prefixes().forEach(prefix -> unmatched.add("the prefix " + KeyPattern.word(prefix)));
     }
 
-    private boolean isForObjects() {
+    /** Whether it takes no plain key. */
+    boolean isForObjects() {
         return !filter.namespaces().isEmpty() || !filter.kinds().isEmpty() || !filter.releases().isEmpty();
     }
 

@@ -53,6 +53,9 @@ final class UndoSources {
     private final SourceChain chain;
     private final List<String> unknown = new ArrayList<>();
 
+    /** What an undo does with keys that went with their lease. The recycle bin never has these. */
+    enum LeasedKeys { UNWANTED, LISTED, RESTORED }
+
     private interface Reading {
         void read(SpanReader reader) throws IOException;
     }
@@ -116,9 +119,10 @@ final class UndoSources {
         return LocalDateTime.ofInstant(time, ZoneId.systemDefault()).toString();
     }
 
-    SpanReader read(Revisions span) throws InterruptedException, IOException {
+    SpanReader read(Revisions span, LeasedKeys leased) throws InterruptedException, IOException {
         SpanReader own = read(span, SpanReader::readFromMember);
-        if (own.compactedPart().isPresent() && !own.unknown().isEmpty()) {
+        boolean lacksLeased = own.compactedPart().isPresent() && leased != LeasedKeys.UNWANTED;
+        if (lacksLeased || own.compactedPart().isPresent() && !own.unknown().isEmpty()) {
             Optional<SpanReader> replayed = chain.replay(own.compactedPart().get(), source -> {
                 SpanReader reader = read(span, empty -> empty.readFrom(source.replay()));
                 announce(source.kind(), source.name(), reader.usesHistory());
@@ -130,7 +134,19 @@ final class UndoSources {
             }
         }
         unknown.addAll(own.unknown());
-        unknown.addAll(chain.failures());
+        // Without any other change, the operator probably looks for those keys.
+        if (lacksLeased && (leased == LeasedKeys.RESTORED || unknown.isEmpty() && own.traces().all().isEmpty())) {
+            unknown.add("the recycle bin has no keys that went with their lease, and no backup has the revisions " + span.first() + "-"
+                    + own.compactedPart().get().last());
+        } else if (lacksLeased) {
+            listener.onNote("Keys that went with their lease up to revision " + own.compactedPart().get().last()
+                    + " are neither restored nor listed, because the recycle bin does not have them.");
+        }
+        if (lacksLeased && unknown.isEmpty()) {
+            chain.failures().forEach(failure -> listener.onNote("Besides, " + failure + "."));
+        } else {
+            unknown.addAll(chain.failures());
+        }
         long purged = member.records().bin().purgedRevision();
         if (purged >= span.first()) {
             listener.onNote("A purge has removed values from the recycle bin, which then reached to revision " + purged

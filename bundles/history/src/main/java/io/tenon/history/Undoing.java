@@ -17,7 +17,9 @@ import io.tenon.api.history.UndoRequest;
 import io.tenon.api.history.UndoRequest.Revisions;
 import io.tenon.api.history.UndoResult;
 import io.tenon.history.DeletedGroups.Group;
+import io.tenon.history.FinalComparison.PlainKey;
 import io.tenon.history.KeyTrace.Kept;
+import io.tenon.history.UndoSources.LeasedKeys;
 import io.tenon.spi.history.RestorePlan;
 import io.tenon.spi.history.RestorePlan.Purpose;
 import io.tenon.spi.history.UndoTask;
@@ -32,10 +34,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** One undo: collects the keys of an accident, plans all of them before it writes any, and checks the objects afterwards. Used once, by one thread; blocks. */
+/** One undo: collects the keys of an accident, plans all of them before it writes any, and checks them afterwards. Used once, by one thread; blocks. */
 final class Undoing {
     private static final int MAX_NAMED_KEYS = 5;
 
@@ -46,9 +50,12 @@ final class Undoing {
     private final Interpretation interpretation;
     private final Installations installations;
     private final UndoFilter filter;
-    private final List<PlainWrite> writes = new ArrayList<>();
+    private final List<Supplier<WantedKey>> writes = new ArrayList<>();
     private final List<RestoreItem> kept = new ArrayList<>();
     private final List<ByteString> created = new ArrayList<>();
+    private final List<ByteString> createdAndDeleted = new ArrayList<>();
+    /** The plain keys that the span has left other than it found them, and that have to be as before. */
+    private final List<PlainKey> changedPlainKeys = new ArrayList<>();
     /** A hook or an object of an operator may belong to a release without saying so. */
     private final List<ByteString> besideRelease = new ArrayList<>();
     private final List<String> unknown = new ArrayList<>();
@@ -67,9 +74,6 @@ final class Undoing {
     /** Plans the collected objects. */
     private interface Planning {
         List<RestorePlan> planBy(PlanWriter writer);
-    }
-
-    private record PlainWrite(PlainUndo.Write write, String kind) {
     }
 
     Undoing(Restoration.Member member, UndoRequest request, RestoreOptions options, RestoreListener listener) {
@@ -104,7 +108,7 @@ final class Undoing {
 
     UndoResult run(Optional<ByClient> client) throws InterruptedException, IOException {
         by = client;
-        var manner = new PlanWriter.Manner(request.mode(), request.leaseless(), KeyRestorer.Existing.REPLACE, options.watch());
+        var manner = new PlanWriter.Manner(request.mode(), request.leaseless(), options.leased(), KeyRestorer.Existing.REPLACE, options.watch());
         try (ValueSpool spool = new ValueSpool(member.folder()); PlanWriter writer = new PlanWriter(member.node(), installations, manner, listener)) {
             long startRevision = interpretation.history().revision();
             member.objectsTurn().lockInterruptibly();
@@ -115,6 +119,9 @@ final class Undoing {
             }
             RestoreResult result = writer.keys().result(0, List.of());
             writer.watch(result);
+            if (request.mode() == RestoreRequest.Mode.WRITE && !changedPlainKeys.isEmpty()) {
+                comparePlainKeys(writer.keys());
+            }
             if (request.mode() == RestoreRequest.Mode.WRITE && spanReader.isPresent() && filter.mayMatchObjects()) {
                 member.node().catchUp();
                 addDeletedMeanwhile(startRevision, new KeyTraces(spool, KeyTraces.MAX_BYTES));
@@ -127,6 +134,16 @@ final class Undoing {
     /** After {@link #run}: how far the recorded deletions are undone. */
     List<UndoneLines.Mark> marks() {
         return listener.undone(group -> by.isEmpty() && filter.takesAll() && unknown.isEmpty() && isAsked.test(group));
+    }
+
+    /** A key that is reported as a conflict is not reported again. */
+    private void comparePlainKeys(KeyRestorer restorer) throws InterruptedException {
+        member.node().catchUp();
+        Set<ByteString> conflicts = kept.stream().filter(item -> item.outcome() == Outcome.CONFLICT).map(RestoreItem::key).collect(Collectors.toSet());
+        Set<Long> leases = member.node().leases();
+        FinalComparison comparison = new FinalComparison(installations, interpretation.now(), listener);
+        changedPlainKeys.stream().filter(plain -> !conflicts.contains(plain.key()) && !restorer.isConflict(plain.key()))
+                .forEach(plain -> comparison.compare(plain, leases));
     }
 
     /** The comparison gets them as objects that the span has not changed, and decides whether their loss counts. */
@@ -187,12 +204,15 @@ final class Undoing {
     }
 
     private Planning collect(Revisions span, UndoSources sources) throws InterruptedException, IOException {
+        if (member.node().hasAuthentication()) {
+            listener.onNote("Users, roles and permissions have no history, so no undo sees or restores their changes.");
+        }
         if (span.first() > span.last()) {
             return _ -> List.of();
         }
         revisions = Optional.of(span);
         isAsked = group -> group.firstRevision() >= span.first() && (group.lastRevision() <= span.last() || group.cause().isPresent());
-        SpanReader reader = sources.read(span);
+        SpanReader reader = sources.read(span, leasedKeys());
         spanReader = Optional.of(reader);
         Optional<ClientChanges> changes = by.isPresent() ? Optional.of(sources.read(by.get(), span, reader)) : Optional.empty();
         GroupIndex index = member.records().recorder().index();
@@ -224,6 +244,17 @@ final class Undoing {
         return writer -> writer.plan(task(span), interpretation.now());
     }
 
+    /** Kubernetes loses keys with their leases all the time, and gets none of them back. */
+    private LeasedKeys leasedKeys() {
+        if (filter.isForObjects()) {
+            return LeasedKeys.UNWANTED;
+        }
+        if (request.leaseless() == Leaseless.RESTORE_WITHOUT_LEASE) {
+            return LeasedKeys.RESTORED;
+        }
+        return filter.mayMatchObjects() && hadObjects(member.records().recorder()) ? LeasedKeys.UNWANTED : LeasedKeys.LISTED;
+    }
+
     /** The revisions in which the client's changes of this key are undone; empty if the key stays. */
     private Optional<Revisions> partOfClient(ClientChanges changes, KeyTrace trace, Revisions span, SpanReader reader) {
         KeyValue newest = trace.newest(span).orElseThrow().read();
@@ -248,10 +279,33 @@ final class Undoing {
             kept.add(new RestoreItem(trace.key(), kind, Outcome.CONFLICT, "no source has its value at the start or the end of the span"));
         } else if (ends.stream().allMatch(version -> filter.objectKind(version).isPresent())) {
             return Optional.of(trace.toChangedKey(span, kind, installations.of(trace.key()).orElseThrow()));
+        } else if (ends.stream().allMatch(version -> filter.kind(version).isEmpty())) {
+            Optional<Kept> before = trace.at(span.first() - 1);
+            boolean existsAtEnd = trace.finalDeletion(span) == 0;
+            if (before.map(old -> !existsAtEnd || !old.hasContentOf(ends.getFirst())).orElse(existsAtEnd && request.created() == UndoRequest.Created.DELETE)) {
+                changedPlainKeys.add(new PlainKey(trace.key(), before));
+            }
+            add(trace.key(), kind, present -> decidePlain(trace, span, present, reader));
+        } else if (trace.finalDeletion(span) > 0) {
+            // With --raw, an object comes back even if it was created in the span.
+            add(trace.key(), kind, present -> PlainUndo.ofDeleted(trace.at(span.first() - 1).or(() -> trace.newest(span)).orElseThrow(), present, trace));
         } else {
-            add(trace.key(), kind, PlainUndo.of(trace, span, interpretation.now().get(trace.key())));
+            add(trace.key(), kind, present -> PlainUndo.of(trace, span, present));
         }
         return Optional.empty();
+    }
+
+    private PlainUndo decidePlain(KeyTrace trace, Revisions span, Optional<KeyValue> present, SpanReader reader) {
+        PlainUndo decision = PlainUndo.of(trace, span, present);
+        if (!(decision instanceof PlainUndo.Created) || request.created() == UndoRequest.Created.KEEP) {
+            return decision;
+        }
+        if (reader.mayLackDeletions()) {
+            return new PlainUndo.Keep(Outcome.CONFLICT, "it stays, because no source shows that it was absent at the start of the span");
+        }
+        return installations.interpreter().filter(known -> known.needsOwnRevision(present.orElseThrow())).isPresent()
+                ? new PlainUndo.Keep(Outcome.CONFLICT, "it was created in the span, and stays: it looks like an object of an unknown cluster of Kubernetes")
+                : PlainUndo.ofCreated(trace.newest(span).orElseThrow(), present.orElseThrow());
     }
 
     /** A release includes what Kubernetes has deleted because of its objects, such as the custom resources of its CRD. */
@@ -275,13 +329,36 @@ final class Undoing {
         return false;
     }
 
-    private void add(ByteString key, String kind, PlainUndo decision) {
-        switch (decision) {
-            case PlainUndo.Write write -> writes.add(new PlainWrite(write, kind));
+    /** @param rule decides by the key's present version */
+    private void add(ByteString key, String kind, Function<Optional<KeyValue>, PlainUndo> rule) {
+        Optional<RestorePlan.Replanner> replanner = kind.isEmpty() ? Optional.of(present -> replan(key, rule.apply(Optional.of(present)))) : Optional.empty();
+        switch (rule.apply(interpretation.now().get(key))) {
+            case PlainUndo.Write(Kept version, long seenRevision) -> writes.add(() -> new WantedKey(version.read(), () -> false, kind,
+                    Optional.of(new RestorePlan.Write(new RestoreItem(key, kind, seenRevision == 0 ? Outcome.CREATE : Outcome.OVERWRITE, ""), version.value(),
+                            seenRevision, Optional.empty(), RestorePlan.Role.TRANSIENT, replanner))));
+            case PlainUndo.Delete(long seenRevision) -> writes.add(() -> new WantedKey(RestorePlan.Write.deletion(
+                    new RestoreItem(key, kind, Outcome.OVERWRITE, "it is deleted, because it was created in the span"), seenRevision)
+                    .replannedBy(replanner.orElseThrow())));
             case PlainUndo.Keep(Outcome outcome, String reason) -> kept.add(new RestoreItem(key, kind, outcome, reason));
             case PlainUndo.Created _ -> created.add(key);
+            case PlainUndo.CreatedAndDeleted _ -> createdAndDeleted.add(key);
             case PlainUndo.Nothing _ -> keys--;
         }
+    }
+
+    /**
+     * A key that a client writes between the plan and the write is decided by the same rule again. Otherwise a client that repeats its value would cause a
+     * conflict in a preview, and the write would then replace the key all the same.
+     */
+    private static RestorePlan.Replanned replan(ByteString key, PlainUndo decision) {
+        RestoreItem written = new RestoreItem(key, "", Outcome.OVERWRITE, "");
+        return switch (decision) {
+            case PlainUndo.Write write -> new RestorePlan.Replanned(written, Optional.of(write.version().value().get()));
+            case PlainUndo.Delete _ -> new RestorePlan.Replanned(written, Optional.of(ByteString.EMPTY));
+            case PlainUndo.Keep(Outcome outcome, String reason) -> new RestorePlan.Replanned(new RestoreItem(key, "", outcome, reason), Optional.empty());
+            case PlainUndo.Created _, PlainUndo.CreatedAndDeleted _, PlainUndo.Nothing _ ->
+                    throw new IllegalStateException("a write was planned for " + KeyPattern.word(key) + ", but its span gives " + decision);
+        };
     }
 
     private Planning collect(UndoRequest.Lines request, UndoSources sources) throws InterruptedException, IOException {
@@ -304,7 +381,7 @@ final class Undoing {
             if (filter.objectKind(last.get()).isPresent()) {
                 objects.add(trace.toCandidate(installations));
             } else {
-                add(trace.key(), kind, PlainUndo.ofDeleted(deleted, interpretation.now().get(trace.key()), trace));
+                add(trace.key(), kind, present -> PlainUndo.ofDeleted(deleted, present, trace));
             }
         }
         Purpose purpose = lines.stream().anyMatch(Group::isOfSingleKeys) ? Purpose.UNDO_DELETION : Purpose.RECREATE;
@@ -324,7 +401,7 @@ final class Undoing {
         if (filter.objectKind(version).isPresent()) {
             return planner(Purpose.ROLL_BACK, 0, List.of(new RestorePlan.Candidate(key, filter.kind(version), List.of(wanted.until(Long.MAX_VALUE)))));
         }
-        add(key, filter.kind(version), new PlainUndo.Write(wanted, interpretation.now().get(key).map(KeyValue::getModRevision).orElse(0L)));
+        add(key, filter.kind(version), present -> new PlainUndo.Write(wanted, present.map(KeyValue::getModRevision).orElse(0L)));
         return _ -> List.of();
     }
 
@@ -342,20 +419,11 @@ final class Undoing {
         for (long read = 0; read < keys; read++) {
             writer.keys().countRead();
         }
-        note("Created in the span, and left as they are", created);
+        note("Created in the span, and left as they are" + (options.handling() == RestoreOptions.Handling.RAW ? "" : " without --delete-created"), created);
+        note("Created and deleted in the span, and not restored", createdAndDeleted);
         note("Also written in the span, but not known to belong to the release, and left as they are", besideRelease);
-        Set<Long> leases = member.node().leases();
-        for (PlainWrite plain : writes) {
-            KeyValue version = plain.write.version().read();
-            long seenRevision = plain.write.seenRevision();
-            // An absent key would have gone with its lease anyway, but an existing one keeps the wrong value.
-            if (seenRevision > 0 && version.getLease() != 0 && !leases.contains(version.getLease()) && request.leaseless() == Leaseless.LEAVE_OUT) {
-                kept.add(new RestoreItem(version.getKey(), plain.kind, Outcome.CONFLICT, "the lease of its earlier value has ended; add --without-lease"));
-                continue;
-            }
-            RestoreItem item = new RestoreItem(version.getKey(), plain.kind, seenRevision == 0 ? Outcome.CREATE : Outcome.OVERWRITE, "");
-            writer.keys().add(new WantedKey(version, () -> false, plain.kind,
-                    Optional.of(new RestorePlan.Write(item, plain.write.version().value(), seenRevision, Optional.empty(), RestorePlan.Role.TRANSIENT))));
+        for (Supplier<WantedKey> plain : writes) {
+            writer.keys().add(plain.get());
         }
         writer.keys().awaitAll();
         writer.write(objects, isWhole(), interpretation.now());

@@ -41,6 +41,10 @@ record WantedKey(KeyValue kv, BooleanSupplier deletedAgain, String kind, Optiona
         return kv.getValue();
     }
 
+    boolean isPlain() {
+        return kind.isEmpty();
+    }
+
     long lease() {
         return kv.getLease();
     }

@@ -43,6 +43,13 @@ class DeletedGroupsTest {
     }
 
     @Test
+    void deletionAfterAClockStepBackIsTheNewestLine() {
+        deleteKey(4_000, "/app/a");
+        deleteKey(400, "/app/b");
+        assertEquals(List.of(400L, 4_000L), groups.all().stream().sorted(DeletedGroups.NEWEST_FIRST).map(Group::seconds).toList());
+    }
+
+    @Test
     void rangeIsAGroupOfItsOwn() {
         deleteKey(100, "/app/a");
         deleteRange(101, "/app/b", "/app/d", 3);

@@ -12,6 +12,7 @@ import io.tenon.api.lease.Leases;
 import io.tenon.api.proposal.Proposals;
 import io.tenon.wire.etcdserverpb.Compare;
 import io.tenon.wire.etcdserverpb.LeaseLeasesResponse;
+import io.tenon.wire.etcdserverpb.LeaseStatus;
 import io.tenon.wire.etcdserverpb.RangeRequest;
 import io.tenon.wire.etcdserverpb.RequestOp;
 import io.tenon.wire.etcdserverpb.ResponseHeader;
@@ -22,9 +23,11 @@ import io.tenon.wire.mvccpb.KeyValue;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 
 /** A keyspace that applies the transactions of a restore, and lets a test come between them or lose them. Used by one thread. */
@@ -33,6 +36,9 @@ final class LoggedKeyspace {
     final List<String> revisions = new ArrayList<>();
     /** Gets the first key of each transaction before that is applied. */
     Function<String, Fate> onTransaction = _ -> Fate.ANSWERED;
+    /** The leases that exist. */
+    final Set<Long> leases = new HashSet<>();
+    boolean hasAuthentication;
     private final Map<ByteString, KeyValue> keys = new HashMap<>();
     private long revision = 1;
 
@@ -46,11 +52,15 @@ final class LoggedKeyspace {
     @SuppressWarnings("unchecked") // the last parameter of each request is its reply
     private <T> T slot(Class<T> type) {
         return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (_, method, arguments) -> {
+            if (method.getName().equals("isOpen")) {
+                return !hasAuthentication;
+            }
             Reply<Object> reply = (Reply<Object>) arguments[arguments.length - 1];
             switch (method.getName()) {
                 case "range" -> reply.accept(range((RangeRequest) arguments[0]));
                 case "txn" -> txn((TxnRequest) arguments[0], reply);
-                case "leases" -> reply.accept(LeaseLeasesResponse.getDefaultInstance());
+                case "leases" -> reply.accept(LeaseLeasesResponse.newBuilder()
+                        .addAllLeases(leases.stream().map(id -> LeaseStatus.newBuilder().setID(id).build()).toList()).build());
                 case "awaitLinearizable" -> reply.accept(revision);
                 default -> throw new AssertionError(method);
             }
@@ -85,7 +95,7 @@ final class LoggedKeyspace {
             if (operation.hasRequestTxn()) {
                 answer.addResponses(ResponseOp.newBuilder().setResponseTxn(apply(operation.getRequestTxn(), written)));
             } else if (operation.hasRequestPut()) {
-                store(operation.getRequestPut().getKey(), operation.getRequestPut().getValue());
+                store(operation.getRequestPut().getKey(), operation.getRequestPut().getValue(), operation.getRequestPut().getLease());
                 written.add(operation.getRequestPut().getKey().toStringUtf8());
             } else {
                 keys.remove(operation.getRequestDeleteRange().getKey());
@@ -102,14 +112,18 @@ final class LoggedKeyspace {
         return compare.getResult() == Compare.CompareResult.GREATER ? order > 0 : order == 0;
     }
 
-    private void store(ByteString key, ByteString value) {
+    private void store(ByteString key, ByteString value, long lease) {
         long created = keys.containsKey(key) ? keys.get(key).getCreateRevision() : revision + 1;
-        keys.put(key, KeyValue.newBuilder().setKey(key).setValue(value).setCreateRevision(created).setModRevision(revision + 1).build());
+        keys.put(key, KeyValue.newBuilder().setKey(key).setValue(value).setLease(lease).setCreateRevision(created).setModRevision(revision + 1).build());
     }
 
     /** The write of a client. Returns its revision. */
     long put(String key, String value) {
-        store(ByteString.copyFromUtf8(key), ByteString.copyFromUtf8(value));
+        return put(key, value, 0);
+    }
+
+    long put(String key, String value, long lease) {
+        store(ByteString.copyFromUtf8(key), ByteString.copyFromUtf8(value), lease);
         return ++revision;
     }
 

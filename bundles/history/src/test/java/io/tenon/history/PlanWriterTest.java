@@ -9,6 +9,7 @@ import io.tenon.api.RefusedException;
 import io.tenon.api.history.RestoreItem;
 import io.tenon.api.history.RestoreItem.Outcome;
 import io.tenon.api.history.RestoreListener;
+import io.tenon.api.history.RestoreOptions.Leased;
 import io.tenon.api.history.RestoreRequest.Leaseless;
 import io.tenon.api.history.RestoreRequest.Mode;
 import io.tenon.api.history.RestoreResult;
@@ -60,7 +61,7 @@ class PlanWriterTest {
 
     private PlanWriter writer(Optional<KeyInterpreter> interpreter, Mode mode) throws InterruptedException {
         return new PlanWriter(keyspace.node(), new Installations(interpreter, Set.of()),
-                new PlanWriter.Manner(mode, Leaseless.LEAVE_OUT, Existing.KEEP, Duration.ofMillis(1)), new RestoreListener() {
+                new PlanWriter.Manner(mode, Leaseless.LEAVE_OUT, Leased.LEAVE, Existing.KEEP, Duration.ofMillis(1)), new RestoreListener() {
             @Override
             public void onProgress(RestoreResult soFar) {
                 // The items tell more.

@@ -55,6 +55,9 @@ class UndoingTest {
     private final List<String> told = new ArrayList<>();
     private Optional<KeyInterpreter> interpreter = Optional.of(new WithoutUndo());
     private Runnable onRange = () -> { };
+    private Leaseless leaseless = Leaseless.LEAVE_OUT;
+    private UndoRequest.Created created = UndoRequest.Created.KEEP;
+    private Mode mode = Mode.WRITE;
     private long revision = 1;
     private long toldRevision;
     private RecorderThread.Opened open;
@@ -175,7 +178,7 @@ class UndoingTest {
     private UndoResult undo(UndoRequest.Target target, Handling handling) throws InterruptedException, IOException {
         var member = new Restoration.Member(keyspace.node(), open, folder, new ReentrantLock(), Optional.empty(),
                 () -> new ScheduledSnapshots.Listing(List.of(), List.of()));
-        var request = new UndoRequest(target, UndoRequest.Filter.ALL, Mode.WRITE, Leaseless.LEAVE_OUT);
+        var request = new UndoRequest(target, UndoRequest.Filter.ALL, mode, leaseless, created);
         var options = new RestoreOptions(Optional.empty(), Optional.empty(), handling, Duration.ZERO, Optional.empty(), OptionalLong.empty());
         return new Undoing(member, request, options, new RestoreListener() {
             @Override
@@ -224,6 +227,80 @@ class UndoingTest {
         compact();
         assertEquals(List.of(), undo(deleted, Handling.INTERPRETED).unknown());
         assertEquals(Optional.of("good"), keyspace.value("/plain"));
+    }
+
+    private UndoResult undoPlainKeys(long first) throws InterruptedException, IOException {
+        interpreter = Optional.empty();
+        compact();
+        return undo(new Revisions(first, revision), Handling.INTERPRETED);
+    }
+
+    @Test
+    void keyThatWasCreatedAndDeletedIsNamedAndStaysAway() throws Exception {
+        long first = put("/wrong", "bad");
+        delete("/wrong");
+        undoPlainKeys(first);
+        assertEquals(List.of(), keyspace.revisions);
+        assertTrue(told.contains("Created and deleted in the span, and not restored: /wrong."), told::toString);
+    }
+
+    @Test
+    void keyThatIsLeftOutDiffersInTheEnd() throws Exception {
+        put("/member", "good");
+        live.put("/member", live.get("/member").toBuilder().setLease(7).build());
+        long first = delete("/member");
+        history.versions.clear();
+        undoPlainKeys(first);
+        assertEquals(List.of("SKIP /member", "CONFLICT /member"), told.stream().filter(line -> line.endsWith(" /member")).toList());
+    }
+
+    @Test
+    void valueThatAClientRepeatsIsNoConflictInAPreview() throws Exception {
+        created = UndoRequest.Created.DELETE;
+        mode = Mode.DRY_RUN;
+        long first = put("/new", "bad");
+        keyspace.put("/new", "bad");
+        keyspace.put("/new", "bad");
+        undoPlainKeys(first);
+        assertEquals("OVERWRITE /new", told.getLast());
+        keyspace.put("/new", "other");
+        undoPlainKeys(first);
+        assertEquals("CONFLICT /new", told.getLast());
+    }
+
+    @Test
+    void keyIsNotDeletedIfItsEarlierDeletionMayBeMissing() throws Exception {
+        created = UndoRequest.Created.DELETE;
+        put("/plain", "good");
+        live.remove("/plain");
+        tell(List.of(new Deletion(++revision, 1, bytes("/plain"), bytes("/plain"), HistoryKeeper.Request.KEY, "")));
+        put("/plain", "again");
+        List.of("/other", "/other", "/plain").forEach(key -> keyspace.put(key, "again"));
+        undoPlainKeys(3);
+        assertEquals(Optional.of("again"), keyspace.value("/plain"));
+    }
+
+    @Test
+    void compactedRevocationIsUnknown() throws Exception {
+        put("/member", "good");
+        live.remove("/member");
+        long revoked = ++revision;
+        assertTrue(undoPlainKeys(revoked).unknown().toString().contains("went with their lease"));
+        put("/new", "bad");
+        assertEquals(List.of(), undoPlainKeys(revoked).unknown());
+        assertTrue(told.toString().contains("went with their lease"), told::toString);
+        leaseless = Leaseless.RESTORE_WITHOUT_LEASE;
+        assertTrue(undoPlainKeys(revoked).unknown().toString().contains("went with their lease"));
+    }
+
+    @Test
+    void usersAreMentionedWhileAuthenticationIsOn() throws Exception {
+        long first = put("/plain", "good");
+        undoPlainKeys(first);
+        assertFalse(told.toString().contains("Users, roles"), told::toString);
+        keyspace.hasAuthentication = true;
+        undoPlainKeys(first);
+        assertTrue(told.toString().contains("Users, roles"), told::toString);
     }
 
     @Test

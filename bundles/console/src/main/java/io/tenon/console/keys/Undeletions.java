@@ -187,7 +187,8 @@ public final class Undeletions {
         Optional<KeySelection> selection = KeySelection.of(lines(exchange, "only"), lines(exchange, "except"), lines(exchange, "keys"));
         Duration watch = exchange.duration("watchSeconds", USUAL_WATCH);
         return new RestoreOptions(Optional.empty(), selection.map(RestoreOptions.Selection.class::cast), RestoreOptions.Handling.INTERPRETED,
-                watch.compareTo(MAX_WATCH) < 0 ? watch : MAX_WATCH, Optional.empty(), inexactRevision);
+                watch.compareTo(MAX_WATCH) < 0 ? watch : MAX_WATCH, Optional.empty(), inexactRevision,
+                exchange.text("forceLeased").equals("true") ? RestoreOptions.Leased.FORCE : RestoreOptions.Leased.LEAVE);
     }
 
     private static List<String> lines(Exchange exchange, String name) {

@@ -190,7 +190,8 @@ public final class ObjectUpdate {
     /** Why kube-apiserver would refuse this update. */
     public Optional<Obstacle> obstacle() {
         if (!wanted.apiVersion().equals(present.apiVersion())) {
-            return Optional.of(new Obstacle("it is stored as " + present.apiVersion() + " now, and the old spec is one of " + wanted.apiVersion(), Remedy.NONE));
+            return Optional.of(new Obstacle("it is stored as " + present.apiVersion() + " now, and the old spec is one of " + wanted.apiVersion(),
+                    Remedy.NONE));
         }
         try {
             Optional<StoredObject> updated = StoredObject.of(value());

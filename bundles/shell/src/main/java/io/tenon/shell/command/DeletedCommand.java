@@ -153,7 +153,7 @@ public final class DeletedCommand extends Command {
             boolean isBurst = line.groups.size() > 1;
             Optional<String> range = group.burst().map(Burst::range);
             Cell number = Cell.number(group.number());
-            table.row(isBurst ? number.reads(range.orElseThrow()) : number, when(group, now), hasTime(group) ? TimeFormat.ago(group.time(), now) : Cell.none(),
+            table.row(isBurst ? number.reads(range.orElseThrow()) : number, when(group, now), ago(group, now),
                     isBurst ? Cell.of(line.groups.size() + " deletions" + line.titles().stream().findFirst().map(title -> ": " + title + ", ...").orElse(""))
                             : what(group),
                     Cell.count(line.keys()), prefix(line), group.namespace().isEmpty() ? Cell.none() : namespace(group),
@@ -202,6 +202,11 @@ public final class DeletedCommand extends Command {
     /** A deletion that was found or applied late may be much older than its record. */
     private static boolean hasTime(DeletedGroup group) {
         return group.request() != DeletedGroup.Request.UNKNOWN;
+    }
+
+    /** A time is in the future if the clock has been set back since. */
+    private static Cell ago(DeletedGroup group, Instant now) {
+        return hasTime(group) && !group.time().isAfter(now) ? TimeFormat.ago(group.time(), now) : Cell.none();
     }
 
     private static Cell when(DeletedGroup group, Instant now) {

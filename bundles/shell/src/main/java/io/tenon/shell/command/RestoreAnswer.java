@@ -73,7 +73,8 @@ record RestoreAnswer(Kind request, RestoreResult result, RestoreListing listing,
         }
         lastLine(command).ifPresent(end::remark);
         if (findings.differences() > 0) {
-            end.remark("NOT as at the start of the span" + (leftOut() > 0 ? ", besides those left out: " : ": ") + amount(findings.differences(), "object"));
+            end.remark("NOT as at the start of the span" + (leftOut() > 0 ? ", besides those left out: " : ": ")
+                    + amount(findings.differences(), findings.hasPlainDifference() ? "key" : "object"));
         }
         return Stream.of(summary, findings.diffReport(), lists, end).map(Report::text).filter(part -> !part.isEmpty()).collect(Collectors.joining("\n\n"));
     }

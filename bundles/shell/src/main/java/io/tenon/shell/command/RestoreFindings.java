@@ -20,6 +20,7 @@ final class RestoreFindings {
     private final Map<RestoreItem, List<String>> diffs = new LinkedHashMap<>();
     private long overwrites;
     private long differences;
+    private boolean hasPlainDifference;
     private long deletions;
 
     /** @param maxDiffs each has at most 10,000 characters */
@@ -47,8 +48,13 @@ final class RestoreFindings {
         return deletions;
     }
 
-    void countDifference() {
+    void countDifference(RestoreItem item) {
         differences++;
+        hasPlainDifference |= item.kind().isEmpty();
+    }
+
+    boolean hasPlainDifference() {
+        return hasPlainDifference;
     }
 
     long differences() {

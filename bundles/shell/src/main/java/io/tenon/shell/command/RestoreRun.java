@@ -11,6 +11,7 @@ import io.tenon.api.history.RestoreListener;
 import io.tenon.api.history.RestoreListing;
 import io.tenon.api.history.RestoreOptions;
 import io.tenon.api.history.RestoreOptions.Handling;
+import io.tenon.api.history.RestoreOptions.Leased;
 import io.tenon.api.history.RestoreOrigin;
 import io.tenon.api.history.RestoreRequest;
 import io.tenon.api.history.RestoreRequest.Leaseless;
@@ -38,6 +39,7 @@ final class RestoreRun implements RestoreListener {
     static final String PAGE = "--page";
     static final String INEXACT = "--inexact";
     static final String DELETE_CREATED = "--delete-created";
+    private static final String FORCE_LEASED = "--force-leased";
     private static final String INTO = "--into";
     private static final String LIMIT = "--limit";
     private static final String SHOW = "--show";
@@ -57,6 +59,7 @@ final class RestoreRun implements RestoreListener {
     private final CommandArguments arguments;
     private final Mode mode;
     private final Leaseless leaseless;
+    private final Leased leased;
     private final Handling handling;
     private final UndoRequest.Created created;
     private final Optional<KeySelection> selection;
@@ -91,6 +94,7 @@ final class RestoreRun implements RestoreListener {
         selection = KeySelection.of(only, except, keys);
         singleKey = keys.size() == 1 && only.isEmpty() ? Optional.of(keys.getFirst()) : Optional.empty();
         leaseless = repeatedFlag(WITHOUT_LEASE) ? Leaseless.RESTORE_WITHOUT_LEASE : Leaseless.LEAVE_OUT;
+        leased = repeatedFlag(FORCE_LEASED) ? Leased.FORCE : Leased.LEAVE;
         handling = repeatedFlag(RAW) ? Handling.RAW : Handling.INTERPRETED;
         created = repeatedFlag(DELETE_CREATED) ? UndoRequest.Created.DELETE : UndoRequest.Created.KEEP;
         long seconds = Math.min(arguments.duration(WAIT).map(Duration::toSeconds).orElse(USUAL_WATCH_SECONDS), MAX_WATCH_SECONDS);
@@ -118,7 +122,8 @@ final class RestoreRun implements RestoreListener {
 
     /** The options of both commands, and more. */
     static String[] options(String... more) {
-        return Stream.concat(Stream.of(more), Stream.of(YES, WITHOUT_LEASE, LIST, PAGE, LIMIT, SHOW, ONLY, EXCEPT, KEY, RAW, WAIT, NO_WAIT, INTO, INEXACT))
+        return Stream.concat(Stream.of(more),
+                Stream.of(YES, WITHOUT_LEASE, FORCE_LEASED, LIST, PAGE, LIMIT, SHOW, ONLY, EXCEPT, KEY, RAW, WAIT, NO_WAIT, INTO, INEXACT))
                 .toArray(String[]::new);
     }
 
@@ -132,6 +137,7 @@ final class RestoreRun implements RestoreListener {
                 "  --into PREFIX      copies the keys: they begin with this prefix instead, and keys that exist there are not changed",
                 "  --inexact N        allows the older snapshot of revision N, which the preview offers if no source has the exact state",
                 "  --without-lease    also keys whose lease has ended, without it",
+                "  --force-leased     also keys of living leases. This takes a lock from its holder, or gives it to a client that has released it",
                 "  --wait DURATION    watches restored Kubernetes objects so long, not " + USUAL_WATCH_SECONDS + " s; --no-wait does not watch",
                 "  --raw              writes the last values of Kubernetes objects unchanged and unchecked",
                 CONTINUES)).toList();
@@ -193,7 +199,8 @@ final class RestoreRun implements RestoreListener {
             throw arguments.complaint(INTO + " needs a prefix, not a namespace");
         }
         RestoreRequest request = new RestoreRequest(source, mode, leaseless);
-        RestoreOptions options = new RestoreOptions(namespace, selection.map(RestoreOptions.Selection.class::cast), handling, watch, into, inexactRevision);
+        RestoreOptions options = new RestoreOptions(namespace, selection.map(RestoreOptions.Selection.class::cast), handling, watch, into, inexactRevision,
+                leased);
         if (selection.isPresent() && mode == Mode.WRITE) {
             // A mistyped word must be found before anything is written.
             recovery.restore(new RestoreRequest(source, Mode.DRY_RUN, leaseless), options,
@@ -207,7 +214,7 @@ final class RestoreRun implements RestoreListener {
     /** @param command what the operator typed, without the options; a span is repeated by its revisions */
     String undo(KeyRecovery recovery, UndoRequest.Target target, UndoRequest.Filter filter, String command) throws InterruptedException {
         RestoreOptions options = new RestoreOptions(Optional.empty(), selection.map(RestoreOptions.Selection.class::cast), handling, watch, into,
-                inexactRevision);
+                inexactRevision, leased);
         if (selection.isPresent() && mode == Mode.WRITE) {
             undo(recovery, new UndoRequest(target, filter, Mode.DRY_RUN, leaseless, created), options,
                     soFar -> arguments.progress(AmountFormat.count(soFar.total()) + " keys read"));
@@ -291,7 +298,7 @@ final class RestoreRun implements RestoreListener {
 
     @Override
     public void onDifference(RestoreItem item) {
-        findings.countDifference();
+        findings.countDifference(item);
         listing.add(item);
     }
 

@@ -39,9 +39,9 @@ public final class UndoCommand extends Command {
             "undo --since TIME [--until TIME]  what would be undone of that span; later changes and new keys stay",
             "undo --revisions FIRST-LAST       the same by revisions, as the preview prints it; LAST may be 'now'",
             "undo 4 5 7-20                     the same for lines of 'deleted'",
-            "undo ... --yes                    does it, and fails if anything is not as it was",
+            "undo ... --yes                    does it, and fails if a key from before the span is not as it was; users and roles are not restored",
             "    TIME             " + Times.EXAMPLES + "; in the node's time zone",
-            "  --delete-created   also deletes the objects of Kubernetes that were created in the span, unless data could go with them",
+            "  --delete-created   also deletes the keys that were created in the span, except objects of Kubernetes that could take data with them",
             "  --by CLIENT        takes only the changes of this client in a span, by the audit log; 'deleted' and 'history' name clients",
             "  --namespace NAME, --kind KIND, --release [NAMESPACE/]NAME, --prefix PREFIX",
             "                     takes only these objects or keys; each may be repeated. A cluster's --etcd-prefix and a slash take that cluster"), "undo");

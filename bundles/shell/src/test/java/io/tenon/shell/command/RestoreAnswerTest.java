@@ -84,7 +84,7 @@ class RestoreAnswerTest {
         add("web", Outcome.CREATE);
         listing.beginWatch();
         add("mail", Outcome.CONFLICT);
-        findings.countDifference();
+        findings.countDifference(new RestoreItem(ByteString.EMPTY, "Deployment", Outcome.CONFLICT, ""));
         List<String> lines = lines(Optional.of(Duration.ofSeconds(5)));
         assertEquals("NOT as at the start of the span: 1 object", lines.getLast());
         assertFalse(lines.toString().contains("left out") || lines.toString().contains("changed again"), lines::toString);

@@ -9,6 +9,8 @@ import com.google.gson.JsonParser;
 import com.google.protobuf.ByteString;
 import io.tenon.servers.Await;
 import io.tenon.wire.etcdserverpb.DeleteRangeRequest;
+import io.tenon.wire.etcdserverpb.LeaseGrantRequest;
+import io.tenon.wire.etcdserverpb.PutRequest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -156,6 +158,27 @@ class UndoPagesIT {
         browser.click("Restore 1 key");
         browser.awaitText("1 key restored.");
         assertEquals("good", node.value("/authors/key"));
+    }
+
+    @Test
+    void heldKeyNeedsACheckboxAndTheButtonIsInSight() throws Exception {
+        List<String> keys = List.of("/held/a", "/held/b", "/held/c", "/held/lock");
+        keys.forEach(key -> node.put(key, "good\n".repeat(15)));
+        Instant start = beginSpan();
+        keys.forEach(key -> node.put(key, "bad\n".repeat(15)));
+        node.call("Lease/LeaseGrant", LeaseGrantRequest.newBuilder().setID(7).setTTL(3000));
+        node.call("KV/Put", PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("/held/lock")).setLease(7));
+        browser.go("deleted");
+        setSince(start);
+        browser.type("input[name=prefix]", "/held/");
+        browser.click("Preview the span");
+        browser.awaitText("Restore 3 keys");
+        screenshot("held");
+        assertEquals(true, browser.run("const dialog = document.querySelector('dialog[open]'); return dialog.scrollHeight > innerHeight"
+                + " && dialog.querySelector('button.primary').getBoundingClientRect().bottom <= innerHeight"));
+        browser.run("arguments[0].click()", browser.find("input[name=forceLeased]"));
+        browser.click("Restore 4 keys");
+        browser.awaitText("4 keys restored.");
     }
 
     @Test

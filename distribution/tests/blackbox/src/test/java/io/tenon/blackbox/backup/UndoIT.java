@@ -15,6 +15,7 @@ import io.tenon.servers.CommandResult;
 import io.tenon.wire.etcdserverpb.DeleteRangeRequest;
 import io.tenon.wire.etcdserverpb.LeaseGrantRequest;
 import io.tenon.wire.etcdserverpb.LeaseRevokeRequest;
+import io.tenon.wire.etcdserverpb.PutResponse;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -102,6 +103,8 @@ class UndoIT {
             assertLinesAreUndone(server, client);
             assertTimesBecomeRevisions(server, client);
             assertEndedLeaseIsAConflict(server, client);
+            assertLockKeepsItsHolder(server, client);
+            assertCreatedKeysAreDeleted(server, client);
         }
     }
 
@@ -146,6 +149,40 @@ class UndoIT {
         assertEquals("k good", stored(server, "/e/"));
     }
 
+    private static long putWithNewLease(EtcdClient client, String key, String value, long lease) throws Exception {
+        client.ok("Lease/LeaseGrant", LeaseGrantRequest.newBuilder().setID(lease).setTTL(3000).build());
+        return PutResponse.parseFrom(client.ok("KV/Put", EtcdClient.putOf(key, EtcdClient.bytes(value)).toBuilder().setLease(lease).build()))
+                .getHeader().getRevision();
+    }
+
+    /** The keys of Patroni in a switchover, after which both nodes still have their leases. */
+    private static void assertLockKeepsItsHolder(TenonServer server, EtcdClient client) throws Exception {
+        put(client, "/pg/", "good", "config");
+        long good = putWithNewLease(client, "/pg/leader", "a", 8);
+        put(client, "/pg/", "bad", "config", "failover");
+        delete(client, "/pg/", "leader", "failover");
+        String undelete = "undelete " + line(server, "/pg/") + " --key /pg/leader --yes";
+        assertEquals(List.of("/pg/leader"), problems(json(server, undelete, 1)));
+        String undo = "undo --revisions " + (good + 1) + "-" + putWithNewLease(client, "/pg/leader", "b", 9);
+        String preview = server.shell().run(undo).ok();
+        assertTrue(preview.contains("CHECK: it overwrites: /pg/config") && preview.contains("- bad\n+ good"), preview);
+        assertEquals(List.of("/pg/leader"), problems(json(server, undo + " --yes", 1)));
+        assertEquals(List.of("/pg/leader"), problems(json(server, "restore /pg/ --revision " + good + " --yes", 1)));
+        assertEquals("config good leader b", stored(server, "/pg/"));
+        assertEquals(2, json(server, "restore /pg/ --revision " + good + " --into /copy/ --yes", 0).get("restored").getAsInt());
+        json(server, undo + " --force-leased --yes", 0);
+        assertEquals("config good leader a", stored(server, "/pg/"));
+    }
+
+    private static void assertCreatedKeysAreDeleted(TenonServer server, EtcdClient client) throws Exception {
+        long first = put(client, "/g/", "bad", "later");
+        put(client, "/g/", "bad", "new");
+        String undo = "undo --revisions " + first + "-" + putWithNewLease(client, "/g/lock", "held", 10) + " --delete-created";
+        put(client, "/g/", "mine", "later");
+        assertEquals(List.of("/g/later", "/g/lock"), problems(json(server, undo + " --yes", 1)).stream().sorted().toList());
+        assertEquals("later mine lock held", stored(server, "/g/"));
+    }
+
     @Test
     void backupHasTheValuesThatTheMemberLacks() throws Exception {
         try (TenonServer server = TenonServer.start(folder.resolve("node"), "--tenon-backup-url=" + folder.resolve("backups"), BackupView.SHORT_DELAY,
@@ -156,6 +193,8 @@ class UndoIT {
             put(client, "/c/", "good", "k");
             delete(client, "/c/", "k");
             String line = "undo " + line(server, "/c/");
+            long leased = putWithNewLease(client, "/l/k", "good", 7);
+            client.ok("Lease/LeaseRevoke", LeaseRevokeRequest.newBuilder().setID(7).build());
             String halfCompacted = accident(client, "/b/");
             long revision = put(client, "/other", "", "");
             BackupView.await(server, revision);
@@ -164,6 +203,7 @@ class UndoIT {
             assertUndone(server, "/b/", halfCompacted, "backup");
             assertEquals("backup", json(server, line + " --yes", 0).get("source").getAsString());
             assertEquals("k good", stored(server, "/c/"));
+            assertEquals(List.of("/l/k"), problems(json(server, "undo --revisions " + (leased + 1) + " --yes", 1)));
             JsonObject answer = json(server, compacted + " --only /a/changed --only /a/twice --yes", 0);
             assertEquals(2, answer.get("restored").getAsInt());
             assertTrue(stored(server, "/a/").matches("changed good .* twice good .*"));

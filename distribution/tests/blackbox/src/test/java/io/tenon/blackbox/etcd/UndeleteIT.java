@@ -66,10 +66,11 @@ class UndeleteIT {
             assertEquals(KEYS, deletion.get("keys").getAsInt());
             assertEquals("bin", deletion.get("values").getAsString());
             String undelete = "undelete " + deletion.get("number").getAsLong();
-            assertEquals(KEYS - 1, json(first, undelete).get("restored").getAsInt());
+            assertEquals(KEYS - 1, json(first, undelete + " --force-leased").get("restored").getAsInt());
             assertEquals(1, keys(go.endpoint()).size());
             assertEquals("no", newestUndone(first));
-            JsonObject result = json(first, undelete + " --yes");
+            assertEquals(1, json(first, undelete).get("conflicts").getAsInt(), "the key of a living lease");
+            JsonObject result = json(first, undelete + " --force-leased --yes");
             assertEquals("partly", newestUndone(first));
             assertEquals(KEYS - 1, result.get("restored").getAsInt());
             assertEquals(1, result.get("changed").getAsInt());
