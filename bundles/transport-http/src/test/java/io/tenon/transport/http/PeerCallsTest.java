@@ -88,6 +88,15 @@ class PeerCallsTest {
         }
     }
 
+    /** The question for a hash is a GET with a body. */
+    @Test
+    void getKeepsItsBodyAtTheSecondAddressOfAName() {
+        member.transport().bindEndpoint(new Echo(List.of("/echo"), 100));
+        PeerAnswer answer = call(URI.create("http://" + LoopbackNames.TWO + ":" + network.url(1).getPort()),
+                new PeerRequest("GET", "/echo", "", Map.of(), ByteString.copyFromUtf8("body"))).join();
+        assertEquals("299 /echo GET /echo   body", answer.status() + " " + answer.body().toStringUtf8());
+    }
+
     /** etcd closes a connection only 5 s after its answer, whatever the request asks for. */
     @Test
     void answerWithoutContentEndsBeforeItsConnection() throws Exception {

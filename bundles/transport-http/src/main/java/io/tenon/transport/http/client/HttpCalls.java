@@ -321,7 +321,7 @@ public final class HttpCalls implements PeerCalls, AutoCloseable {
         try (connection) {
             connection.readLimit(limit);
             if (request.method().equals("GET")) {
-                connection.get(path, headers);
+                connection.get(path, headers, request.body());
             } else {
                 PeerHttpConnection.ChunkedOutput body = connection.post(path, headers, () -> { });
                 request.body().writeTo(body);

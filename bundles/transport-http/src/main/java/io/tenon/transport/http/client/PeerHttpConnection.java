@@ -1,5 +1,6 @@
 package io.tenon.transport.http.client;
 
+import com.google.protobuf.ByteString;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;
@@ -42,7 +43,16 @@ public final class PeerHttpConnection implements Closeable {
 
     /** Sends a request without a body. */
     public void get(String path, SequencedMap<String, String> headers) throws IOException {
+        get(path, headers, ByteString.EMPTY);
+    }
+
+    /** Sends a GET with a body, as etcd's question for a hash is. */
+    void get(String path, SequencedMap<String, String> headers, ByteString body) throws IOException {
+        if (!body.isEmpty()) {
+            headers.put("Content-Length", Integer.toString(body.size()));
+        }
         writeHead("GET " + path, headers);
+        body.writeTo(out);
         out.flush();
     }
 
