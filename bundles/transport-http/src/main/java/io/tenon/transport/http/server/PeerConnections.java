@@ -22,10 +22,13 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the connections of the peer port within its share of the open files. When three quarters are taken, the connections that have been idle longest are
- * closed, so leaked ones do not lock a peer out. A connection with a request in progress, such as a stream, stays unless it has stalled. At the limit a new
- * connection is closed at once, and a peer dials again. Thread-safe.
+ * closed, so leaked ones do not lock a peer out. A connection with a request in progress, such as a stream, stays unless it has stalled. A new one gets time
+ * for its first request: otherwise the connections of a burst would close one another during their handshakes. At the limit a new connection is closed at once,
+ * and a peer dials again. Thread-safe.
  */
 final class PeerConnections implements SelectorManager.AcceptListener, Connection.Listener {
+    /** Longer than a pause within a TLS handshake on a busy machine. */
+    static final Duration FIRST_REQUEST_TIMEOUT = Duration.ofSeconds(2);
     private static final Logger LOG = LoggerFactory.getLogger(PeerConnections.class);
     /** Far longer than the pause between two heartbeats of a stream. */
     private static final Duration STALL_TIMEOUT = Duration.ofSeconds(10);
@@ -34,17 +37,19 @@ final class PeerConnections implements SelectorManager.AcceptListener, Connectio
 
     private final int maxConnections;
     private final int crowded;
+    private final Duration firstRequestTimeout;
     private final Supplier<List<EndPoint>> endPoints;
     private final Set<SelectableChannel> channels = ConcurrentHashMap.newKeySet();
     private final Set<Connection> serving = ConcurrentHashMap.newKeySet();
     private final WarningPace pace = new WarningPace();
 
-    private record Candidate(EndPoint endPoint, boolean hasRequest, long idleMillis) {
+    private record Candidate(EndPoint endPoint, long idleMillis, Duration timeout) {
     }
 
-    PeerConnections(int maxConnections, Supplier<List<EndPoint>> endPoints) {
+    PeerConnections(int maxConnections, Duration firstRequestTimeout, Supplier<List<EndPoint>> endPoints) {
         this.maxConnections = maxConnections;
         crowded = maxConnections - maxConnections / 4;
+        this.firstRequestTimeout = firstRequestTimeout;
         this.endPoints = endPoints;
     }
 
@@ -93,7 +98,7 @@ final class PeerConnections implements SelectorManager.AcceptListener, Connectio
                 LOG.warn("idle connections to the peer port are closed: its limit of open files is reached limit={}", maxConnections));
         List<Candidate> open = endPoints.get().stream().filter(EndPoint::isOpen).map(this::candidate).toList();
         if (open.size() > crowded) {
-            open.stream().filter(one -> !one.hasRequest || one.idleMillis > STALL_TIMEOUT.toMillis())
+            open.stream().filter(one -> one.idleMillis >= one.timeout.toMillis())
                     .sorted(Comparator.comparingLong(Candidate::idleMillis).reversed()).limit(open.size() - crowded + maxConnections / BATCH_PART)
                     .forEach(one -> one.endPoint.close());
         }
@@ -101,7 +106,11 @@ final class PeerConnections implements SelectorManager.AcceptListener, Connectio
 
     private Candidate candidate(EndPoint endPoint) {
         Connection http = SlowHeads.http(endPoint);
-        return new Candidate(endPoint, http != null && serving.contains(http), endPoint instanceof IdleTimeout idle ? idle.getIdleFor() : 0);
+        long idleMillis = endPoint instanceof IdleTimeout idle ? idle.getIdleFor() : 0;
+        if (http != null && serving.contains(http)) {
+            return new Candidate(endPoint, idleMillis, STALL_TIMEOUT);
+        }
+        return new Candidate(endPoint, idleMillis, http == null || http.getMessagesOut() == 0 ? firstRequestTimeout : Duration.ZERO);
     }
 
     /** Jetty leaves a connection open that it accepts while it stops. A member of etcd would wait for its stream on that connection for ever. */

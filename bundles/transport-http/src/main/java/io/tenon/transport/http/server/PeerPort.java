@@ -31,6 +31,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -91,20 +92,24 @@ public final class PeerPort implements AutoCloseable {
     private final List<Path> files = new ArrayList<>();
     private final PeerConnections accepted;
 
-    /** Where to listen, and how. */
-    public record ListenUrls(List<URI> urls, SocketChoice sockets, int maxConnections) {
+    /**
+     * Where to listen, and how.
+     *
+     * @param firstRequestTimeout for how long a new connection may be silent before a crowded port closes it
+     */
+    public record ListenUrls(List<URI> urls, SocketChoice sockets, int maxConnections, Duration firstRequestTimeout) {
 
         /** With the peer port's share of the open files. */
         public ListenUrls(List<URI> urls, SocketChoice sockets) {
-            this(urls, sockets, FileDescriptorLimit.ofProcess().forPeers());
+            this(urls, sockets, FileDescriptorLimit.ofProcess().forPeers(), PeerConnections.FIRST_REQUEST_TIMEOUT);
         }
     }
 
-    private PeerPort(Handler handler, Tls tls, RequestMemory memory, int maxConnections) {
+    private PeerPort(Handler handler, Tls tls, RequestMemory memory, ListenUrls limits) {
         this.tls = tls;
         this.memory = memory;
         server = JettySetup.newServer("tenon-peer-port", MOST_THREADS, FEWEST_THREADS);
-        accepted = new PeerConnections(maxConnections, this::connections);
+        accepted = new PeerConnections(limits.maxConnections(), limits.firstRequestTimeout(), this::connections);
         Handler checked = new CrossSiteFilter(JettySetup.redirecting(CleanPath::redirect, CleanPath::page, handler));
         server.setHandler(accepted.tracking(new LargeHeads(memory::hold, checked)));
         server.setStopTimeout(0);
@@ -117,7 +122,7 @@ public final class PeerPort implements AutoCloseable {
      * @throws PeerPortException with etcd's text if one of them cannot be opened; then none is open
      */
     public static PeerPort open(ListenUrls listenUrls, Handler handler, Tls tls, RequestMemory memory) throws PeerPortException {
-        PeerPort port = new PeerPort(handler, tls, memory, listenUrls.maxConnections());
+        PeerPort port = new PeerPort(handler, tls, memory, listenUrls);
         try {
             for (URI url : listenUrls.urls()) {
                 port.listen(url, listenUrls.sockets());
