@@ -51,6 +51,15 @@ class CommandLineIT {
         }
     }
 
+    /** The JVM reads one such file, and its command line wins over these variables. */
+    @Test
+    void securityPropertiesOfTheEnvironmentStayInForce(@TempDir Path own) throws IOException {
+        Path policy = Files.writeString(own.resolve("policy"), "jdk.tls.disabledAlgorithms=TLSv1.2\n");
+        String settings = run(Map.of("TENON_JAVA_OPTS", "-XshowSettings:all", "JAVA_TOOL_OPTIONS", "-Djava.security.properties=" + policy,
+                "JDK_JAVA_OPTIONS", "-Dsun.net.inetaddr.ttl=60"), "--version").err();
+        assertTrue(settings.contains("jdk.tls.disabledAlgorithms=TLSv1.2\n") && settings.contains("sun.net.inetaddr.ttl = 60\n"), settings);
+    }
+
     @Test
     void helpListsFlagsOnStandardOutput() throws IOException {
         CommandResult tenon = run(Map.of(), "--help");
