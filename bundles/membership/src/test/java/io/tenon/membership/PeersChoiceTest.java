@@ -44,6 +44,11 @@ class PeersChoiceTest {
         assertEquals(Optional.of("http://[fd00:0:0:0:0:0:0:1]:2380"), PeersChoice.normalize("http://[FD00::1]:2380"));
     }
 
+    @Test
+    void bracketsAroundAnIpv4AddressAreIgnored() {
+        assertEquals(Optional.of("http://10.0.0.1:2380"), PeersChoice.normalize("http://[10.0.0.1]:2380"));
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             dns:tenon      | 0  | needs the number of members

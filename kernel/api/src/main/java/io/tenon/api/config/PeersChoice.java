@@ -144,7 +144,7 @@ public record PeersChoice(Source source, int size, URI own) {
     }
 
     private static Optional<String> url(String entry, String defaultScheme, int defaultPort) {
-        Matcher parts = ENTRY.matcher(entry.toLowerCase(Locale.ROOT));
+        Matcher parts = ENTRY.matcher(UrlAddress.withBareIpv4(entry.toLowerCase(Locale.ROOT)));
         if (!parts.matches()) {
             return Optional.empty();
         }
