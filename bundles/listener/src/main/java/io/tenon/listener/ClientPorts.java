@@ -260,6 +260,7 @@ public final class ClientPorts implements AutoCloseable {
     /** Reports how clients are throttled. Thread-safe. */
     void report(MetricSink sink) {
         shares.report(sink);
+        protocols.report(sink);
     }
 
     /** The handlers of HTTP/1.1. */

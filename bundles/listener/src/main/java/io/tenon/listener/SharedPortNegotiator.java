@@ -15,6 +15,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.AsciiString;
 import io.netty.util.ReferenceCountUtil;
+import io.tenon.api.metrics.MetricSink;
 import io.tenon.grpc.call.CallOrigin;
 import io.tenon.grpc.call.CertificateName;
 import io.tenon.listener.grpc.CallStreamFinder;
@@ -23,6 +24,7 @@ import io.tenon.listener.grpc.IdleResetFilter;
 import io.tenon.listener.grpc.MessageSizeGuard;
 import io.tenon.listener.grpc.MetadataGuard;
 import io.tenon.listener.grpc.MetadataGuard.MetadataBudget;
+import io.tenon.listener.grpc.RepeatedResetFilter;
 import io.tenon.listener.grpc.RequestHeadGuard;
 import io.tenon.listener.grpc.RequestHeadGuard.StreamLimiter;
 import io.tenon.listener.grpc.RequestThrottle;
@@ -31,6 +33,7 @@ import io.tenon.listener.http.HttpHandlers;
 import io.tenon.listener.loop.ReadShare;
 import io.tenon.listener.port.ClientAdmission;
 import io.tenon.listener.port.ListenAddress;
+import io.tenon.listener.port.UnsentBytes;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -49,6 +52,7 @@ final class SharedPortNegotiator implements InternalProtocolNegotiator.ProtocolN
     private final StreamLimiter streams;
     private final CallStreamFinder calls;
     private final MetadataBudget metadata;
+    private final UnsentBytes unsent = UnsentBytes.ofHeap();
     private final AtomicInteger undecided = new AtomicInteger();
 
     /**
@@ -78,6 +82,11 @@ final class SharedPortNegotiator implements InternalProtocolNegotiator.ProtocolN
     /** The number of connections whose protocol is not known yet. Thread-safe. */
     int undecided() {
         return undecided.get();
+    }
+
+    /** Thread-safe. */
+    void report(MetricSink sink) {
+        unsent.report(sink);
     }
 
     @Override
@@ -146,13 +155,14 @@ final class SharedPortNegotiator implements InternalProtocolNegotiator.ProtocolN
             calls.install(grpc, RequestThrottle.install(grpc, MessageSizeGuard.install(grpc, messages), messages.shares()));
             Http2RequestRouter.install(grpc, http, ctx.channel().attr(ListenAddress.KEY).get().services());
             ReadShare reads = ctx.channel().config().getRecvByteBufAllocator();
-            return List.of(new MetadataGuard(metadata, reads::countFrame), new IdleResetFilter(), plaintext.newHandler(grpc));
+            return List.of(new MetadataGuard(metadata, reads::countFrame), new IdleResetFilter(), new RepeatedResetFilter(), plaintext.newHandler(grpc),
+                    unsent.newCounter());
         }
 
         private List<ChannelHandler> http1(ChannelHandlerContext ctx) {
             InternalWriteBufferingAndExceptionHandlerUtils.writeBufferingAndRemove(ctx.channel());
             grpc.notifyUnused();
-            return ctx.channel().attr(ListenAddress.KEY).get().services().hasHttp() ? List.of(http.newHandler()) : List.of(new Closing());
+            return ctx.channel().attr(ListenAddress.KEY).get().services().hasHttp() ? List.of(unsent.newCounter(), http.newHandler()) : List.of(new Closing());
         }
 
         @Override

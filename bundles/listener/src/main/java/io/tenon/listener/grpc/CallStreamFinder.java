@@ -12,6 +12,7 @@ import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.util.AsciiString;
 import io.netty.util.concurrent.FastThreadLocal;
 import io.tenon.grpc.call.MessagePieces;
+import io.tenon.listener.port.UnsentBytes;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
@@ -130,6 +131,7 @@ public final class CallStreamFinder {
                 }
             });
             ctx.executor().execute(() -> {
+                UnsentBytes.count(ctx.pipeline(), data.readableBytes(), written);
                 connection.encoder().writeData(ctx, id, data, 0, false, written);
                 connection.flush(ctx);
             });

@@ -329,6 +329,8 @@ final class UnaryCall<Q extends MessageLite, A> extends ServerCall.Listener<Inpu
         if (observed.isOpen()) {
             observed.end(EtcdCalls.outcome(answer, response.sizeBytes()));
         }
+        // gRPC keeps this listener until the client has read the answer, of which it makes its own copy.
+        answer = null;
         if (!ended) {
             call.sendHeaders(new Metadata());
             call.sendMessage(response);
