@@ -170,27 +170,19 @@ final class CatchUp {
             if (lateWatcher.cursor() < outcome.compactRevision()) {
                 remove(watcher);
                 registry.cancel(watcher, replies.compacted(watcher.spec().id(), outcome.compactRevision()));
-            } else if (lateWatcher.events().isEmpty() || !watcher.stream().blocked()) {
-                serve(lateWatcher, outcome, header);
+            } else if (lateWatcher.events().isEmpty() || offer(lateWatcher, header)) {
+                watcher.historic(false);
+                remove(watcher);
+                registry.settle(watcher, lateWatcher.missedRevision().orElse(Math.max(lateWatcher.cursor(), outcome.nextRevision())));
             }
-            // Otherwise the client stopped reading: the watcher stays late, and its events are read again when it can take them.
+            // Otherwise the stream is blocked: the watcher stays late, and its events are read again when it can take them.
         }
     }
 
-    private void serve(HistoryPass.LateWatcher lateWatcher, HistoryPass.Outcome outcome, ResponseHeader header) {
+    private boolean offer(HistoryPass.LateWatcher lateWatcher, ResponseHeader header) {
         Watcher watcher = lateWatcher.watcher();
-        if (!lateWatcher.events().isEmpty()) {
-            watcher.stream().send(replies.events(watcher, header, lateWatcher.events()));
-            watcher.eventsSent();
-        }
-        watcher.historic(false);
-        remove(watcher);
-        long nextRevision = lateWatcher.missedRevision().orElse(Math.max(lateWatcher.cursor(), outcome.nextRevision()));
-        if (lateWatcher.exceedsLimit()) {
-            registry.cancel(watcher, replies.tooLarge(watcher.spec().id(), nextRevision));
-        } else {
-            registry.settle(watcher, nextRevision);
-        }
+        return replies.offer(watcher, lateWatcher.exceedsLimit() ? replies.eventsWithoutPrevious(watcher, header, lateWatcher.events())
+                : replies.events(watcher, header, lateWatcher.events()));
     }
 
     /**

@@ -94,6 +94,16 @@ final class ClientStream {
         }
     }
 
+    /** Sends events now. False if the stream is blocked, or becomes so because its sink has no memory for them. */
+    boolean offer(WatchReply events) {
+        blocked = blocked || (!closed && !sink.hasMemoryFor(events));
+        if (blocked) {
+            return false;
+        }
+        send(events);
+        return true;
+    }
+
     /** The client may have seen this revision. */
     void noteSent(long revision) {
         sentRevision = Math.max(sentRevision, revision);

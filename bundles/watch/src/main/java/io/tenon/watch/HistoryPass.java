@@ -40,6 +40,8 @@ final class HistoryPass {
         /** The newest revision with a change for this watcher, and the number of its events before that revision. */
         private long lastRevision;
         private int earlierEvents;
+        /** Its changes of that revision, if it wants previous values. */
+        private final List<EncodedChange> lastChanges = new ArrayList<>(0);
         private boolean interrupted;
 
         LateWatcher(Watcher watcher) {
@@ -66,7 +68,7 @@ final class HistoryPass {
             return interrupted ? OptionalLong.of(lastRevision) : OptionalLong.empty();
         }
 
-        /** True if this watcher alone needs too many previous values, so that no later pass could serve it. */
+        /** True if this watcher alone needs too many previous values, so that the events of its last revision have none. */
         boolean exceedsLimit() {
             return previousBytes > WatchLimits.MAX_PREVIOUS_BYTES;
         }
@@ -76,12 +78,18 @@ final class HistoryPass {
                 lastRevision = revision;
                 earlierEvents = events.size();
                 previousBytes = 0;
+                lastChanges.clear();
             }
         }
 
         private void interrupt() {
             interrupted = true;
             events.subList(earlierEvents, events.size()).clear();
+        }
+
+        private void omitPrevious() {
+            events.subList(earlierEvents, events.size()).clear();
+            lastChanges.forEach(change -> events.addAll(change.plain()));
         }
 
         private boolean wantsPrevious() {
@@ -232,13 +240,16 @@ final class HistoryPass {
             }
             collected++;
             lateWatcher.enter(revision);
-            if (!lateWatcher.wantsPrevious() || change.change().created()) {
+            if (lateWatcher.wantsPrevious()) {
+                lateWatcher.lastChanges.add(change);
+            }
+            if (!lateWatcher.wantsPrevious() || change.change().created() || lateWatcher.exceedsLimit()) {
                 lateWatcher.events.addAll(change.plain());
             } else if (withPrevious.isPresent() || claimRead(lateWatcher)) {
                 lateWatcher.events.addAll(withPrevious());
                 lateWatcher.previousBytes += valueBytes;
                 if (lateWatcher.exceedsLimit()) {
-                    lateWatcher.interrupt();
+                    lateWatcher.omitPrevious();
                 }
             } else {
                 lateWatcher.interrupt();

@@ -137,14 +137,10 @@ class SyncedWatchers {
         }
         ResponseHeader header = replies.header(revision);
         for (Watcher watcher : touched) {
-            List<ByteString> events = watcher.takeBatch();
-            if (watcher.stream().blocked()) {
+            if (!replies.offer(watcher, replies.events(watcher, header, watcher.takeBatch()))) {
                 index.remove(watcher);
                 watcher.place(Place.NOWHERE, revision);
                 onLate.accept(watcher);
-            } else {
-                watcher.stream().send(replies.events(watcher, header, events));
-                watcher.eventsSent();
             }
         }
         touched.clear();

@@ -46,7 +46,7 @@ final class WatchLimits {
     static final int MOST_LOOKED_AHEAD = 256;
     /** Bytes of previous values that are read ahead; one revision may have more. */
     static final long MOST_AHEAD_BYTES = 4L << 20;
-    /** Bytes of previous values in one response, which has to contain a whole revision. A watcher that needs more is cancelled (ADR 20). */
+    /** Bytes of previous values in a response, which has a whole revision. More are left to the sink, which reads them in pieces (ADR 93). */
     static final long MAX_PREVIOUS_BYTES = Math.clamp(Runtime.getRuntime().maxMemory() / 16, 16 << 20, 1 << 30);
     /** Newest values kept so that the next change of a key finds its previous value in memory. */
     static final int MOST_CACHED_VALUES = 8192;

@@ -8,8 +8,6 @@ import io.tenon.api.watch.WatchReply.Kind;
 import io.tenon.watch.WatcherSpec.Trait;
 import io.tenon.wire.etcdserverpb.ResponseHeader;
 import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Builds the responses of watch streams as etcd does. */
 final class WatchReplies {
@@ -18,11 +16,8 @@ final class WatchReplies {
     static final String DUPLICATE_ID = "mvcc: duplicate watch ID provided on the WatchStream";
     /** The watch id of a response that is about no watcher. */
     private static final long NO_WATCHER = -1;
-    private static final Logger LOG = LoggerFactory.getLogger(WatchReplies.class);
     private final Proposals proposals;
     private final WatchCounts counts = new WatchCounts();
-    /** Owned by the loop of the shard. */
-    private long warnedRevision;
 
     WatchReplies(Proposals proposals) {
         this.proposals = proposals;
@@ -54,19 +49,6 @@ final class WatchReplies {
         return new WatchReply(header(0), id, Kind.CANCELED, compactRevision, "", List.of(), false);
     }
 
-    /** Reports a revision as compacted, because clients answer that by reading their keys again and watching from there. */
-    WatchReply tooLarge(long id, long revision) {
-        counts.tooLarge();
-        String reason = "etcdserver: the previous values of revision " + revision + " exceed " + (WatchLimits.MAX_PREVIOUS_BYTES >> 20)
-                + " MiB; watch without prev_kv, or raise TENON_HEAP";
-        if (revision > warnedRevision) {
-            // etcd's clients show only that the revision is compacted.
-            warnedRevision = revision;
-            LOG.warn("watchers are cancelled reason=\"{}\"", reason);
-        }
-        return new WatchReply(header(0), id, Kind.CANCELED, revision + 1, reason, List.of(), false);
-    }
-
     WatchReply progress(long id, long revision) {
         return plain(id, Kind.PROGRESS, header(revision));
     }
@@ -76,11 +58,26 @@ final class WatchReplies {
         return progress(NO_WATCHER, revision);
     }
 
-    /** Events that are sent at once. */
     WatchReply events(Watcher watcher, ResponseHeader header, List<ByteString> events) {
-        counts.sent(events.size());
-        WatcherSpec spec = watcher.spec();
-        return new WatchReply(header, spec.id(), Kind.EVENTS, 0, "", events, spec.has(Trait.FRAGMENT));
+        return new WatchReply(header, watcher.spec().id(), Kind.EVENTS, 0, "", events, watcher.spec().has(Trait.FRAGMENT));
+    }
+
+    /** Events whose last revision lacks its previous values. */
+    WatchReply eventsWithoutPrevious(Watcher watcher, ResponseHeader header, List<ByteString> events) {
+        return new WatchReply(header, watcher.spec().id(), Kind.EVENTS, 0, "", events, watcher.spec().has(Trait.FRAGMENT), true);
+    }
+
+    /** Sends events, and counts them. False if the stream cannot take them now. */
+    boolean offer(Watcher watcher, WatchReply events) {
+        if (!watcher.stream().offer(events)) {
+            return false;
+        }
+        watcher.eventsSent();
+        counts.sent(events.events().size());
+        if (events.prevKvOmitted()) {
+            counts.tooLarge();
+        }
+        return true;
     }
 
     private static WatchReply plain(long id, Kind kind, ResponseHeader header) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.google.protobuf.ByteString;
 import io.tenon.api.watch.WatchReply;
 import io.tenon.wire.etcdserverpb.WatchCreateRequest;
+import io.tenon.wire.mvccpb.Event;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -38,7 +39,7 @@ class LargeRevisionTest {
 
     @ParameterizedTest
     @CsvSource({"false,false", "false,true", "true,false", "true,true"})
-    void onlyWatchersBeyondTheLimitAreCancelled(boolean late, boolean slowDisk) {
+    void onlyWatchersBeyondTheLimitLackValues(boolean late, boolean slowDisk) {
         world.workers.slowDisk(slowDisk);
         KEYS.forEach(key -> world.put(key, VALUE));
         long before = world.keyspace.visible() + 1;
@@ -54,7 +55,7 @@ class LargeRevisionTest {
         world.settle();
 
         List<WatchReply> replies = sink.take();
-        assertEquals(List.of("PUT", "resume at " + (before + 2)), received(replies, 1));
+        assertEquals(List.of("PUT", "24 deleted keys", "PUT"), received(replies, 1));
         assertEquals(List.of("PUT", "12 deleted values", "PUT"), received(replies, 2));
         assertEquals(List.of("12 deleted values"), received(replies, 3));
         assertEquals(List.of("PUT", "PUT"), received(replies, 4));
@@ -70,16 +71,41 @@ class LargeRevisionTest {
         assertEquals(16, world.keyspace.lookups());
     }
 
+    @Test
+    void eventsWaitUntilTheSinkHasMemory() {
+        long stream = world.open(sink);
+        world.create(stream, "a", more -> more.setWatchId(1));
+        world.settle();
+        sink.hasMemory = false;
+        world.put("a", "");
+        world.put("a", "");
+        world.settle();
+        world.engine().writable(stream); // now the watcher is late
+        world.settle();
+        assertEquals(List.of(), received(sink.take(), 1));
+        sink.hasMemory = true;
+        world.engine().writable(stream);
+        world.settle();
+        assertEquals(List.of("PUT", "PUT"), received(sink.take(), 1));
+    }
+
+    /** Only a deletion begins with the field of its type. */
+    private static boolean isDeletion(ByteString event) {
+        return event.byteAt(0) == Event.TYPE_FIELD_NUMBER << 3;
+    }
+
     private static List<String> received(List<WatchReply> replies, long id) {
         List<String> seen = new ArrayList<>();
         for (WatchReply reply : replies.stream().filter(one -> one.watchId() == id).toList()) {
-            long deleted = reply.events().stream().filter(event -> event.size() > VALUE.length()).count();
+            long deleted = reply.events().stream().filter(LargeRevisionTest::isDeletion).count();
+            long values = reply.events().stream().filter(event -> event.size() > VALUE.length()).count();
             seen.addAll(Collections.nCopies(reply.events().size() - (int) deleted, "PUT"));
             if (deleted > 0) {
-                seen.add(deleted + " deleted values");
+                assertEquals(reply.prevKvOmitted() ? 0 : deleted, values);
+                seen.add(deleted + (reply.prevKvOmitted() ? " deleted keys" : " deleted values"));
             }
             if (reply.kind() == WatchReply.Kind.CANCELED) {
-                seen.add("resume at " + reply.compactRevision());
+                seen.add("cancelled");
             }
         }
         return seen;

@@ -9,6 +9,7 @@ import java.util.Optional;
 
 /** Keeps its replies; reads as slowly as the test says. */
 final class RecordedSink implements WatchSink {
+    boolean hasMemory = true;
     private final List<WatchReply> replies = new ArrayList<>();
     private Optional<Refusal> ended = Optional.empty();
     private boolean slow;
@@ -18,6 +19,11 @@ final class RecordedSink implements WatchSink {
     void slow(boolean reads) {
         slow = reads;
         full = false;
+    }
+
+    @Override
+    public boolean hasMemoryFor(WatchReply reply) {
+        return hasMemory;
     }
 
     @Override

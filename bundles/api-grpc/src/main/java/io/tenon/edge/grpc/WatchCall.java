@@ -1,5 +1,7 @@
 package io.tenon.edge.grpc;
 
+import com.google.protobuf.ByteString;
+import io.grpc.Attributes;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
@@ -7,8 +9,10 @@ import io.tenon.api.Refusal;
 import io.tenon.api.Refusals;
 import io.tenon.api.RefusedException;
 import io.tenon.api.Reply;
+import io.tenon.api.StatusCode;
 import io.tenon.api.auth.Demand;
 import io.tenon.api.call.CallOutcome;
+import io.tenon.api.kv.KeyHistory;
 import io.tenon.api.watch.WatchReply;
 import io.tenon.api.watch.WatchSink;
 import io.tenon.api.watch.WatchStream;
@@ -17,18 +21,23 @@ import io.tenon.edge.grpc.call.EventLoopQueue;
 import io.tenon.edge.grpc.call.ObservedRequest;
 import io.tenon.edge.grpc.call.ResponseWriter;
 import io.tenon.edge.grpc.call.StreamCall;
+import io.tenon.grpc.call.CallOrigin;
+import io.tenon.grpc.call.MessagePieces;
 import io.tenon.wire.etcdserverpb.ResponseHeader;
 import io.tenon.wire.etcdserverpb.WatchRequest;
 import java.io.InputStream;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Queue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One watch stream. Requests and the gRPC call are handled on the call's event loop; responses come from the watch engine's thread and are handed over to it.
@@ -38,10 +47,21 @@ import java.util.stream.Stream;
  * {@link WatchStream#writable()}. This is recorded before the response is handed over: the event loop checks it after each response and when the transport
  * has room again, so it cannot miss it. Meanwhile no further request is read either: each may cost an answer, and a client that sends requests and never
  * reads must not fill the heap with answers.
+ *
+ * <p>Large responses are sent in pieces, and count in {@link WatchMemory}. So do all responses in JSON, because the gateway could only refuse a whole message.
  */
-final class WatchCall extends StreamCall<WatchRequest> implements WatchSink {
+final class WatchCall extends StreamCall<WatchRequest> implements WatchSink, WatchMemory.Holder {
+    private static final Logger LOG = LoggerFactory.getLogger(WatchCall.class);
     private static final long QUEUED_LIMIT_BYTES = 256 << 10;
-    private static final long RETRY_MILLIS = 20;
+    /** A larger response is sent in pieces. */
+    private static final int MAX_WHOLE_BYTES = WatchPieceSender.MAX_UNTAKEN * WatchPieceSender.PIECE_BYTES;
+    /** The objects around a response that waits, and around each of its events. */
+    private static final int RESPONSE_OVERHEAD_BYTES = 512;
+    private static final int EVENT_OVERHEAD_BYTES = 48;
+    /** etcd's clients resume their watches after "unavailable". After most other codes they give up, and etcd's gRPC proxy does so silently. */
+    private static final Refusal OVERLOADED = Refusal.of(StatusCode.UNAVAILABLE, Refusals.TOO_MANY_REQUESTS.text());
+    private static final Refusal NOT_READ = Refusal.of(StatusCode.UNAVAILABLE,
+            "etcdserver: the client did not read its watch events in time, and others wait for their memory");
     private static final long NO_WATCHER = -1;
     private static final int MESSAGE_OVERHEAD_BYTES = 512 << 10;
     /** After this many requests, other clients of the event loop are served: a window has space for a hundred thousand. */
@@ -57,11 +77,16 @@ final class WatchCall extends StreamCall<WatchRequest> implements WatchSink {
     private volatile boolean transportIsReady = true;
     private volatile boolean writableOwed;
     private final WatchStream stream;
-    private final WatchBuffers buffers;
-    /** The first one waits for {@link #buffers}, and the others keep their order. They count in {@link #queuedBytes}. */
+    private final WatchMemory memory;
+    private final KeyHistory history;
+    /** Empty for a call from within the process that takes no pieces. */
+    private final Optional<WatchPieceSender.Outlet> outlet;
+    private final Optional<CallOrigin> origin;
+    private final int maxWholeBytes;
+    /** The first one is being sent in pieces, and the others keep their order. They count in {@link #queuedBytes}. */
     private final Queue<Sending> delayed = new ArrayDeque<>(1);
-    /** True from taking buffers until the transport is ready again. */
-    private boolean holdsBuffers;
+    private volatile boolean awaitsMemory;
+    private volatile long progressNanos;
     private boolean requestOwed;
     private int requestsInTurn;
 
@@ -69,8 +94,15 @@ final class WatchCall extends StreamCall<WatchRequest> implements WatchSink {
         super(calls, WatchRequest.parser(), call, headers);
         watchers = new ObservedWatchers(calls.filters());
         header = parts.header();
-        buffers = parts.buffers();
+        memory = parts.memory();
+        history = parts.history();
+        progressNanos = memory.nowNanos();
         fragmentLimitBytes = calls.config().limits().maxRequestBytes() + MESSAGE_OVERHEAD_BYTES;
+        Attributes attributes = call.getAttributes();
+        outlet = Optional.ofNullable(attributes.get(MessagePieces.KEY))
+                .map(transport -> new WatchPieceSender.Outlet(transport, loopQueue, parts.workers(), fragmentLimitBytes));
+        origin = Optional.ofNullable(attributes.get(CallOrigin.KEY)).map(own -> own.forCall(own.protocol(), OptionalLong.empty()));
+        maxWholeBytes = origin.filter(own -> own.protocol() == CallOrigin.Protocol.JSON).isPresent() ? 0 : MAX_WHOLE_BYTES;
         stream = parts.watches().open(context, this);
         checkLeader(headers);
         call.request(1);
@@ -106,8 +138,13 @@ final class WatchCall extends StreamCall<WatchRequest> implements WatchSink {
             requestOwed = true;
             requestNext();
         } catch (RefusedException e) {
-            end(calls.status(e.refusal()));
+            end(status(e.refusal()));
         }
+    }
+
+    @Override
+    protected Status status(Refusal refusal) {
+        return calls.status(refusal.equals(Refusals.TOO_MANY_REQUESTS) ? OVERLOADED : refusal);
     }
 
     /** Refuses only the watcher; the stream stays open. */
@@ -128,7 +165,7 @@ final class WatchCall extends StreamCall<WatchRequest> implements WatchSink {
 
     /** Reads the next request if its answer can be queued. */
     private void requestNext() {
-        if (requestOwed && !hasEnded() && queuedBytes.get() < QUEUED_LIMIT_BYTES && isReady()) {
+        if (requestOwed && !hasEnded() && !awaitsMemory && queuedBytes.get() < QUEUED_LIMIT_BYTES && isReady()) {
             requestOwed = false;
             if (++requestsInTurn < MOST_IN_TURN) {
                 call.request(1);
@@ -149,13 +186,76 @@ final class WatchCall extends StreamCall<WatchRequest> implements WatchSink {
     }
 
     @Override
+    public boolean hasMemoryFor(WatchReply reply) {
+        Optional<WatchMemory.Demand> demand = demand(reply);
+        if (demand.isEmpty() || hasEnded()) {
+            return true;
+        }
+        // Set first, because another thread may call onMemory before admit has returned.
+        awaitsMemory = true;
+        if (!memory.admit(this, demand.get())) {
+            if (hasEnded()) {
+                memory.forget(this);
+            }
+            return false;
+        }
+        awaitsMemory = false;
+        return true;
+    }
+
+    /** Empty for a response that is sent whole. */
+    private Optional<WatchMemory.Demand> demand(WatchReply reply) {
+        long eventBytes = 0;
+        for (ByteString event : reply.events()) {
+            eventBytes += event.size();
+        }
+        if (outlet.isEmpty() || (eventBytes < maxWholeBytes && !reply.prevKvOmitted())) {
+            return Optional.empty();
+        }
+        // A previous value is smaller than a fragment.
+        long ownBytes = reply.prevKvOmitted() ? fragmentLimitBytes + (long) Integer.BYTES * reply.events().size() : Math.min(eventBytes, MAX_WHOLE_BYTES);
+        return Optional.of(new WatchMemory.Demand(reply.events().isEmpty() ? reply : reply.events().getFirst(),
+                eventBytes + (long) EVENT_OVERHEAD_BYTES * reply.events().size(), ownBytes + RESPONSE_OVERHEAD_BYTES));
+    }
+
+    @Override
+    public Object connection() {
+        return origin;
+    }
+
+    @Override
+    public long progressNanos() {
+        return progressNanos;
+    }
+
+    @Override
+    public void onMemory() {
+        loopQueue.execute(() -> {
+            awaitsMemory = false;
+            writableOwed = true;
+            onReady();
+        });
+    }
+
+    @Override
+    public void onStalled() {
+        loopQueue.execute(() -> {
+            if (!hasEnded()) {
+                LOG.warn("ending a watch stream whose client does not read, because others wait for its memory client={}",
+                        origin.flatMap(CallOrigin::host).orElse("local"));
+                end(status(NOT_READ));
+            }
+        });
+    }
+
+    @Override
     public boolean send(WatchReply reply) {
         return enqueue(reply, Source.ENGINE);
     }
 
     private boolean enqueue(WatchReply reply, Source source) {
-        var sending = new Sending(reply, source, WatchResponseWriter.of(reply, fragmentLimitBytes));
-        boolean writable = queuedBytes.addAndGet(sending.sizeBytes) < QUEUED_LIMIT_BYTES && transportIsReady;
+        var sending = new Sending(reply, source);
+        boolean writable = queuedBytes.addAndGet(sending.queueBytes) < QUEUED_LIMIT_BYTES && transportIsReady;
         if (!writable) {
             writableOwed = true;
         }
@@ -165,17 +265,13 @@ final class WatchCall extends StreamCall<WatchRequest> implements WatchSink {
 
     @Override
     public void end(Refusal refusal) {
-        loopQueue.execute(() -> end(calls.status(refusal)));
+        loopQueue.execute(() -> end(status(refusal)));
     }
 
     /** Reads on, and lets the engine continue, if the transport is ready. */
     @Override
     public void onReady() {
         transportIsReady = call.isReady();
-        if (transportIsReady && holdsBuffers) {
-            holdsBuffers = false;
-            buffers.release(this);
-        }
         requestNext();
         if (writableOwed && transportIsReady && !hasEnded() && queuedBytes.get() < QUEUED_LIMIT_BYTES) {
             writableOwed = false;
@@ -187,68 +283,114 @@ final class WatchCall extends StreamCall<WatchRequest> implements WatchSink {
     protected void release() {
         stream.close();
         watchers.close();
-        buffers.release(this);
+        memory.forget(this);
+        delayed.forEach(Sending::drop);
+        delayed.clear();
     }
 
+    /** Sends the first responses, up to one that goes in pieces. */
     private void sendDelayed() {
-        try {
-            while (!delayed.isEmpty() && delayed.element().takeBuffers()) {
-                delayed.remove().sendNow();
-            }
-        } finally {
-            if (!delayed.isEmpty()) {
-                loopQueue.loop().schedule(() -> loopQueue.execute(this::sendDelayed), RETRY_MILLIS, TimeUnit.MILLISECONDS);
-            }
+        while (!delayed.isEmpty() && delayed.element().share.isEmpty()) {
+            delayed.remove().sendWhole();
+        }
+        if (!delayed.isEmpty()) {
+            delayed.element().sendInPieces();
         }
     }
 
-    /** A response on its way from the engine's thread to the event loop. */
-    private final class Sending extends EventLoopQueue.Task.Linked {
+    /** A response on its way from the engine's thread to the client. */
+    private final class Sending extends EventLoopQueue.Task.Linked implements WatchPieceSender.Listener {
         private final WatchReply reply;
         private final Source source;
+        private final ResponseEvents events;
+        /** Without the previous values that the engine has omitted. */
         private final List<WatchResponseWriter> parts;
         private final long sizeBytes;
+        /** Present if the response is sent in pieces. */
+        private final Optional<WatchMemory.Share> share;
+        /** Its part of {@link #queuedBytes}. */
+        private final long queueBytes;
+        private Optional<WatchPieceSender> sender = Optional.empty();
+        private long startNanos;
 
-        Sending(WatchReply reply, Source source, List<WatchResponseWriter> parts) {
+        Sending(WatchReply reply, Source source) {
             this.reply = reply;
             this.source = source;
-            this.parts = parts;
+            events = new ResponseEvents(reply, history);
+            parts = WatchResponseWriter.of(reply, events, fragmentLimitBytes);
             long size = 0;
             for (WatchResponseWriter part : parts) {
                 size += part.sizeBytes();
             }
             this.sizeBytes = size;
+            share = demand(reply).map(demand -> memory.take(WatchCall.this, demand));
+            // Whole responses are not counted, so they must not pile up behind one in pieces.
+            queueBytes = share.isEmpty() ? size : maxWholeBytes > 0 ? QUEUED_LIMIT_BYTES : size + RESPONSE_OVERHEAD_BYTES;
         }
 
         @Override
         public void run() {
-            delayed.add(this);
-            if (delayed.size() == 1) {
+            if (hasEnded()) {
+                drop();
+            } else if (delayed.add(this) && delayed.size() == 1) {
                 sendDelayed();
             }
         }
 
-        boolean takeBuffers() {
-            if (sizeBytes < WatchBuffers.MIN_BYTES || reply.events().isEmpty() || hasEnded()) {
-                return true;
-            }
-            boolean isTaken = buffers.tryTake(WatchCall.this, reply.events().getFirst(), sizeBytes, System.nanoTime());
-            holdsBuffers |= isTaken;
-            return isTaken;
+        @Override
+        public void drop() {
+            queuedBytes.addAndGet(-queueBytes);
+            sender.ifPresent(WatchPieceSender::cancel);
+            share.ifPresent(WatchMemory.Share::release);
         }
 
-        void sendNow() {
-            queuedBytes.addAndGet(-sizeBytes);
-            if (hasEnded()) {
-                return;
-            }
-            if (source == Source.ENGINE) {
-                watchers.onReply(reply, sizeBytes);
-            }
-            long startNanos = calls.times().beginSending();
+        void sendWhole() {
+            startNanos = calls.times().beginSending();
+            observe(sizeBytes);
             for (WatchResponseWriter part : parts) {
                 WatchCall.this.send(part);
             }
+            finish();
+        }
+
+        void sendInPieces() {
+            startNanos = calls.times().beginSending();
+            if (reply.kind() != WatchReply.Kind.EVENTS) {
+                observe(sizeBytes);
+            }
+            sendHeaders();
+            sender = Optional.of(new WatchPieceSender(reply, events, outlet.orElseThrow(), this));
+            sender.get().advance();
+        }
+
+        @Override
+        public void onProgress() {
+            progressNanos = memory.nowNanos();
+        }
+
+        @Override
+        public void onSent(long sentBytes) {
+            delayed.remove();
+            if (reply.kind() == WatchReply.Kind.EVENTS) {
+                observe(sentBytes); // only now known
+            }
+            finish();
+            sendDelayed();
+        }
+
+        @Override
+        public void onFailed(Refusal refusal) {
+            end(status(refusal));
+        }
+
+        private void observe(long sentBytes) {
+            if (source == Source.ENGINE) {
+                watchers.onReply(reply, sentBytes);
+            }
+        }
+
+        private void finish() {
+            drop();
             calls.times().sent(reply, startNanos);
             onReady();
         }

@@ -3,11 +3,11 @@ package io.tenon.edge.grpc;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.UnsafeByteOperations;
-import com.google.protobuf.WireFormat;
 import io.tenon.api.watch.WatchReply;
 import io.tenon.edge.grpc.call.ResponseWriter;
 import io.tenon.wire.etcdserverpb.WatchResponse;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -18,36 +18,40 @@ public final class WatchResponseWriter extends ResponseWriter {
     private enum Part { LAST, FRAGMENT }
 
     private final WatchReply reply;
-    private final List<ByteString> events;
+    private final ResponseEvents events;
+    private final int from;
+    private final int to;
     private final Part part;
     private final int sizeBytes;
 
-    private WatchResponseWriter(WatchReply reply, List<ByteString> events, Part part) {
+    /** Writes the events {@code [from, to)}. */
+    private WatchResponseWriter(WatchReply reply, ResponseEvents events, int from, int to) {
         this.reply = reply;
         this.events = events;
-        this.part = part;
-        this.sizeBytes = frameSize(reply, part) + eventsSize(events);
+        this.from = from;
+        this.to = to;
+        part = to < events.count() ? Part.FRAGMENT : Part.LAST;
+        // A message beyond gRPC's limit fails at its client. An exception here would end the loop of the watch engine.
+        sizeBytes = (int) Math.min(frameSize(reply, part) + eventsSize(events, from, to), Integer.MAX_VALUE);
     }
 
     /** Builds the response; in parts if the watcher allows it and the whole would reach the limit. */
-    static List<WatchResponseWriter> of(WatchReply reply, int limitBytes) {
-        var whole = new WatchResponseWriter(reply, reply.events(), Part.LAST);
-        boolean fits = whole.sizeBytes < limitBytes || reply.events().size() < 2;
-        return fits || !reply.fragmentAllowed() ? List.of(whole) : split(reply, limitBytes);
+    static List<WatchResponseWriter> of(WatchReply reply, ResponseEvents events, int limitBytes) {
+        boolean whole = !reply.fragmentAllowed() || events.count() < 2 || frameSize(reply, Part.LAST) + eventsSize(events, 0, events.count()) < limitBytes;
+        return whole ? List.of(new WatchResponseWriter(reply, events, 0, events.count())) : split(reply, events, limitBytes);
     }
 
     /** Fills each part with events up to the limit, but with at least one. */
-    private static List<WatchResponseWriter> split(WatchReply reply, int limitBytes) {
+    private static List<WatchResponseWriter> split(WatchReply reply, ResponseEvents events, int limitBytes) {
         var parts = new ArrayList<WatchResponseWriter>();
-        var events = reply.events();
         int from = 0;
-        while (from < events.size()) {
-            int size = frameSize(reply, Part.FRAGMENT) + eventSize(events.get(from));
+        while (from < events.count()) {
+            long size = frameSize(reply, Part.FRAGMENT) + eventSize(events, from);
             int to = from + 1;
-            while (to < events.size() && size + eventSize(events.get(to)) < limitBytes) {
-                size += eventSize(events.get(to++));
+            while (to < events.count() && size + eventSize(events, to) < limitBytes) {
+                size += eventSize(events, to++);
             }
-            parts.add(new WatchResponseWriter(reply, events.subList(from, to), to < events.size() ? Part.FRAGMENT : Part.LAST));
+            parts.add(new WatchResponseWriter(reply, events, from, to));
             from = to;
         }
         return parts;
@@ -66,16 +70,17 @@ public final class WatchResponseWriter extends ResponseWriter {
         return size;
     }
 
-    private static int eventsSize(List<ByteString> events) {
-        int size = 0;
-        for (ByteString event : events) {
-            size += eventSize(event);
+    private static long eventsSize(ResponseEvents events, int from, int to) {
+        long size = 0;
+        for (int index = from; index < to; index++) {
+            size += eventSize(events, index);
         }
         return size;
     }
 
-    private static int eventSize(ByteString event) {
-        return CodedOutputStream.computeBytesSize(WatchResponse.EVENTS_FIELD_NUMBER, event);
+    private static int eventSize(ResponseEvents events, int index) {
+        int size = events.sizeBytes(index);
+        return CodedOutputStream.computeTagSize(WatchResponse.EVENTS_FIELD_NUMBER) + CodedOutputStream.computeUInt32SizeNoTag(size) + size;
     }
 
     private static boolean isCreated(WatchReply reply) {
@@ -100,26 +105,14 @@ public final class WatchResponseWriter extends ResponseWriter {
     @Override
     public void writeTo(CodedOutputStream out) throws IOException {
         writeFrame(out);
-        for (ByteString event : events) {
-            out.writeBytes(WatchResponse.EVENTS_FIELD_NUMBER, event);
+        for (int index = from; index < to; index++) {
+            out.writeBytes(WatchResponse.EVENTS_FIELD_NUMBER, events.get(index));
         }
     }
 
-    @Override
-    public ByteString encoded() throws IOException {
-        byte[] frame = new byte[frameSize(reply, part)];
-        writeFrame(CodedOutputStream.newInstance(frame));
-        var parts = new ArrayList<ByteString>();
-        parts.add(UnsafeByteOperations.unsafeWrap(frame));
-        for (ByteString event : events) {
-            byte[] head = new byte[eventSize(event) - event.size()];
-            CodedOutputStream out = CodedOutputStream.newInstance(head);
-            out.writeTag(WatchResponse.EVENTS_FIELD_NUMBER, WireFormat.WIRETYPE_LENGTH_DELIMITED);
-            out.writeUInt32NoTag(event.size());
-            parts.add(UnsafeByteOperations.unsafeWrap(head));
-            parts.add(event);
-        }
-        return ByteString.copyFrom(parts);
+    /** Begins to read the message from its start. */
+    Pieces pieces() {
+        return new Pieces();
     }
 
     private void writeFrame(CodedOutputStream out) throws IOException {
@@ -141,6 +134,38 @@ public final class WatchResponseWriter extends ResponseWriter {
     private static void writeFlag(CodedOutputStream out, int field, boolean value) throws IOException {
         if (value) {
             out.writeBool(field, true);
+        }
+    }
+
+    /** Copies the message piece by piece, so that a piece that a client does not read keeps no event in memory. */
+    final class Pieces {
+        private int unreadBytes = sizeBytes;
+        private int nextEvent = from;
+        /** The unread part of the fields before the events, or of the current event. */
+        private ByteString rest = ByteString.EMPTY;
+
+        boolean hasNext() {
+            return unreadBytes > 0;
+        }
+
+        ByteString next(int maxBytes) throws IOException {
+            if (unreadBytes == sizeBytes) {
+                byte[] frame = new byte[frameSize(reply, part)];
+                writeFrame(CodedOutputStream.newInstance(frame));
+                rest = UnsafeByteOperations.unsafeWrap(frame);
+            }
+            ByteBuffer piece = ByteBuffer.allocate(Math.min(maxBytes, unreadBytes));
+            while (piece.hasRemaining()) {
+                if (rest.isEmpty()) {
+                    ByteString event = events.get(nextEvent++);
+                    rest = ResponseEvents.head(WatchResponse.EVENTS_FIELD_NUMBER, event.size()).concat(event);
+                }
+                int count = Math.min(piece.remaining(), rest.size());
+                rest.substring(0, count).copyTo(piece);
+                rest = rest.substring(count);
+            }
+            unreadBytes -= piece.capacity();
+            return UnsafeByteOperations.unsafeWrap(piece.array());
         }
     }
 }

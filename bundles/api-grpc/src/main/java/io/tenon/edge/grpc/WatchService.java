@@ -4,6 +4,7 @@ import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import io.tenon.api.Slot;
 import io.tenon.api.kv.KeyHistory;
+import io.tenon.api.loop.WorkerPool;
 import io.tenon.api.proposal.Proposals;
 import io.tenon.api.watch.Watches;
 import io.tenon.edge.grpc.call.CallServices;
@@ -25,14 +26,19 @@ public final class WatchService implements BindableService {
      *
      * @param header of a response at the newest revision
      */
-    record Dependencies(Watches watches, Supplier<ResponseHeader> header, WatchBuffers buffers) {
+    record Dependencies(Watches watches, Supplier<ResponseHeader> header, WatchMemory memory, KeyHistory history, WorkerPool workers) {
     }
 
     @Activate
     public WatchService(@Reference CallServices calls, @Reference(target = Slot.TARGET) Watches watches,
-                        @Reference(target = Slot.TARGET) Proposals proposals, @Reference(target = Slot.TARGET) KeyHistory history) {
+                        @Reference(target = Slot.TARGET) Proposals proposals, @Reference(target = Slot.TARGET) KeyHistory history,
+                        @Reference(target = Slot.TARGET) WorkerPool workers) {
+        this(calls, new Dependencies(watches, () -> proposals.header(history.revision()), WatchMemory.ofHeap(), history, workers));
+    }
+
+    WatchService(CallServices calls, Dependencies parts) {
         this.calls = calls;
-        this.parts = new Dependencies(watches, () -> proposals.header(history.revision()), new WatchBuffers(Runtime.getRuntime().maxMemory() / 4));
+        this.parts = parts;
     }
 
     @Override

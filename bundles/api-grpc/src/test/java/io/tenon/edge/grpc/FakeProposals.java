@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Function;
 
 /** A log that records proposals and answers with results that a test has set; its users always have the right password. */
 final class FakeProposals implements Proposals, KeyHistory, Auth {
@@ -28,6 +29,7 @@ final class FakeProposals implements Proposals, KeyHistory, Auth {
     final List<InternalRaftRequest> proposed = new CopyOnWriteArrayList<>();
     volatile Message answer = ResponseHeader.getDefaultInstance();
     volatile boolean rowsAreFull;
+    volatile Function<ByteString, Optional<ByteString>> previousValues = _ -> Optional.empty();
     /** While this is set, proposals get no answer, and their replies go to {@link #held}. */
     volatile boolean holds;
     final BlockingQueue<Reply<Message>> held = new LinkedBlockingQueue<>();
@@ -90,7 +92,7 @@ final class FakeProposals implements Proposals, KeyHistory, Auth {
 
     @Override
     public Optional<ByteString> valueBefore(ByteString key, long revision) {
-        throw new IllegalStateException("no edge does this");
+        return previousValues.apply(key);
     }
 
     @Override

@@ -25,9 +25,12 @@ import io.tenon.listener.port.ClientPortException;
 import io.tenon.spi.call.FilterChain;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** All services of this bundle behind a real port, over fakes; and a real client. */
 final class GrpcFixture {
@@ -41,6 +44,10 @@ final class GrpcFixture {
     final ThreadPerTask threads = new ThreadPerTask();
     final RequestMemory requests = new RequestMemory(32 << 20, RequestMemory.STALL_TIME, System::nanoTime);
     final FilterChain filters = new FilterChain();
+    /** The clock of {@link #watchMemory}, and its reviews, which a test runs itself. */
+    final AtomicLong nowNanos = new AtomicLong();
+    final BlockingQueue<Runnable> reviews = new LinkedBlockingQueue<>();
+    final WatchMemory watchMemory = new WatchMemory(16 << 20, nowNanos::get, reviews::add);
     final CallServices calls;
     final List<BindableService> services;
     final ClientPorts ports;
@@ -54,14 +61,21 @@ final class GrpcFixture {
         NodeConfig config = Flags.parse(Map.of("tenon-compat", compat.minorVersion(), "heartbeat-interval", "10", "election-timeout", "100",
                 "listen-client-urls", "http://127.0.0.1:" + port, "advertise-client-urls", "http://127.0.0.1:2379"));
         calls = new CallServices(config, node, node, gate, requests, filters);
-        services = List.of(new KvService(calls, keyValues), new LeaseService(calls, leases), new WatchService(calls, watches, log, log),
+        services = List.of(new KvService(calls, keyValues), new LeaseService(calls, leases), watchService(),
                 new ClusterService(calls, node), new MaintenanceService(calls, node, keyValues, node, threads), new HealthService(calls),
                 new AuthService(calls, log, log));
         ports = new ClientPorts(PortSettings.of(config, 1));
         services.forEach(ports::addService);
         ports.open();
         var bound = ports.addresses().getFirst();
-        channel = NettyChannelBuilder.forAddress(bound).usePlaintext().build();
+        channel = NettyChannelBuilder.forAddress(bound).usePlaintext().maxInboundMessageSize(64 << 20).build();
+    }
+
+    private WatchService watchService() {
+        return new WatchService(calls, new WatchService.Dependencies(watches, () -> log.header(log.revision()), watchMemory, log, work -> {
+            threads.runBlocking("read", work);
+            return true;
+        }));
     }
 
     static <Q extends Message, A extends Message> MethodDescriptor<Q, A> method(MethodType type, String path, Q request, A response) {

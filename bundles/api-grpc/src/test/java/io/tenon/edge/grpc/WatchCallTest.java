@@ -20,7 +20,10 @@ import io.tenon.wire.mvccpb.Event;
 import io.tenon.wire.mvccpb.KeyValue;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -172,6 +175,96 @@ class WatchCallTest {
     void largeResponseIsNotFragmentedByDefault() throws Exception {
         watch().send(WatchReply.Kind.EVENTS, Collections.nCopies(3, event(900_000)));
         assertEquals(3, client.next().getEventsCount());
+    }
+
+    @Test
+    void overloadEndsStreamSoThatClientsResume() throws Exception {
+        watch().sink.end(Refusals.TOO_MANY_REQUESTS);
+        assertEquals("UNAVAILABLE: etcdserver: too many requests", client.end());
+    }
+
+    @Test
+    void responsesKeepTheirOrderAroundOneInPieces() throws Exception {
+        var stream = watch();
+        List<Integer> sizes = List.of(1, 1_000_000, 2, 3, 70_000, 100_000, 4);
+        sizes.forEach(size -> stream.send(WatchReply.Kind.EVENTS, List.of(event(size))));
+        for (int size : sizes) {
+            assertEquals(event(size), client.next().getEvents(0).toByteString());
+        }
+    }
+
+    private static Event deletion(int number) {
+        return Event.newBuilder().setType(Event.EventType.DELETE)
+                .setKv(KeyValue.newBuilder().setKey(ByteString.copyFromUtf8("key" + number)).setModRevision(5)).build();
+    }
+
+    private static KeyValue previous(ByteString key) {
+        return KeyValue.newBuilder().setKey(key).setValue(ByteString.copyFrom(new byte[900_000])).build();
+    }
+
+    private static List<Event> withPrevious(int... numbers) {
+        return IntStream.of(numbers).mapToObj(WatchCallTest::deletion).map(event -> event.toBuilder().setPrevKv(previous(event.getKv().getKey())).build())
+                .toList();
+    }
+
+    private static void sendWithoutPrevious(FakeWatches.FakeStream stream) {
+        stream.sink.send(new WatchReply(FakeWatches.HEADER, 0, WatchReply.Kind.EVENTS, 0, "",
+                IntStream.range(0, 3).mapToObj(number -> deletion(number).toByteString()).toList(), stream.fragments, true));
+    }
+
+    @Test
+    void omittedPreviousValuesComeFromTheStore() throws Exception {
+        grpcFixture.log.previousValues = key -> Optional.of(previous(key).toByteString());
+        sendWithoutPrevious(watch());
+        assertTrue(withPrevious(0, 1, 2).equals(client.next().getEventsList()));
+    }
+
+    @Test
+    void previousValuesFromTheStoreAreFragmented() throws Exception {
+        grpcFixture.log.previousValues = key -> Optional.of(previous(key).toByteString());
+        var create = WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")).setFragment(true);
+        sendWithoutPrevious(watch(WatchRequest.newBuilder().setCreateRequest(create).build(), new Metadata()));
+        var first = client.next();
+        var last = client.next();
+        assertTrue(first.getFragment() && withPrevious(0, 1).equals(first.getEventsList()));
+        assertTrue(!last.getFragment() && withPrevious(2).equals(last.getEventsList()));
+    }
+
+    @Test
+    void compactionWhileSendingOnlyDropsPreviousValues() throws Exception {
+        var readsBeforeCompaction = new AtomicInteger(3 + 1);
+        grpcFixture.log.previousValues = key -> Optional.of(previous(key).toByteString()).filter(_ -> readsBeforeCompaction.getAndDecrement() > 0);
+        var stream = watch();
+        sendWithoutPrevious(stream);
+        assertEquals(List.of("key0 true", "key1 false", "key2 false"),
+                client.next().getEventsList().stream().map(event -> event.getKv().getKey().toStringUtf8() + " " + event.hasPrevKv()).toList());
+        stream.send(WatchReply.Kind.EVENTS, List.of(event(1)));
+        assertEquals(1, client.next().getEventsCount());
+    }
+
+    @Test
+    void unreadStreamEndsForOneThatWaitsForMemory() throws Exception {
+        var paused = new StreamRecorder<WatchResponse>();
+        var pausedCall = grpcFixture.stream("etcdserverpb.Watch/Watch", WatchRequest.getDefaultInstance(), WatchResponse.getDefaultInstance());
+        pausedCall.start(paused, new Metadata());
+        pausedCall.request(1);
+        pausedCall.sendMessage(CREATE);
+        paused.next();
+        var unread = grpcFixture.watches.opened.poll(30, TimeUnit.SECONDS);
+        unread.send(WatchReply.Kind.EVENTS, Collections.nCopies(40, event(1_000_000)));
+        var reader = watch();
+        var reply = new WatchReply(FakeWatches.HEADER, 0, WatchReply.Kind.EVENTS, 0, "", List.of(event(100_000)), false);
+        assertFalse(reader.sink.hasMemoryFor(reply));
+        while (!unread.closed.await(10, TimeUnit.MILLISECONDS)) {
+            grpcFixture.nowNanos.addAndGet(WatchMemory.STALL_TIMEOUT.toNanos());
+            Optional.ofNullable(grpcFixture.reviews.poll()).ifPresent(Runnable::run);
+        }
+        assertTrue(reader.writable.tryAcquire(30, TimeUnit.SECONDS));
+        assertTrue(reader.sink.hasMemoryFor(reply));
+        reader.sink.send(reply);
+        assertEquals(1, client.next().getEventsCount());
+        pausedCall.request(1);
+        assertTrue(paused.end().startsWith("UNAVAILABLE: etcdserver: the client did not read"));
     }
 
     @Test

@@ -11,6 +11,15 @@ public interface WatchSink {
      */
     boolean send(WatchReply reply);
 
+    /**
+     * Asked before a response with events is sent.
+     *
+     * @return false if the sink has no memory for it now: send nothing before {@link WatchStream#writable()}, and then read the events again
+     */
+    default boolean hasMemoryFor(WatchReply reply) {
+        return true;
+    }
+
     /** Ends the stream with this status. */
     void end(io.tenon.api.Refusal refusal);
 }

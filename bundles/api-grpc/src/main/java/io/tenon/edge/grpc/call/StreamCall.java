@@ -150,11 +150,16 @@ public abstract class StreamCall<Q extends MessageLite> extends ServerCall.Liste
     /** Does nothing if the call has ended. */
     protected final void send(ResponseWriter response) {
         if (!ended) {
-            if (!headersSent) {
-                headersSent = true;
-                call.sendHeaders(new Metadata());
-            }
+            sendHeaders();
             call.sendMessage(response);
+        }
+    }
+
+    /** Has to precede a message that bypasses {@link #send}. Idempotent. */
+    protected final void sendHeaders() {
+        if (!headersSent) {
+            headersSent = true;
+            call.sendHeaders(new Metadata());
         }
     }
 

@@ -218,6 +218,7 @@ final class NodeClient {
         @Override
         public void begin(int messageBytes) {
             expectedBytes = messageBytes;
+            pieces = ByteString.EMPTY;
         }
 
         /** Only a key with a long value makes a long answer, and the request with that value was small enough. */

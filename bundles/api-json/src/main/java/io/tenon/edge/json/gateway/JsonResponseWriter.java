@@ -44,6 +44,10 @@ final class JsonResponseWriter extends IteratingCallback implements MessagePiece
         record Begin(int sizeBytes) implements Part {
         }
 
+        /** Begins a message that is only measured, and then comes again. */
+        record Measure(int sizeBytes) implements Part {
+        }
+
         /** @param countedBytes counted in the memory that all answers share */
         record Content(InputStream bytes, int sizeBytes, int countedBytes, Runnable taken) implements Part {
         }
@@ -76,8 +80,10 @@ final class JsonResponseWriter extends IteratingCallback implements MessagePiece
     private final AtomicInteger waitingBytes = new AtomicInteger();
     private final ResponseMemory.Share memory;
     private volatile boolean over;
-    /** True if the message comes in pieces. Used only on the event loop. */
-    private boolean inPieces;
+    /** Of messages that come in pieces. Used only on the event loop, as are the next two fields. */
+    private long untakenBytes;
+    private boolean inLongMessage;
+    private boolean awaitsMeasuredMessage;
     // The fields below are owned by process(), which never runs concurrently.
     private JsonBuffer text = new JsonBuffer();
     private Optional<ProtoToJson> message = Optional.empty();
@@ -88,6 +94,11 @@ final class JsonResponseWriter extends IteratingCallback implements MessagePiece
     private Optional<InputStream> measured = Optional.empty();
     /** The memory that {@link #text} has taken to collect a whole message; 0 if the message is written in pieces. */
     private int collectedBytes;
+    /** The size of the JSON of a message that is being measured, so far. */
+    private long measuredBytes;
+    private boolean measuring;
+    /** The part of that size that the current message has not filled yet; 0 if it was not measured. */
+    private long missingBytes;
     private boolean begun;
     private boolean ended;
 
@@ -121,7 +132,7 @@ final class JsonResponseWriter extends IteratingCallback implements MessagePiece
             if (!memory.take(sizeBytes)) {
                 return false;
             }
-            begin(sizeBytes);
+            parts.add(new Part.Begin(sizeBytes));
             add(new Part.Content(encoded, sizeBytes, sizeBytes, () -> { }));
             if (over) {
                 releaseMemory();
@@ -133,18 +144,29 @@ final class JsonResponseWriter extends IteratingCallback implements MessagePiece
     }
 
     @Override
+    public boolean measuresFirst(int messageBytes) {
+        return !route.answersOnce() && messageBytes > PIECE_BYTES;
+    }
+
+    @Override
     public void begin(int messageBytes) {
-        parts.add(new Part.Begin(messageBytes));
+        awaitsMeasuredMessage = !awaitsMeasuredMessage && measuresFirst(messageBytes);
+        untakenBytes += messageBytes;
+        inLongMessage = route.answersOnce() || messageBytes > PIECE_BYTES;
+        parts.add(awaitsMeasuredMessage ? new Part.Measure(messageBytes) : new Part.Begin(messageBytes));
     }
 
     @Override
     public void write(ByteString bytes, Runnable taken) {
-        inPieces = true;
-        add(new Part.Content(bytes.newInput(), bytes.size(), 0, () -> loop.execute(taken)));
+        int sizeBytes = bytes.size();
+        add(new Part.Content(bytes.newInput(), sizeBytes, 0, () -> loop.execute(() -> {
+            untakenBytes -= sizeBytes;
+            taken.run();
+        })));
     }
 
     void end(Status status) {
-        if (inPieces && !status.isOk()) {
+        if (untakenBytes > 0 && !status.isOk() && inLongMessage) {
             // The client may have stopped reading: an error behind the pieces would not arrive either.
             abort(new IOException("the answer is aborted: " + status.getDescription()));
         } else {
@@ -177,6 +199,12 @@ final class JsonResponseWriter extends IteratingCallback implements MessagePiece
                     parts.remove();
                     begin(new ProtoToJson(route.method().getOutputType(), begin.sizeBytes));
                 }
+                case Part.Measure measure -> {
+                    parts.remove();
+                    message = Optional.of(new ProtoToJson(route.method().getOutputType(), measure.sizeBytes));
+                    measuring = true;
+                }
+                case Part.Content content when measuring -> measure(content);
                 case Part.Content content -> take(content);
                 case Part.End end -> {
                     ended = true;
@@ -203,33 +231,57 @@ final class JsonResponseWriter extends IteratingCallback implements MessagePiece
         if (!route.answersOnce()) {
             text.ascii(RESULT_BEGIN);
         }
+        missingBytes = measuredBytes;
+        measuredBytes = 0;
+        if (missingBytes > 0) {
+            announce(missingBytes);
+        }
+    }
+
+    private void measure(Part.Content content) throws IOException {
+        var json = new JsonBuffer();
+        message.orElseThrow().write(content.bytes.readAllBytes(), content.sizeBytes, json);
+        measuredBytes += json.size();
+        taken.add((Part.Content) parts.remove());
+        if (message.get().isComplete()) {
+            measuring = false;
+            message = Optional.empty();
+        }
     }
 
     private void take(Part.Content content) throws IOException {
-        if (readBytes == 0 && content.sizeBytes > PIECE_BYTES && !route.answersOnce()) {
-            announce(content);
+        if (readBytes == 0 && content.sizeBytes > PIECE_BYTES && !route.answersOnce() && missingBytes == 0) {
+            byte[] encoded = new byte[content.sizeBytes];
+            new DataInputStream(content.bytes).readFully(encoded);
+            measured = Optional.of(new ByteArrayInputStream(encoded));
+            announce(ProtoToJson.sizeBytes(route.method().getOutputType(), encoded));
         }
         byte[] piece = measured.orElse(content.bytes).readNBytes(Math.min(PIECE_BYTES, content.sizeBytes - readBytes));
         readBytes += piece.length;
         ProtoToJson writer = message.orElseThrow();
+        int before = text.size();
         writer.write(piece, piece.length, text);
-        if (readBytes == content.sizeBytes) {
+        missingBytes = Math.max(0, missingBytes - (text.size() - before));
+        if (writer.isComplete() && missingBytes > 0) {
+            // The message has lost fields since it was measured: spaces fill the chunk.
+            int spaces = (int) Math.min(missingBytes, PIECE_BYTES);
+            text.ascii(" ".repeat(spaces));
+            missingBytes -= spaces;
+        }
+        if (readBytes == content.sizeBytes && (!writer.isComplete() || missingBytes == 0)) {
             readBytes = 0;
             measured = Optional.empty();
             parts.remove();
             taken.add(content);
         }
-        if (writer.isComplete() && !route.answersOnce()) {
+        if (isMessageWhole() && !route.answersOnce()) {
             text.ascii(RESULT_END + responseSink.messageEnd());
         }
     }
 
-    /** Tells the sink the size of a stream's message, which is always one content. Without memory for a whole frame, a WebSocket gets fragments. */
-    private void announce(Part.Content content) throws IOException {
-        byte[] encoded = new byte[content.sizeBytes];
-        new DataInputStream(content.bytes).readFully(encoded);
-        measured = Optional.of(new ByteArrayInputStream(encoded));
-        long sizeBytes = text.size() + ProtoToJson.sizeBytes(route.method().getOutputType(), encoded) + (RESULT_END + responseSink.messageEnd()).length();
+    /** Tells the sink the size of a stream's message. Without memory for a whole frame, a WebSocket gets fragments. */
+    private void announce(long jsonBytes) {
+        long sizeBytes = text.size() + jsonBytes + (RESULT_END + responseSink.messageEnd()).length();
         if (!responseSink.joinNext(sizeBytes) && sizeBytes <= MAX_FRAME_BYTES && memory.takeSpare((int) sizeBytes)) {
             collectedBytes = (int) sizeBytes;
             text = new JsonBuffer(collectedBytes);
@@ -243,7 +295,7 @@ final class JsonResponseWriter extends IteratingCallback implements MessagePiece
     }
 
     private boolean isMessageWhole() {
-        return message.isPresent() && message.get().isComplete();
+        return message.isPresent() && message.get().isComplete() && missingBytes == 0;
     }
 
     private void write() {
@@ -276,7 +328,7 @@ final class JsonResponseWriter extends IteratingCallback implements MessagePiece
     private void release() {
         boolean full = !isReady();
         memory.clientTakes();
-        if (collectedBytes > 0) {
+        if (collectedBytes > 0 && message.isEmpty()) {
             memory.giveBack(collectedBytes);
             collectedBytes = 0;
         }

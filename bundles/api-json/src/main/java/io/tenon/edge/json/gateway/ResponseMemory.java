@@ -7,8 +7,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
- * Limits the memory of messages that clients have not read yet, for all calls together. A watch always has one message ready for its client, perhaps of some
- * megabytes; so many clients that do not read could fill the heap. Thread-safe.
+ * Limits the memory of messages that clients have not read yet, for all calls together. A stream always has one message ready for its client, so many
+ * clients that do not read could fill the heap. Messages in pieces, such as those of watches, are counted by their methods. Thread-safe.
  */
 final class ResponseMemory {
     /** A client that has messages waiting and reads nothing for this long is disconnected when others need the memory. */
@@ -77,6 +77,7 @@ final class ResponseMemory {
                 return false;
             }
             heldBytes.addAndGet(bytes);
+            shares.add(this);
             return true;
         }
 

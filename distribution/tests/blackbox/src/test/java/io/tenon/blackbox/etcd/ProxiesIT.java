@@ -1,13 +1,21 @@
 package io.tenon.blackbox.etcd;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
+import io.tenon.blackbox.EtcdClient;
 import io.tenon.blackbox.EtcdPrograms;
 import io.tenon.blackbox.Etcdctl;
 import io.tenon.blackbox.TenonServer;
+import io.tenon.harness.RawCalls;
 import io.tenon.harness.ServerKind;
 import io.tenon.servers.FreePorts;
 import io.tenon.servers.ServerProcess;
+import io.tenon.wire.etcdserverpb.DeleteRangeRequest;
+import io.tenon.wire.etcdserverpb.WatchCreateRequest;
+import io.tenon.wire.etcdserverpb.WatchRequest;
+import io.tenon.wire.etcdserverpb.WatchResponse;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +36,7 @@ class ProxiesIT {
 
     @BeforeAll
     static void start() {
-        server = TenonServer.start(folder.resolve("node.etcd"));
+        server = TenonServer.startWith(Map.of("TENON_HEAP", "256m"), folder.resolve("node.etcd"));
     }
 
     @AfterAll
@@ -58,6 +66,31 @@ class ProxiesIT {
             proxy.awaitPrinted("started gRPC proxy");
             Etcdctl.ok(address, "put", "k", "v");
             assertEquals("v", Etcdctl.ok(server.endpoint(), "get", "team/k", "--print-value-only"));
+        }
+    }
+
+    /** The proxy asks for previous values on every watch, and does not replace a watch that the server has cancelled. */
+    @Test
+    void watchThroughProxyOfEtcdOutlivesALargeDeletion() throws Exception {
+        int keys = 20;
+        ByteString first = EtcdClient.bytes("/app/");
+        ByteString end = EtcdClient.bytes("/app0");
+        try (var proxy = proxy(EtcdPrograms.program("etcd"), "grpc-proxy", "--endpoints=" + server.endpoint());
+                EtcdClient client = new EtcdClient(server); RawCalls proxied = new RawCalls(address)) {
+            ByteString value = ByteString.copyFrom(new byte[1_000_000]);
+            long revision = 0;
+            for (int key = 0; key < keys; key++) {
+                revision = client.putOk("/app/" + key, value);
+            }
+            proxy.awaitPrinted("started gRPC proxy");
+            RawCalls.Stream watch = proxied.stream("Watch/Watch");
+            watch.send(WatchRequest.newBuilder().setCreateRequest(WatchCreateRequest.newBuilder().setKey(first).setRangeEnd(end).setPrevKv(true)
+                    .setStartRevision(revision + 1)).build().toByteArray());
+            assertTrue(WatchResponse.parseFrom(watch.next()).getCreated());
+            client.ok("KV/DeleteRange", DeleteRangeRequest.newBuilder().setKey(first).setRangeEnd(end).build());
+            assertEquals(keys, WatchResponse.parseFrom(watch.next()).getEventsList().stream().filter(one -> one.getPrevKv().getValue().equals(value)).count());
+            long later = client.putOk("/app/later", first);
+            assertEquals(later, WatchResponse.parseFrom(watch.next()).getEvents(0).getKv().getModRevision());
         }
     }
 }

@@ -79,29 +79,18 @@ public final class AnswerBudget implements AnswerMemory {
 
     @Override
     public void take(long bytes, Runnable reclaim, Reply<Share> taker) {
-        Held share = new Held(bytes, reclaim);
-        switch (turn(share, taker)) {
-            case NOW -> taker.accept(share);
-            case LATER -> { }
-            case NEVER -> taker.refuse(NO_ROOM);
+        Optional<Share> share;
+        synchronized (this) {
+            share = tryTake(bytes, reclaim);
+            if (share.isEmpty() && waiting.size() < MOST_WAITING) {
+                waiting.add(new Waiting(new Held(bytes, reclaim), taker, clockNanos.getAsLong() + LONGEST_WAIT.toNanos()));
+                if (waiting.size() == 1) {
+                    later.execute(this::look);
+                }
+                return;
+            }
         }
-    }
-
-    private enum Turn { NOW, LATER, NEVER }
-
-    private synchronized Turn turn(Held share, Reply<Share> taker) {
-        if (waiting.isEmpty() && fits(share.bytes)) {
-            grant(share);
-            return Turn.NOW;
-        }
-        if (waiting.size() == MOST_WAITING) {
-            return Turn.NEVER;
-        }
-        waiting.add(new Waiting(share, taker, clockNanos.getAsLong() + LONGEST_WAIT.toNanos()));
-        if (waiting.size() == 1) {
-            later.execute(this::look);
-        }
-        return Turn.LATER;
+        share.ifPresentOrElse(taker::accept, () -> taker.refuse(NO_ROOM));
     }
 
     private boolean fits(long bytes) {

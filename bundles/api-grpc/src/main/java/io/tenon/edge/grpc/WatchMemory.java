@@ -1,0 +1,197 @@
+package io.tenon.edge.grpc;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * Limits the heap of the watch responses that are being sent in pieces (ADR 93). A response counts until its last piece is written or its stream has ended.
+ * Events that several streams share count once. A stream that finds no memory waits, and holds nothing meanwhile: the watch engine reads its events again.
+ *
+ * <p>A connection that already holds memory gets more only while half of it is free, so that one suspended program delays no other. The last response may
+ * exceed the limit, so that small ones cannot starve a large one. Thread-safe.
+ */
+final class WatchMemory {
+    /** While streams wait, a stream is ended if its client has read nothing for this long. */
+    static final Duration STALL_TIMEOUT = Duration.ofSeconds(10);
+    /** Memory is kept this long for a stream that was woken. Its response may never come, because its watcher may be cancelled. */
+    static final Duration RESERVATION_TIMEOUT = Duration.ofSeconds(1);
+    private static final int HEAP_PARTS = 4;
+
+    private final long maxBytes;
+    private final LongSupplier clockNanos;
+    /** Runs a task after a moment. */
+    private final Executor later;
+    /** The own bytes of all shares, and those of {@link #byFirstEvent}. */
+    private long usedBytes;
+    private final Set<Share> shares = new LinkedHashSet<>();
+    private final Map<Object, Integer> sharesByConnection = new HashMap<>();
+    private final IdentityHashMap<Object, SharedEvents> byFirstEvent = new IdentityHashMap<>();
+    private final Map<Holder, Demand> waiting = new LinkedHashMap<>();
+    private final Map<Holder, Share> reservations = new LinkedHashMap<>();
+    private boolean reviewScheduled;
+
+    /** A watch stream. Its methods are called on any thread, and return at once. */
+    interface Holder {
+
+        /** Equal for the streams of one connection. */
+        Object connection();
+
+        /** When the stream last made progress, by {@link #nowNanos}. */
+        long progressNanos();
+
+        /** The stream has waited, and may ask again. */
+        void onMemory();
+
+        /** The stream has to end, which releases its shares. May be called more than once. */
+        void onStalled();
+    }
+
+    /**
+     * The memory of one response.
+     *
+     * @param firstEvent responses with the same one share their events
+     * @param ownBytes   needed to send them on one stream
+     */
+    record Demand(Object firstEvent, long eventBytes, long ownBytes) {
+    }
+
+    private record SharedEvents(long bytes, int shares) {
+    }
+
+    WatchMemory(long maxBytes, LongSupplier clockNanos, Executor later) {
+        this.maxBytes = maxBytes;
+        this.clockNanos = clockNanos;
+        this.later = later;
+    }
+
+    static WatchMemory ofHeap() {
+        return new WatchMemory(Runtime.getRuntime().maxMemory() / HEAP_PARTS, System::nanoTime, CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS));
+    }
+
+    long nowNanos() {
+        return clockNanos.getAsLong();
+    }
+
+    /** True if the stream may {@link #take} this now. Otherwise it waits for {@link Holder#onMemory}. */
+    synchronized boolean admit(Holder holder, Demand demand) {
+        if (reservations.containsKey(holder) || fits(holder, demand)) {
+            waiting.remove(holder);
+            return true;
+        }
+        // Without its first event, which would stay in memory uncounted.
+        waiting.put(holder, new Demand(holder, demand.eventBytes, demand.ownBytes));
+        scheduleReview();
+        return false;
+    }
+
+    private boolean fits(Holder holder, Demand demand) {
+        SharedEvents held = byFirstEvent.get(demand.firstEvent);
+        return usedBytes - (held == null ? 0 : held.bytes) < (sharesByConnection.containsKey(holder.connection()) ? maxBytes / 2 : maxBytes);
+    }
+
+    /** Counts a response, whatever the limit. */
+    synchronized Share take(Holder holder, Demand demand) {
+        Share share = new Share(holder, demand);
+        cancelReservation(holder);
+        return share;
+    }
+
+    /** The stream has ended. It releases its shares itself. */
+    synchronized void forget(Holder holder) {
+        waiting.remove(holder);
+        cancelReservation(holder);
+    }
+
+    private void cancelReservation(Holder holder) {
+        Share reserved = reservations.remove(holder);
+        if (reserved != null) {
+            reserved.release();
+        }
+    }
+
+    private void wakeWaiting() {
+        List<Holder> woken = new ArrayList<>();
+        for (var all = waiting.entrySet().iterator(); all.hasNext() && usedBytes < maxBytes; ) {
+            Map.Entry<Holder, Demand> next = all.next();
+            Holder holder = next.getKey();
+            if (fits(holder, next.getValue())) {
+                reservations.put(holder, new Share(holder, next.getValue()));
+                all.remove();
+                woken.add(holder);
+            }
+        }
+        woken.forEach(Holder::onMemory);
+    }
+
+    private void scheduleReview() {
+        if (!reviewScheduled) {
+            reviewScheduled = true;
+            later.execute(this::review);
+        }
+    }
+
+    /** Ends unused reservations, and stalled streams while others wait. */
+    private synchronized void review() {
+        reviewScheduled = false;
+        List.copyOf(reservations.values()).stream().filter(share -> share.isOlderThan(RESERVATION_TIMEOUT)).forEach(share -> cancelReservation(share.holder));
+        if (!waiting.isEmpty()) {
+            List.copyOf(shares).stream().filter(Share::isStalled).forEach(share -> share.holder.onStalled());
+        }
+        if (!waiting.isEmpty() || !reservations.isEmpty()) {
+            scheduleReview();
+        }
+    }
+
+    /** The counted memory of one response. */
+    final class Share {
+        private final Holder holder;
+        private final Demand demand;
+        private final long takenNanos = nowNanos();
+
+        private Share(Holder holder, Demand demand) {
+            this.holder = holder;
+            this.demand = demand;
+            shares.add(this);
+            sharesByConnection.merge(holder.connection(), 1, Integer::sum);
+            SharedEvents before = byFirstEvent.getOrDefault(demand.firstEvent, new SharedEvents(0, 0));
+            SharedEvents now = new SharedEvents(Math.max(before.bytes, demand.eventBytes), before.shares + 1);
+            byFirstEvent.put(demand.firstEvent, now);
+            usedBytes += now.bytes - before.bytes + demand.ownBytes;
+        }
+
+        private boolean isOlderThan(Duration time) {
+            return nowNanos() - takenNanos >= time.toNanos();
+        }
+
+        private boolean isStalled() {
+            return isOlderThan(STALL_TIMEOUT) && nowNanos() - holder.progressNanos() >= STALL_TIMEOUT.toNanos();
+        }
+
+        /** Idempotent. */
+        void release() {
+            synchronized (WatchMemory.this) {
+                if (!shares.remove(this)) {
+                    return;
+                }
+                sharesByConnection.computeIfPresent(holder.connection(), (_, count) -> count == 1 ? null : count - 1);
+                SharedEvents events = byFirstEvent.remove(demand.firstEvent);
+                if (events.shares > 1) {
+                    byFirstEvent.put(demand.firstEvent, new SharedEvents(events.bytes, events.shares - 1));
+                }
+                usedBytes -= demand.ownBytes + (events.shares > 1 ? 0 : events.bytes);
+                wakeWaiting();
+            }
+        }
+    }
+}
