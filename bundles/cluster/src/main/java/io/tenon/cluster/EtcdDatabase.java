@@ -58,11 +58,6 @@ public final class EtcdDatabase implements DatabaseForm {
     }
 
     @Override
-    public Members members(String tree) {
-        return new MemberRows(tree);
-    }
-
-    @Override
     public Snapshot snapshotOfRestore(List<ClusterMember> members) {
         // The log of a new cluster has an entry for each member, in the first term.
         return new Snapshot(members.size(), 1, ConfState.ofVoters(members.stream().map(ClusterMember::id).toList()), SnapshotMessage.of(members));

@@ -1,15 +1,12 @@
 package io.tenon.spi.storage.export;
 
 import io.tenon.api.cluster.ClusterMember;
-import io.tenon.api.consensus.ConfState;
 import io.tenon.api.consensus.Message;
 import io.tenon.api.consensus.Snapshot;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
@@ -39,36 +36,13 @@ public interface DatabaseForm {
         return message.snapshot();
     }
 
-    /** The snapshot with which a restore of a database begins the log of a new cluster of these members. Empty if restores are not supported. */
-    default Snapshot snapshotOfRestore(List<ClusterMember> members) {
-        return Snapshot.EMPTY;
-    }
-
     /**
-     * Begins to collect the members of one database.
+     * The snapshot with which a restore of a database begins the log of a new cluster of these members.
      *
-     * @param tree the v2 store that belongs to the database, as JSON; empty without one
-     * @throws IOException the provider is from a release that left this to the kernel
+     * @throws IOException the provider is older than this method
      */
-    default Members members(String tree) throws IOException {
-        throw new IOException("the bundle that reads etcd's database is older than the kernel; use the version of the installation");
-    }
-
-    /** The members that a database and its v2 store name. Used by one thread. */
-    interface Members {
-
-        /**
-         * Takes a row of the bucket {@code members}.
-         *
-         * @throws IOException the row cannot be read, or there are too many
-         */
-        void row(byte[] key, byte[] value) throws IOException;
-
-        /** All ids that the database or the v2 store know. */
-        Set<Long> ids();
-
-        /** The members of this configuration, by ascending id. */
-        Map<Long, ClusterMember> of(ConfState configuration);
+    default Snapshot snapshotOfRestore(List<ClusterMember> members) throws IOException {
+        throw new IOException("the restored database has no log, and the deployed reader of databases cannot begin one; restore again with the --wal-dir");
     }
 
     /** A database file that exists only while it is written. */

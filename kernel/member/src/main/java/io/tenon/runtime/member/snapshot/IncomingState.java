@@ -77,7 +77,7 @@ interface IncomingState {
         @Override
         public Summary read(ExportedRows rows) throws IOException {
             LogPositionRows position = new LogPositionRows();
-            DatabaseForm.Members members = form.members(tree);
+            MemberRows members = new MemberRows(tree);
             Map<Bucket, BucketTally> tallies = new EnumMap<>(Bucket.class);
             ExportedRows counted = (bucket, key, value) -> {
                 tallies.merge(bucket, BucketTally.EMPTY.plus(key, value), (before, one) -> before.plus(key, value));

@@ -6,8 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.tenon.api.cluster.ClusterMember;
-import io.tenon.api.cluster.MemberIds;
 import io.tenon.api.consensus.ConfState;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.runtime.member.snapshot.IncomingState.IncomingDatabase;
@@ -30,9 +28,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -71,17 +67,12 @@ class StoreImportTest {
         new StoreImport(receiver, this::see).read(new IncomingState.IncomingExport(new ByteArrayInputStream(export), mark));
     }
 
-    /** Gives rows as if they had been read from a file. */
+    /** Gives rows as if they had been read from a file. Has only the methods that the bundles of all releases have. */
     private static DatabaseForm form(byte[] index, byte[] term) {
         return new DatabaseForm() {
             @Override
             public DatabaseFile file(ExportSource source) {
                 throw new AssertionError("only read here");
-            }
-
-            @Override
-            public Members members(String tree) {
-                return new FakeMembers(new HashSet<>());
             }
 
             @Override
@@ -100,27 +91,26 @@ class StoreImportTest {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
+    private static final String TREE = """
+            {"Root":{"Path":"/","Children":{"0":{"Path":"/0","Children":{"members":{"Path":"/0/members","Children":{
+            "2":{"Path":"/0/members/2","Children":{
+              "attributes":{"Value":"{\\"name\\":\\"m2\\",\\"clientURLs\\":[\\"http://c2:1\\"]}","Children":null},
+              "raftAttributes":{"Value":"{\\"peerURLs\\":[\\"http://p2:1\\"]}","Children":null}}},
+            "3":{"Path":"/0/members/3","Children":{
+              "raftAttributes":{"Value":"{\\"peerURLs\\":[\\"http://p3:1\\"]}","Children":null}}}}}}}}}}""";
+
     @Test
-    void rowsOfMembersAreThoseOfTheConfiguration() throws IOException {
-        read(form(key(812), key(3)));
+    void membersComeFromConfigurationAndV2Tree() throws IOException {
+        new StoreImport(receiver, this::see).read(new IncomingDatabase(form(key(812), key(3)), Path.of("db"), mark -> mark, (mark, members) -> {
+            assertEquals(Set.of(0xf74c15fc7ff3553aL, 2L, 3L), members);
+            return new ConfState(List.of(2L), List.of(3L), List.of(), List.of(), false);
+        }, TREE));
         try (EngineView view = receiver.view()) {
-            assertEquals("{\"id\":2,\"peerURLs\":[\"http://p2:1\"],\"name\":\"m2\"}",
+            assertEquals("{\"id\":2,\"peerURLs\":[\"http://p2:1\"],\"name\":\"m2\",\"clientURLs\":[\"http://c2:1\"]}",
                     new String(view.get(Bucket.MEMBERS, bytes("2")).orElseThrow(), StandardCharsets.UTF_8));
+            assertEquals("{\"id\":3,\"peerURLs\":[\"http://p3:1\"],\"isLearner\":true}",
+                    new String(view.get(Bucket.MEMBERS, bytes("3")).orElseThrow(), StandardCharsets.UTF_8));
             assertTrue(view.get(Bucket.MEMBERS, bytes("f74c15fc7ff3553a")).isEmpty(), "it belongs to the cluster of the backup");
-        }
-    }
-
-    /** Completes only the member 2. */
-    private record FakeMembers(Set<Long> ids) implements DatabaseForm.Members {
-
-        @Override
-        public void row(byte[] key, byte[] value) {
-            ids.add(MemberIds.parseHex(new String(key, StandardCharsets.UTF_8)));
-        }
-
-        @Override
-        public Map<Long, ClusterMember> of(ConfState configuration) {
-            return Map.of(2L, ClusterMember.ofBootstrap(2, "m2", List.of("http://p2:1")));
         }
     }
 

@@ -1,11 +1,10 @@
-package io.tenon.cluster;
+package io.tenon.runtime.member.snapshot;
 
 import io.tenon.api.cluster.ClusterMember;
 import io.tenon.api.cluster.JsonReader;
 import io.tenon.api.cluster.MemberIds;
 import io.tenon.api.cluster.MemberJson;
 import io.tenon.api.consensus.ConfState;
-import io.tenon.spi.storage.export.DatabaseForm;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
@@ -23,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * as JSON. Its database lacks the attributes that members publish, and after a restore from a backup it still names the cluster of the
  * backup. So only rows of members in the configuration are used, and the tree completes them.
  */
-final class MemberRows implements DatabaseForm.Members {
+final class MemberRows {
     private static final Logger LOG = LoggerFactory.getLogger(MemberRows.class);
     /** Limit for rows from a file; more than any cluster has. */
     private static final int MOST_ROWS = 10_000;
@@ -36,8 +35,8 @@ final class MemberRows implements DatabaseForm.Members {
         v2Members = read(tree);
     }
 
-    @Override
-    public void row(byte[] key, byte[] value) throws IOException {
+    /** A row of the database's bucket. */
+    void row(byte[] key, byte[] value) throws IOException {
         String id = new String(key, StandardCharsets.UTF_8);
         try {
             rows.put(MemberIds.parseHex(id), MemberJson.read(new String(value, StandardCharsets.UTF_8)).member());
@@ -49,16 +48,16 @@ final class MemberRows implements DatabaseForm.Members {
         }
     }
 
-    @Override
-    public Set<Long> ids() {
+    /** All ids that database or tree know. */
+    Set<Long> ids() {
         Set<Long> ids = new TreeSet<>(Long::compareUnsigned);
         ids.addAll(rows.keySet());
         ids.addAll(v2Members.keySet());
         return Collections.unmodifiableSet(ids);
     }
 
-    @Override
-    public Map<Long, ClusterMember> of(ConfState configuration) {
+    /** The members of this configuration, by ascending id. */
+    Map<Long, ClusterMember> of(ConfState configuration) {
         Map<Long, ClusterMember> members = new TreeMap<>(Long::compareUnsigned);
         configuration.learners().forEach(id -> complete(id).map(MemberRows::learning).ifPresent(member -> members.put(id, member)));
         configuration.voters().forEach(id -> complete(id).map(ClusterMember::promoted).ifPresent(member -> members.put(id, member)));
