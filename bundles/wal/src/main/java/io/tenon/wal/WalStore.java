@@ -2,6 +2,7 @@ package io.tenon.wal;
 
 import io.tenon.api.consensus.Entry;
 import io.tenon.api.consensus.HardState;
+import io.tenon.api.consensus.Snapshot;
 import io.tenon.api.loop.LoopHost;
 import io.tenon.api.metrics.MetricSink;
 import io.tenon.api.metrics.MetricSource;
@@ -10,7 +11,6 @@ import io.tenon.spi.log.LogBeginning;
 import io.tenon.spi.log.LogException;
 import io.tenon.spi.log.LogIdentity;
 import io.tenon.spi.log.LogLocation;
-import io.tenon.spi.log.LogRecovery;
 import io.tenon.spi.log.LogSession;
 import io.tenon.spi.log.LogStore;
 import io.tenon.spi.state.Handover;
@@ -31,6 +31,8 @@ import org.osgi.service.component.annotations.Component;
 /** Opens logs in etcd's own format. */
 @Component(service = {LogStore.class, MetricSource.class})
 public final class WalStore implements LogStore, MetricSource {
+    private static final String UNFINISHED = "0.tmp";
+
     private final WalDisk disk;
     private final Supplier<BackgroundExecutor> backgrounds;
     private final WalCounts times = new WalCounts();
@@ -54,42 +56,36 @@ public final class WalStore implements LogStore, MetricSource {
 
     @Override
     public LogSession create(LogLocation location, LogBeginning beginning, LoopHost loops) throws LogException {
-        Path directory = location.walDirectory();
-        if (!Segment.in(disk, directory).isEmpty()) {
-            throw new LogException("there is a log in " + directory + " already");
-        }
-        if (!beginning.snapshot().isEmpty()) {
-            refuseOtherLog(location, beginning, loops);
-            new SnapshotFiles(disk, location.snapshotDirectory()).writeMissing(beginning.snapshot());
-        }
+        requireNoLog(location.walDirectory());
         try {
-            createDirectory(directory, beginning);
+            writeFirstSegment(location.walDirectory(), beginning, Snapshot.EMPTY);
+            nameFirstSegment(location.walDirectory());
         } catch (IOException failed) {
-            throw LogErrors.io("create the log in", directory, failed);
+            throw LogErrors.io("create the log in", location.walDirectory(), failed);
         }
         return open(location, loops);
     }
 
-    /**
-     * A restore without {@code --wal-dir} leaves its log in {@code member/wal}. A new log may replace that one only if it has nothing but its beginning:
-     * {@code tenon util} puts the last requests of a backup there, and a member that has run there has votes and writes in it. If the
-     * restore was told of several members, the flags must name as many, or this member could form a second cluster beside the restored one.
-     */
-    private void refuseOtherLog(LogLocation location, LogBeginning beginning, LoopHost loops) throws LogException {
-        Path usual = location.snapshotDirectory().resolveSibling("wal");
-        if (Segment.in(disk, usual).isEmpty()) {
-            return;
+    @Override
+    public LogSession createRestored(LogLocation location, LogBeginning beginning, Snapshot snapshot, LoopHost loops) throws LogException {
+        requireNoLog(location.walDirectory());
+        LogOfRestore earlier = new LogOfRestore(disk, location);
+        try {
+            earlier.requireReplaceable(snapshot, this, loops);
+            // In this order: a folder that cannot be written leaves the restore as it was, and its log is never used with the new snapshot file.
+            writeFirstSegment(location.walDirectory(), beginning, snapshot);
+            earlier.setAside();
+            new SnapshotFiles(disk, location.snapshotDirectory()).writeMissing(snapshot);
+            nameFirstSegment(location.walDirectory());
+        } catch (IOException failed) {
+            throw LogErrors.io("create the log in", location.walDirectory(), failed);
         }
-        try (InspectedLog log = inspect(new LogLocation(usual, location.snapshotDirectory(), location.segmentBytes(), location.sync(), location.retention()),
-                loops)) {
-            LogRecovery found = log.recovery();
-            boolean hasMore = found.lastIndex() > found.snapshot().index() || found.hardState().term() > 1;
-            int voters = found.snapshot().confState().voters().size();
-            if (hasMore || (voters > 1 && voters != beginning.snapshot().confState().voters().size())) {
-                throw new LogException("there is no log in " + location.walDirectory() + ", but the log in " + usual
-                        + (hasMore ? " has more than the restored database" : " was restored for " + voters + " members, unlike --initial-cluster")
-                        + "; move its files to " + location.walDirectory() + ", or start without --wal-dir");
-            }
+        return open(location, loops);
+    }
+
+    private void requireNoLog(Path directory) throws LogException {
+        if (!Segment.in(disk, directory).isEmpty()) {
+            throw new LogException("there is a log in " + directory + " already");
         }
     }
 
@@ -97,15 +93,14 @@ public final class WalStore implements LogStore, MetricSource {
      * The first segment gets its name when it is complete. The directory itself is never replaced: it may be a mount point, and have
      * {@code lost+found}.
      */
-    private void createDirectory(Path directory, LogBeginning beginning) throws IOException {
-        Path unfinished = directory.resolve("0.tmp");
+    private void writeFirstSegment(Path directory, LogBeginning beginning, Snapshot snapshot) throws IOException {
         disk.createDirectories(directory);
         if (disk.names(directory).contains(SyncMark.FILE)) {
             // It belongs to segments that were removed.
             disk.delete(directory.resolve(SyncMark.FILE));
             disk.syncDirectory(directory);
         }
-        try (DiskFile file = disk.create(unfinished)) {
+        try (DiskFile file = disk.create(directory.resolve(UNFINISHED))) {
             RecordWriter records = new RecordWriter(file, 0, 0);
             records.anchor();
             records.message(RecordType.METADATA, RecordMessages.metadata(beginning.identity()));
@@ -116,13 +111,16 @@ public final class WalStore implements LogStore, MetricSource {
             if (!beginning.hardState().equals(HardState.EMPTY)) {
                 records.state(beginning.hardState());
             }
-            if (!beginning.snapshot().isEmpty()) {
-                records.message(RecordType.SNAPSHOT, RecordMessages.mark(beginning.snapshot()));
+            if (!snapshot.isEmpty()) {
+                records.message(RecordType.SNAPSHOT, RecordMessages.mark(snapshot));
             }
             records.flush();
             file.sync();
         }
-        disk.rename(unfinished, new Segment(directory, 0, 0).path());
+    }
+
+    private void nameFirstSegment(Path directory) throws IOException {
+        disk.rename(directory.resolve(UNFINISHED), new Segment(directory, 0, 0).path());
         disk.syncDirectory(directory);
         disk.syncDirectory(directory.toAbsolutePath().getParent());
     }

@@ -1,13 +1,19 @@
 package io.tenon.wal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
+import io.tenon.api.consensus.ConfState;
 import io.tenon.api.consensus.HardState;
+import io.tenon.api.consensus.Snapshot;
 import io.tenon.spi.log.LogBeginning;
 import io.tenon.spi.log.LogException;
+import io.tenon.spi.log.LogLocation;
 import io.tenon.spi.log.LogSession;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
@@ -17,6 +23,8 @@ import org.junit.jupiter.api.Test;
 class CreationTest {
     private static final Path DIRECTORY = Path.of("/data");
     private static final LogBeginning BEGINNING = new LogBeginning(WalHarness.IDENTITY, List.of(WalHarness.entries(1, 1, 4)), new HardState(1, 0, 3));
+    private static final Snapshot OF_RESTORE = new Snapshot(3, 1, ConfState.ofVoters(List.of(1L, 2L, 3L)), ByteString.EMPTY);
+    private static final Snapshot OF_FLAGS = new Snapshot(3, 1, ConfState.ofVoters(List.of(4L, 5L, 6L)), ByteString.EMPTY);
 
     private static WalHarness rig(CrashDisk disk) {
         return new WalHarness(disk, DIRECTORY, 1 << 14);
@@ -76,6 +84,57 @@ class CreationTest {
             requireBeginning(log);
         }
         return true;
+    }
+
+    /** The restore was for other ids than the flags give, so both logs have a snapshot file of the same name. */
+    @Test
+    void crashNeverLeavesALogWithTheOtherSnapshot() throws IOException {
+        CrashDisk whole = restored();
+        long first = whole.operations() + 1;
+        createRestored(elsewhere(whole), OF_FLAGS).close();
+        for (long operation = first; operation <= whole.operations(); operation++) {
+            CrashDisk disk = restored();
+            disk.plan(CrashDisk.Fault.CRASH, operation);
+            try {
+                createRestored(elsewhere(disk), OF_FLAGS).close();
+            } catch (LogException expected) {
+                assertTrue(disk.isCrashed(), expected.toString());
+            }
+            for (int survivor = 0; survivor < 10; survivor++) {
+                requireOneRestoredLog(disk.afterCrash(new Random(operation * 31 + survivor)));
+            }
+        }
+    }
+
+    private static CrashDisk restored() throws IOException {
+        CrashDisk disk = new CrashDisk();
+        WalHarness usual = rig(disk);
+        disk.createDirectories(usual.location.snapshotDirectory());
+        createRestored(usual, OF_RESTORE).close();
+        return disk;
+    }
+
+    private static WalHarness elsewhere(CrashDisk disk) {
+        return new WalHarness(disk, new LogLocation(Path.of("/log"), DIRECTORY.resolve("member/snap"), 1 << 14, true, new LogLocation.Retention(2, 1)));
+    }
+
+    private static LogSession createRestored(WalHarness walHarness, Snapshot snapshot) throws LogException {
+        return walHarness.store.createRestored(walHarness.location, BEGINNING, snapshot, walHarness.loops);
+    }
+
+    private static void requireOneRestoredLog(CrashDisk disk) throws LogException {
+        WalHarness usual = rig(disk);
+        WalHarness next = elsewhere(disk);
+        boolean isMade = next.store.identify(next.location).isPresent();
+        if (usual.store.identify(usual.location).isPresent()) {
+            assertFalse(isMade, "there are two logs");
+            try (LogSession log = usual.open()) {
+                assertEquals(OF_RESTORE, log.recovery().snapshot());
+            }
+        }
+        try (LogSession log = isMade ? next.open() : createRestored(next, OF_FLAGS)) {
+            assertEquals(OF_FLAGS, log.recovery().snapshot());
+        }
     }
 
     @Test

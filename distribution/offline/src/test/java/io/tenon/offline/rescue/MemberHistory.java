@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.tenon.api.Reply;
 import io.tenon.api.config.Flags;
 import io.tenon.api.consensus.Consensus;
+import io.tenon.api.consensus.Snapshot;
 import io.tenon.api.disk.DurableFiles;
 import io.tenon.api.loop.LoopHost;
 import io.tenon.mvcc.read.StoredKeyValue;
@@ -226,6 +227,11 @@ record MemberHistory(Path directory, List<Path> olderCopies, State truth, Map<St
         @Override
         public LogSession create(LogLocation location, LogBeginning beginning, LoopHost loops) throws LogException {
             return log.create(small(location), beginning, loops);
+        }
+
+        @Override
+        public LogSession createRestored(LogLocation location, LogBeginning beginning, Snapshot snapshot, LoopHost loops) throws LogException {
+            return log.createRestored(small(location), beginning, snapshot, loops);
         }
 
         @Override

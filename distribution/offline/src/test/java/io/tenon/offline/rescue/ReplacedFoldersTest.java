@@ -7,17 +7,26 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.tenon.api.config.Flags;
+import io.tenon.api.config.NodeConfig;
 import io.tenon.api.consensus.Entry;
 import io.tenon.api.consensus.EntryType;
 import io.tenon.api.consensus.HardState;
 import io.tenon.api.disk.DurableFiles;
+import io.tenon.api.loop.LoopHost;
 import io.tenon.offline.UtilResult;
 import io.tenon.offline.rescue.MemberHistory.State;
 import io.tenon.offline.store.MemberFolder;
 import io.tenon.offline.store.OfflineLog;
 import io.tenon.servers.Await;
 import io.tenon.spi.log.LogBeginning;
+import io.tenon.spi.log.LogException;
+import io.tenon.spi.log.LogIdentity;
+import io.tenon.spi.log.LogLocation;
+import io.tenon.spi.log.LogSession;
+import io.tenon.spi.log.LogStore;
 import io.tenon.wal.DamagedLog;
+import io.tenon.wal.WalStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -199,14 +208,72 @@ class ReplacedFoldersTest {
         if (members == 3) {
             assertTrue(refusal(other, flags).contains("was restored for 3 members"));
             DurableFiles.deleteTree(other.resolve("member/wal"));
+            Files.delete(other.resolve("member/snap/0000000000000001-0000000000000003.snap"));
         }
         assertEquals(saved, MemberHistory.served(other, flags));
+        // The log of the restore lacks the member's votes.
+        assertTrue(refusal(other, Map.of()).contains("there is no log in"));
         assertEquals(saved, MemberHistory.served(other, flags));
         // The new log knows that it lacks the restored keys.
         DurableFiles.deleteTree(other.resolve("member/tenon"));
         Files.delete(other.resolve("member/snap/db"));
         String refusal = refusal(other, flags);
         assertTrue(refusal.contains("begins with a restored snapshot"), refusal);
+    }
+
+    /** With the default flags, the member would form a cluster of its own. */
+    @Test
+    void mistypedWalDirOfARestoredClusterIsRefused() throws IOException {
+        make("mvstore");
+        Path other = folder.resolve("other");
+        UtilResult.of("snapshot", "restore", data.resolve("snapshots/earlier.db"), "--data-dir", other, "--wal-dir", folder.resolve("wal"),
+                "--initial-cluster", "default=http://localhost:2380,b=http://localhost:2,c=http://localhost:3").ok();
+        Map<String, Integer> before = RescueTest.hashes(other.resolve("member/snap"));
+        String refusal = assertThrows(IOException.class, () -> MemberHistory.start(other, Map.of("wal-dir", folder + "/wall")).close()).getMessage();
+        assertTrue(refusal.contains("give the --wal-dir of the restore"), refusal);
+        assertEquals(before, RescueTest.hashes(other.resolve("member/snap")));
+        assertFalse(Files.exists(folder.resolve("wall")));
+    }
+
+    @Test
+    void unusableWalDirLeavesTheRestoreUnchanged() throws IOException {
+        make("mvstore");
+        Path unmounted = Files.createSymbolicLink(folder.resolve("wal"), folder.resolve("volume/wal"));
+        Map<String, Integer> before = RescueTest.hashes(restored.resolve("member/snap"));
+        String refusal = refusal(restored, Map.of("wal-dir", unmounted.toString(), "initial-cluster-token", "other"));
+        assertTrue(refusal.contains("create the log in"), refusal);
+        assertEquals(before, RescueTest.hashes(restored.resolve("member/snap")));
+        assertEquals(saved, MemberHistory.served(restored));
+    }
+
+    /** Its log would lack the snapshot, and later members would get none of the restored keys. */
+    @Test
+    void logStoreOfAReleaseMakesNoLogForARestore() throws IOException {
+        make("mvstore");
+        Path wal = folder.resolve("wal");
+        NodeConfig config = Flags.parse(Map.of("data-dir", restored.toString(), "wal-dir", wal.toString()));
+        String refusal = assertThrows(IOException.class, () -> OfflineMember.start(config, new ReleasedLogStore(new WalStore())).close()).getMessage();
+        assertTrue(refusal.contains("restore again with --wal-dir " + wal), refusal);
+        assertFalse(Files.exists(wal));
+    }
+
+    /** Uses only the contracts that all releases have. */
+    private record ReleasedLogStore(LogStore log) implements LogStore {
+
+        @Override
+        public Optional<LogIdentity> identify(LogLocation location) throws LogException {
+            return log.identify(location);
+        }
+
+        @Override
+        public LogSession create(LogLocation location, LogBeginning beginning, LoopHost loops) throws LogException {
+            return log.create(location, beginning, loops);
+        }
+
+        @Override
+        public LogSession open(LogLocation location, LoopHost loops) throws LogException {
+            return log.open(location, loops);
+        }
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.tenon.spi.log;
 
+import io.tenon.api.consensus.Snapshot;
 import io.tenon.api.loop.LoopHost;
 import io.tenon.spi.state.Handover;
 import java.util.Optional;
@@ -17,6 +18,18 @@ public interface LogStore {
      * but without its first entries.
      */
     LogSession create(LogLocation location, LogBeginning beginning, LoopHost loops) throws LogException;
+
+    /**
+     * As {@link #create}, for a member that begins with restored data, which the entries do not contain. The log never exists without its snapshot.
+     *
+     * @param snapshot at the last of the first entries
+     * @throws LogException also if the restore has left a log that this one must not replace, or if the provider is older than this method; nothing has
+     *                      changed then
+     */
+    default LogSession createRestored(LogLocation location, LogBeginning beginning, Snapshot snapshot, LoopHost loops) throws LogException {
+        throw new LogException("the restored database has no log, and the deployed log cannot begin one; restore again with --wal-dir "
+                + location.walDirectory());
+    }
 
     /**
      * Opens the log that is there: picks the newest snapshot that log and files agree on, checks every record after it, repairs a torn

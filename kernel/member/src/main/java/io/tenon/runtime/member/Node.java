@@ -178,17 +178,17 @@ public final class Node {
             return from.log().inspect(location, host);
         }
         LogBeginning beginning = environment.bootstrap().decide();
-        if (engines.beforeNewLog()) {
-            // As in etcd, the flags decide the members. The snapshot tells later members, and later starts, that the entries do not have all data.
-            LOG.warn("the restored database has no log in the log's folder; making one from the flags wal-dir={}", location.walDirectory());
-            var members = beginning.entries().stream().map(entry -> MemberJson.read(ConfChangeParser.parse(entry).context().toStringUtf8()).member());
-            beginning = new LogBeginning(beginning.identity(), beginning.entries(), beginning.hardState(),
-                    environment.databaseFiles().form().snapshotOfRestore(members.toList()));
-        }
-        LogSession log = from.log().create(location, beginning, host);
+        LogSession log = engines.beforeNewLog() ? createRestored(from.log(), location, beginning) : from.log().create(location, beginning, host);
         LOG.info("made a new log member={} cluster={} data-dir={}", Long.toHexString(beginning.identity().memberId()),
                 Long.toHexString(beginning.identity().clusterId()), config.dataDirectory());
         return InspectedLog.of(log);
+    }
+
+    /** As in etcd, the flags decide the members. The snapshot tells later members, and later starts, that the entries do not have all data. */
+    private LogSession createRestored(LogStore store, LogLocation location, LogBeginning beginning) throws IOException {
+        LOG.warn("the restored database has no log in the log's folder; making one from the flags wal-dir={}", location.walDirectory());
+        var members = beginning.entries().stream().map(entry -> MemberJson.read(ConfChangeParser.parse(entry).context().toStringUtf8()).member());
+        return store.createRestored(location, beginning, environment.databaseFiles().form().snapshotOfRestore(members.toList()), host);
     }
 
     private void restore(List<StateMachine> machines, EngineSession session, StateMachines into) {
