@@ -64,17 +64,18 @@ final class DirectoryCheck {
             throw new StartRefusedException(noLog + "a store in " + data.engines() + ". If the log is elsewhere, give its --wal-dir. If it is lost, run: "
                     + recovery() + ". To start without the old data, run: " + moveStoreAway() + (databaseFiles.hasPlaceholder() ? " && " + removal : ""));
         } else if (database.isPresent()) {
-            LogMark place = databaseFiles.placeOf(database.get());
-            if (place.term() > BOOTSTRAP_TERM) {
+            // The other founders of a managed cluster have no data.
+            boolean restored = databaseFiles.placeOf(database.get()).term() == BOOTSTRAP_TERM && ManagingBundle.of(config.flags()).isEmpty();
+            if (!restored && !databaseFiles.isUnused(database.get())) {
                 throw new StartRefusedException(noLog + "a database " + database.get() + ". If the log is elsewhere, give its --wal-dir. To start a new "
                         + "cluster with the data of the database, run: " + restore(database.get()));
             }
-            // The other founders of a managed cluster have no data.
-            return place.term() == BOOTSTRAP_TERM && ManagingBundle.of(config.flags()).isEmpty();
+            return restored;
         }
         if (databaseFiles.hasPlaceholder() && !joins) {
             throw new StartRefusedException(noLog + "the placeholder " + data.database() + ". It has no data, and its store is missing in " + data.engines()
-                    + ". Restore a snapshot, or a copy of the whole folder member. To start without data, run: " + removal);
+                    + ". If the log is elsewhere, give its --wal-dir. Otherwise restore a snapshot, or a copy of the whole folder member. "
+                    + "To start without data, run: " + removal);
         }
         return false;
     }
