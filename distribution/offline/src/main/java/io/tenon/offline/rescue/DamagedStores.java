@@ -3,6 +3,7 @@ package io.tenon.offline.rescue;
 import static io.tenon.offline.rescue.EngineFolders.engineOf;
 
 import io.tenon.api.config.DatabasePlaceholder;
+import io.tenon.api.consensus.EntryType;
 import io.tenon.bolt.DamagedBoltFile;
 import io.tenon.bolt.Meta;
 import io.tenon.offline.command.ProgressLine;
@@ -519,10 +520,14 @@ final class DamagedStores implements Closeable {
         return text.getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** Whether the log alone gives a state: it goes back to its first entry, and the cluster did not begin with a restored snapshot. */
+    /** Whether the log alone gives a state: it goes back to its first entry, and the cluster did not begin with a restore or a backup. */
     private boolean reachesBack() throws IOException {
         List<Span> spans = log.spans();
         if (spans.isEmpty() || spans.getFirst().first() != 1 || log.beginsWithRestore()) {
+            return false;
+        }
+        // Every log begins with a change of members. "etcdctl backup" blanks that, and the requests of the v3 API.
+        if (log.entry(1).filter(entry -> entry.type() == EntryType.NORMAL).isPresent()) {
             return false;
         }
         // The record of the restore follows the first entries. It may be in a gap, unless the first leader's entry is reached without one.

@@ -309,6 +309,25 @@ class ReplacedFoldersTest {
         assertEquals(1, MemberHistory.served(data, FORCED).revision());
     }
 
+    /** The refusal of the start advises a recovery. */
+    @Test
+    void backupWithThePlaceholderIsNotRecoveredAsEmpty() throws IOException {
+        make("mvstore");
+        blankLog();
+        DurableFiles.deleteTree(data.resolve("snapshots"));
+        UtilResult rescue = UtilResult.of("rescue", data, "--to", folder.resolve("rescued"));
+        UtilResult recover = UtilResult.of("recover", data, "--data-dir", folder.resolve("recovered"), "--bump-revision", 0, "--name", "m", "--alone");
+        assertEquals(List.of(1, 1), List.of(rescue.exit(), recover.exit()), rescue + "\n" + recover);
+    }
+
+    @Test
+    void backupWithADatabaseIsRescued() throws IOException {
+        make("bolt");
+        blankLog();
+        UtilResult.of("rescue", data, "--to", folder.resolve("rescued")).ok();
+        assertEquals(latest, MemberHistory.served(folder.resolve("rescued")));
+    }
+
     @Test
     void backupWithADatabaseStartsAsANewCluster() throws IOException {
         make("bolt");
