@@ -46,7 +46,7 @@ public final class WatchResponseWriter extends ResponseWriter {
         var parts = new ArrayList<WatchResponseWriter>();
         int from = 0;
         while (from < events.count()) {
-            long size = frameSize(reply, Part.FRAGMENT) + eventSize(events, from);
+            long size = (long) frameSize(reply, Part.FRAGMENT) + eventSize(events, from);
             int to = from + 1;
             while (to < events.count() && size + eventSize(events, to) < limitBytes) {
                 size += eventSize(events, to++);

@@ -126,7 +126,7 @@ final class AdaptiveWindow {
     private void adjustOwnCost(ScheduledCall call, long runningCost, double headroom) {
         long ranCost = call.costAhead + call.cost();
         double fitting = Math.clamp(ranCost * Math.min(headroom, MAX_HEADROOM), MIN_COST, MAX_COST);
-        double partOfWindow = call.cost() / Math.max(ranCost, Math.min(ownCost, runningCost + call.cost()));
+        double partOfWindow = call.cost() / Math.max((double) ranCost, Math.min(ownCost, (double) (runningCost + call.cost())));
         ownCost += (fitting - ownCost) * partOfWindow * Math.min(1, STEP * Math.max(1, 1 / headroom));
     }
 

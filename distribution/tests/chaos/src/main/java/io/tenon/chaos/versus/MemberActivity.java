@@ -76,7 +76,7 @@ final class MemberActivity {
     static List<String> warnings(String log) {
         Map<String, List<String>> byMessage = log.lines().filter(WARNING.asPredicate()).map(line -> MESSAGE.matcher(line).replaceFirst(""))
                 .collect(Collectors.groupingBy(line -> line.split("\"", 2)[0].replaceAll("\\d+", ""), LinkedHashMap::new, Collectors.toList()));
-        return byMessage.values().stream().sorted(Comparator.comparing(lines -> -lines.size())).limit(MAX_WARNINGS)
+        return byMessage.values().stream().sorted(Comparator.comparingInt(lines -> -lines.size())).limit(MAX_WARNINGS)
                 .map(lines -> "  " + lines.size() + " x " + lines.getFirst().substring(0, Math.min(MAX_WARNING_CHARS, lines.getFirst().length()))).toList();
     }
 

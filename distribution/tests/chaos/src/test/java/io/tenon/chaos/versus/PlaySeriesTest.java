@@ -13,7 +13,8 @@ class PlaySeriesTest {
     /** @param plays a letter for each play: t for a difference in throughput, e in elections, w in watches, and a dot for none */
     private static PlaySeries after(int planned, String plays) {
         PlaySeries series = new PlaySeries(planned);
-        for (char play : plays.toCharArray()) {
+        for (int index = 0; index < plays.length(); index++) {
+            char play = plays.charAt(index);
             assertFalse(series.isDecided(), plays);
             Harm.Measure measure = play == 't' ? Harm.Measure.THROUGHPUT : play == 'e' ? Harm.Measure.ELECTIONS : Harm.Measure.WATCHES;
             series.add(play == '.' ? List.of() : List.of(new Harm.Difference(measure, "text " + play)));
