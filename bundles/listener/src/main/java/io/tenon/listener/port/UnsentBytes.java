@@ -10,6 +10,7 @@ import io.netty.channel.ChannelPipeline;
 import io.netty.channel.ChannelPromise;
 import io.tenon.api.metrics.MetricSink;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -24,12 +25,15 @@ import org.slf4j.LoggerFactory;
  * memory, without which no connection can read a request. Only closing a connection frees them, because the status of a call waits behind its data (ADR 93).
  *
  * <p>Above half of the limit, connections that have been stalled for {@link #STALL_TIMEOUT} are closed. Above the limit there is no time to wait for that. In
- * both cases, the connection with the greatest product of bytes and time without progress goes first. Thread-safe.
+ * both cases, the connection with the greatest product of bytes and time without progress goes first. The smallest holders stay, because closing them
+ * would free too little. Thread-safe.
  */
 public final class UnsentBytes {
     static final Duration STALL_TIMEOUT = Duration.ofSeconds(10);
     /** Below the limit, the connections are searched at most this often. */
     private static final Duration SEARCH_INTERVAL = Duration.ofMillis(100);
+    /** The smallest holders are those that together have at most one such part of the limit. */
+    private static final int SMALL_PARTS = 16;
     private static final Logger LOG = LoggerFactory.getLogger(UnsentBytes.class);
 
     private final long maxBytes;
@@ -72,10 +76,17 @@ public final class UnsentBytes {
     private synchronized void free(long nowNanos) {
         searchedNanos = nowNanos;
         List<Backlog> backlogs = connections.stream().map(one -> new Backlog(one, one.heldBytes, Math.max(1, nowNanos - one.progressNanos)))
-                .filter(backlog -> backlog.bytes > 0)
-                .sorted(Comparator.<Backlog>comparingDouble(backlog -> (double) backlog.bytes * backlog.idleNanos).reversed()).toList();
-        long bytes = backlogs.stream().mapToLong(Backlog::bytes).sum();
+                .filter(backlog -> backlog.bytes > 0).sorted(Comparator.comparingLong(Backlog::bytes)).toList();
+        List<Backlog> large = new ArrayList<>();
+        long bytes = 0;
         for (Backlog backlog : backlogs) {
+            bytes += backlog.bytes;
+            if (bytes > maxBytes / SMALL_PARTS) {
+                large.add(backlog);
+            }
+        }
+        large.sort(Comparator.<Backlog>comparingDouble(backlog -> (double) backlog.bytes * backlog.idleNanos).reversed());
+        for (Backlog backlog : large) {
             if (bytes > maxBytes || (bytes > maxBytes / 2 && backlog.idleNanos >= STALL_TIMEOUT.toNanos())) {
                 bytes -= backlog.bytes;
                 backlog.connection.close();

@@ -61,6 +61,27 @@ class UnsentBytesTest {
     }
 
     @Test
+    void pausedClientThatHoldsLittleNeverPays() {
+        holding(10);
+        pass(Duration.ofDays(1));
+        EmbeddedChannel large = holding(900);
+        assertEquals(List.of(true, true), open());
+        large.write(Unpooled.wrappedBuffer(new byte[100]));
+        assertEquals(List.of(true, false), open());
+    }
+
+    @Test
+    void manySmallHoldersPayBeforeALargeReader() {
+        for (int count = 0; count < 10; count++) {
+            holding(50);
+        }
+        pass(Duration.ofSeconds(1));
+        holding(600);
+        assertEquals(2, open().stream().filter(isOpen -> !isOpen).count());
+        assertEquals(true, open().getLast());
+    }
+
+    @Test
     void sentAndClosedBytesNoLongerCount() {
         holding(1000).flush();
         holding(1000).close();
