@@ -240,7 +240,9 @@ final class WatchCall extends StreamCall<WatchRequest> implements WatchSink, Wat
     @Override
     public void onStalled() {
         loopQueue.execute(() -> {
-            if (!hasEnded()) {
+            // The delay may have been that of this event loop, or of the store.
+            boolean awaitsClient = !delayed.isEmpty() && delayed.element().sender.filter(WatchPieceSender::awaitsClient).isPresent();
+            if (awaitsClient && memory.nowNanos() - progressNanos >= WatchMemory.STALL_TIMEOUT.toNanos()) {
                 LOG.warn("ending a watch stream whose client does not read, because others wait for its memory client={}",
                         origin.flatMap(CallOrigin::host).orElse("local"));
                 end(status(NOT_READ));

@@ -3,6 +3,7 @@ package io.tenon.edge.grpc;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -18,15 +19,17 @@ import java.util.function.LongSupplier;
  * Limits the heap of the watch responses that are being sent in pieces (ADR 93). A response counts until its last piece is written or its stream has ended.
  * Events that several streams share count once. A stream that finds no memory waits, and holds nothing meanwhile: the watch engine reads its events again.
  *
- * <p>A connection that already holds memory gets more only while half of it is free, so that one suspended program delays no other. The last response may
- * exceed the limit, so that small ones cannot starve a large one. Thread-safe.
+ * <p>A connection that holds more than a little gets more only while half of the memory is free, so that one suspended program delays no other. The last
+ * response may exceed the limit, so that small ones cannot starve a large one. Thread-safe.
  */
 final class WatchMemory {
-    /** While streams wait, a stream is ended if its client has read nothing for this long. */
+    /** While streams wait, a stream of the connections that hold the memory is ended if its client has read nothing for this long. */
     static final Duration STALL_TIMEOUT = Duration.ofSeconds(10);
     /** Memory is kept this long for a stream that was woken. Its response may never come, because its watcher may be cancelled. */
     static final Duration RESERVATION_TIMEOUT = Duration.ofSeconds(1);
     private static final int HEAP_PARTS = 4;
+    /** One such part of the memory is too little to make others wait. */
+    private static final int SMALL_PARTS = 16;
 
     private final long maxBytes;
     private final LongSupplier clockNanos;
@@ -35,7 +38,8 @@ final class WatchMemory {
     /** The own bytes of all shares, and those of {@link #byFirstEvent}. */
     private long usedBytes;
     private final Set<Share> shares = new LinkedHashSet<>();
-    private final Map<Object, Integer> sharesByConnection = new HashMap<>();
+    /** Shared events count for each share here. */
+    private final Map<Object, Long> bytesByConnection = new HashMap<>();
     private final IdentityHashMap<Object, SharedEvents> byFirstEvent = new IdentityHashMap<>();
     private final Map<Holder, Demand> waiting = new LinkedHashMap<>();
     private final Map<Holder, Share> reservations = new LinkedHashMap<>();
@@ -53,7 +57,7 @@ final class WatchMemory {
         /** The stream has waited, and may ask again. */
         void onMemory();
 
-        /** The stream has to end, which releases its shares. May be called more than once. */
+        /** The stream has to end if its client is the cause, which releases its shares. May be called more than once. */
         void onStalled();
     }
 
@@ -97,7 +101,11 @@ final class WatchMemory {
 
     private boolean fits(Holder holder, Demand demand) {
         SharedEvents held = byFirstEvent.get(demand.firstEvent);
-        return usedBytes - (held == null ? 0 : held.bytes) < (sharesByConnection.containsKey(holder.connection()) ? maxBytes / 2 : maxBytes);
+        return usedBytes - (held == null ? 0 : held.bytes) < (connectionBytes(holder) > maxBytes / SMALL_PARTS ? maxBytes / 2 : maxBytes);
+    }
+
+    private long connectionBytes(Holder holder) {
+        return bytesByConnection.getOrDefault(holder.connection(), 0L);
     }
 
     /** Counts a response, whatever the limit. */
@@ -146,11 +154,27 @@ final class WatchMemory {
         reviewScheduled = false;
         List.copyOf(reservations.values()).stream().filter(share -> share.isOlderThan(RESERVATION_TIMEOUT)).forEach(share -> cancelReservation(share.holder));
         if (!waiting.isEmpty()) {
-            List.copyOf(shares).stream().filter(Share::isStalled).forEach(share -> share.holder.onStalled());
+            Set<Object> large = largeHolders();
+            List.copyOf(shares).stream().filter(share -> share.isStalled() && large.contains(share.holder.connection()))
+                    .forEach(share -> share.holder.onStalled());
         }
         if (!waiting.isEmpty() || !reservations.isEmpty()) {
             scheduleReview();
         }
+    }
+
+    /** The connections that hold at least as much as one that waits, except the smallest ones, which together hold little. */
+    private Set<Object> largeHolders() {
+        long minBytes = waiting.keySet().stream().mapToLong(this::connectionBytes).min().orElseThrow();
+        Set<Object> large = new HashSet<>();
+        long sumBytes = 0;
+        for (Map.Entry<Object, Long> held : bytesByConnection.entrySet().stream().sorted(Map.Entry.comparingByValue()).toList()) {
+            sumBytes += held.getValue();
+            if (sumBytes > maxBytes / SMALL_PARTS && held.getValue() >= minBytes) {
+                large.add(held.getKey());
+            }
+        }
+        return large;
     }
 
     /** The counted memory of one response. */
@@ -163,11 +187,15 @@ final class WatchMemory {
             this.holder = holder;
             this.demand = demand;
             shares.add(this);
-            sharesByConnection.merge(holder.connection(), 1, Integer::sum);
+            addToConnection(demand.eventBytes + demand.ownBytes);
             SharedEvents before = byFirstEvent.getOrDefault(demand.firstEvent, new SharedEvents(0, 0));
             SharedEvents now = new SharedEvents(Math.max(before.bytes, demand.eventBytes), before.shares + 1);
             byFirstEvent.put(demand.firstEvent, now);
             usedBytes += now.bytes - before.bytes + demand.ownBytes;
+        }
+
+        private void addToConnection(long bytes) {
+            bytesByConnection.merge(holder.connection(), bytes, (before, more) -> before + more == 0 ? null : before + more);
         }
 
         private boolean isOlderThan(Duration time) {
@@ -184,7 +212,7 @@ final class WatchMemory {
                 if (!shares.remove(this)) {
                     return;
                 }
-                sharesByConnection.computeIfPresent(holder.connection(), (_, count) -> count == 1 ? null : count - 1);
+                addToConnection(-demand.eventBytes - demand.ownBytes);
                 SharedEvents events = byFirstEvent.remove(demand.firstEvent);
                 if (events.shares > 1) {
                     byFirstEvent.put(demand.firstEvent, new SharedEvents(events.bytes, events.shares - 1));

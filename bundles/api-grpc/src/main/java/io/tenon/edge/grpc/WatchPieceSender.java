@@ -104,6 +104,10 @@ final class WatchPieceSender {
         }
     }
 
+    boolean awaitsClient() {
+        return untaken > 0;
+    }
+
     private void beginMessage() {
         WatchResponseWriter message = messages.element();
         measuredByTransport = !measuredByTransport && outlet.transport.measuresFirst(message.sizeBytes());

@@ -21,6 +21,7 @@ import io.tenon.wire.mvccpb.KeyValue;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -265,6 +266,28 @@ class WatchCallTest {
         assertEquals(1, client.next().getEventsCount());
         pausedCall.request(1);
         assertTrue(paused.end().startsWith("UNAVAILABLE: etcdserver: the client did not read"));
+    }
+
+    @Test
+    void streamThatWaitsForTheStoreIsNotStalled() throws Exception {
+        var reading = new CompletableFuture<Void>();
+        var storeIsBack = new CompletableFuture<Void>();
+        grpcFixture.log.previousValues = _ -> {
+            reading.complete(null);
+            storeIsBack.join();
+            return Optional.empty();
+        };
+        var stream = watch();
+        try {
+            stream.sink.send(new WatchReply(FakeWatches.HEADER, 0, WatchReply.Kind.EVENTS, 0, "", Collections.nCopies(40, event(1_000_000)), true, true));
+            reading.get();
+            assertFalse(stream.sink.hasMemoryFor(new WatchReply(FakeWatches.HEADER, 0, WatchReply.Kind.EVENTS, 0, "", List.of(event(100_000)), false)));
+            grpcFixture.nowNanos.addAndGet(WatchMemory.STALL_TIMEOUT.toNanos());
+            grpcFixture.reviews.remove().run();
+        } finally {
+            storeIsBack.complete(null);
+        }
+        assertTrue(client.next().getFragment());
     }
 
     @Test

@@ -108,6 +108,45 @@ class WatchMemoryTest {
     }
 
     @Test
+    void streamsOfALargerHolderEndNoOtherConnection() {
+        new Stream("a").take("event", 20);
+        pass(WatchMemory.STALL_TIMEOUT);
+        new Stream("b1").take("second", 40);
+        new Stream("b2").await(1);
+        pass(Duration.ofSeconds(1));
+        assertEquals(List.of(), calls);
+        pass(WatchMemory.STALL_TIMEOUT);
+        assertEquals(List.of("b1 stalled"), calls);
+    }
+
+    @Test
+    void connectionThatHoldsLittleStays() {
+        new Stream("a").take("event", 3);
+        new Stream("b").take("second", 100);
+        new Stream("c").await(1);
+        pass(WatchMemory.STALL_TIMEOUT);
+        assertEquals(List.of("b stalled"), calls);
+    }
+
+    @Test
+    void manySmallHoldersCannotKeepTheMemory() {
+        for (char name = 'A'; name < 'Z'; name++) {
+            new Stream(String.valueOf(name)).take(new Object(), 3);
+        }
+        new Stream("a").await(1);
+        pass(WatchMemory.STALL_TIMEOUT);
+        assertEquals(24, calls.size());
+    }
+
+    @Test
+    void connectionThatHoldsLittleGetsTheSecondHalf() {
+        new Stream("a").take("event", 60);
+        new Stream("b1").take("second", 3);
+        new Stream("b2").take("third", 3);
+        new Stream("b3").await(3);
+    }
+
+    @Test
     void unusedReservationPassesToTheNextStream() {
         WatchMemory.Share share = new Stream("a").take("event", 100);
         new Stream("b").await(100);
