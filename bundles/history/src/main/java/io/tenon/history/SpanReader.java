@@ -44,7 +44,7 @@ final class SpanReader {
     private List<CompleteRevisions.Span> changeGaps = List.of();
     /** Whether an object was written between the start of the span and the compaction. */
     private boolean hasWrittenObjects;
-    private boolean mayLackDeletions;
+    private boolean usesBin;
 
     SpanReader(RecorderThread.Opened records, Revisions span, UndoFilter filter, KeyTraces traces) {
         this.records = records;
@@ -65,9 +65,9 @@ final class SpanReader {
         return List.copyOf(unknown);
     }
 
-    /** Whether a key that seems to be new may have been deleted and created again. */
-    boolean mayLackDeletions() {
-        return mayLackDeletions;
+    /** Whether a key that seems to be new may have been deleted and created again. Even a bin without gaps lacks the keys that went with their lease. */
+    boolean mayHaveExisted(KeyValue created) {
+        return usesBin && created.getCreateRevision() > span.first();
     }
 
     /** The part of the span that the keyspace's history lacks. */
@@ -207,9 +207,8 @@ final class SpanReader {
             });
             records.recorder().changes().inBin(span.last() + 1, compacted, next);
         }
-        List<CompleteRevisions.Span> gaps = records.bin().gaps(part.first(), part.last());
-        mayLackDeletions = !gaps.isEmpty() || records.bin().purgedRevision() >= part.first();
-        reportGaps("deletions", gaps);
+        usesBin = true;
+        reportGaps("deletions", records.bin().gaps(part.first(), part.last()));
         if (filter.mayMatchObjects() && hasObjects()) {
             changeGaps = records.recorder().changes().bin().gaps(part.first(), compacted);
             reportGaps("changes of objects", changeGaps);

@@ -300,7 +300,7 @@ final class Undoing {
         if (!(decision instanceof PlainUndo.Created) || request.created() == UndoRequest.Created.KEEP) {
             return decision;
         }
-        if (reader.mayLackDeletions()) {
+        if (reader.mayHaveExisted(present.orElseThrow())) {
             return new PlainUndo.Keep(Outcome.CONFLICT, "it stays, because no source shows that it was absent at the start of the span");
         }
         return installations.interpreter().filter(known -> known.needsOwnRevision(present.orElseThrow())).isPresent()

@@ -281,6 +281,19 @@ class UndoingTest {
     }
 
     @Test
+    void keyIsNotDeletedIfItMayHaveGoneWithItsLease() throws Exception {
+        created = UndoRequest.Created.DELETE;
+        put("/member", "good");
+        live.remove("/member");
+        long revoked = ++revision;
+        put("/member", "repaired");
+        List.of("/other", "/other", "/member").forEach(key -> keyspace.put(key, "repaired"));
+        undoPlainKeys(revoked);
+        assertEquals(Optional.of("repaired"), keyspace.value("/member"));
+        assertEquals("CONFLICT /member", told.getLast());
+    }
+
+    @Test
     void compactedRevocationIsUnknown() throws Exception {
         put("/member", "good");
         live.remove("/member");
