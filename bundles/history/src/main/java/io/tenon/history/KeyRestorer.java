@@ -364,7 +364,7 @@ final class KeyRestorer {
     private Optional<KeyWrite> compare(WantedKey wanted, List<Guard> guards) throws InterruptedException {
         Optional<KeyValue> now = node.read(wanted.key());
         long revision = now.map(KeyValue::getModRevision).orElse(0L);
-        if (wanted.isFulfilledBy(now)) {
+        if (isFulfilled(wanted, now)) {
             keep(wanted, Outcome.UNCHANGED, now.isPresent() ? "it exists with this value" : "it is deleted already");
         } else if (now.isPresent() && wanted.has(Role.DERIVED)) {
             count(new KeyWrite(wanted, 0, 0, guards, 0), revision);
@@ -378,6 +378,12 @@ final class KeyRestorer {
             return attach(new KeyWrite(wanted, revision, 0, guards, 0), now);
         }
         return Optional.empty();
+    }
+
+    /** A plain key that is set back needs its earlier lease too, unless that has ended. With another one, it would expire at the wrong time. */
+    private boolean isFulfilled(WantedKey wanted, Optional<KeyValue> now) {
+        boolean needsLease = wanted.isPlain() && settings.existing == Existing.REPLACE && (wanted.lease() == 0 || leases.contains(wanted.lease()));
+        return wanted.isFulfilledBy(now) && !(needsLease && now.filter(present -> present.getLease() != wanted.lease()).isPresent());
     }
 
     /** For a key that a client has changed since it was read. */
@@ -521,7 +527,7 @@ final class KeyRestorer {
         WantedKey wanted = write.wanted();
         Optional<KeyValue> now = node.read(wanted.key());
         long revision = now.map(KeyValue::getModRevision).orElse(0L);
-        if (wanted.isFulfilledBy(now) || now.isPresent() && wanted.has(Role.DERIVED)) {
+        if (isFulfilled(wanted, now) || now.isPresent() && wanted.has(Role.DERIVED)) {
             count(new KeyWrite(wanted, write.seenRevision(), now.map(KeyValue::getLease).orElse(0L), write.guards(), 0), revision);
             return Optional.empty();
         }

@@ -84,6 +84,18 @@ class LeasedKeysTest {
     }
 
     @Test
+    void sameValueWithAnotherLeaseIsNotTheEarlierState() throws Exception {
+        keyspace.put(LOCK, "old", NEW_LEADER);
+        assertLeftAlone(old(0));
+        assertLeftAlone(old(OLD_LEADER));
+        told.clear();
+        restore(old(ENDED), Mode.WRITE, Leased.LEAVE);
+        restore(old(0), Mode.WRITE, Leased.FORCE);
+        restore(old(0), Mode.WRITE, Leased.LEAVE);
+        assertEquals(List.of("UNCHANGED NONE", "OVERWRITE NONE", "UNCHANGED NONE"), told);
+    }
+
+    @Test
     void heldKeyIsNotDeleted() throws Exception {
         long revision = keyspace.put(LOCK, "new", NEW_LEADER);
         assertLeftAlone(new WantedKey(RestorePlan.Write.deletion(new RestoreItem(copyFromUtf8(LOCK), "", Outcome.OVERWRITE, ""), revision)));
