@@ -20,7 +20,7 @@ import java.util.Map;
  * state      event                                                         leads to
  * measuring  PROBE_TARGETS targets pass                                    probing: the own limit is MIN_COST
  * either     a call that began after the last sample has run nearly alone  a new sample; measuring once the samples add up to the base time
- * probing    a call that began during the probe has not run nearly alone   measuring, with the same base time
+ * probing    a call ends that began during the probe beside MIN_COST       measuring, with the same base time
  * </pre>
  */
 final class AdaptiveWindow {
@@ -34,7 +34,7 @@ final class AdaptiveWindow {
     private static final int PROBE_TARGETS = 12;
     /** The base time is a moving average of about this many calls. With fewer, it misses the rare slow syncs of a disk, and jumps after each of them. */
     private static final int BASE_SAMPLES = 16;
-    /** A sample counts with at most this many base times, so an election changes the base time little. */
+    /** A sample counts with at most this many base times, so an election changes the base time little. Two such samples in a row replace it. */
     private static final int MAX_SAMPLE_RATIO = 10;
     /** The answers to one window of calls move the own limit by this part of the way to the cost that would meet the target. Slow ones count more. */
     private static final double STEP = 0.5;
@@ -56,6 +56,8 @@ final class AdaptiveWindow {
     private long baseNanos;
     /** The longest recent sample: {@code slowestNanos <= MAX_SAMPLE_RATIO * baseNanos}. */
     private long slowestNanos;
+    /** The last sample if it was longer than {@link #MAX_SAMPLE_RATIO} base times, and otherwise 0. */
+    private long outlierNanos;
     /** The target of the call that was answered last. */
     private long targetNanos;
     /** The samples in the base time, up to {@link #BASE_SAMPLES}. */
@@ -108,8 +110,8 @@ final class AdaptiveWindow {
             addSample(lane == Lane.WRITE ? diskNanos(call, tookNanos) : tookNanos, nowNanos);
         }
         targetNanos = lane.targetNanos(baseNanos, ownCost / Math.max(MIN_COST, call.cost()));
-        // If a call from before the contention still runs, the probe must end all the same.
-        if (alone ? probeNanos > 0 && probeNanos >= baseNanos : isProbing(call.sinceNanos)) {
+        // If a call from before the contention still runs, the probe must end all the same. A larger call that has only overfilled the window is no reason.
+        if (alone ? probeNanos > 0 && probeNanos >= baseNanos : isProbing(call.sinceNanos) && call.costAhead >= MIN_COST) {
             endProbe(nowNanos);
         }
         int urgency = lane == Lane.WRITE && baseNanos > SLOW_NANOS && call.hasWaitedLong() ? URGENT_FACTOR : 1;
@@ -138,6 +140,12 @@ final class AdaptiveWindow {
 
     /** A probe lasts for one base time. So it takes many samples if the disk has become fast, and the base time falls within a few probes. */
     private void addSample(long tookNanos, long nowNanos) {
+        boolean isOutlier = baseNanos > 0 && tookNanos > MAX_SAMPLE_RATIO * baseNanos;
+        if (isOutlier && outlierNanos > 0) {
+            baseNanos = Math.min(outlierNanos, tookNanos);
+            samples = 1;
+        }
+        outlierNanos = isOutlier ? tookNanos : 0;
         samples = Math.min(samples + 1, BASE_SAMPLES);
         baseNanos += baseNanos == 0 ? tookNanos : (Math.min(tookNanos, MAX_SAMPLE_RATIO * baseNanos) - baseNanos) / samples;
         sampledNanos = nowNanos;

@@ -148,6 +148,9 @@ final class FairScheduler {
         if (call.firstLane == Lane.LIST && outcome.refusal().isEmpty()) {
             call.flow.onListed(responseCost);
         }
+        if (call.firstLane == Lane.GET && outcome.refusal().isEmpty()) {
+            call.flow.onGot(responseCost);
+        }
         if (call.firstLane != Lane.GET) {
             // The work of a get is mostly a wait for the disk, which delays no other call.
             call.flow.share(call.firstLane).onWork(outcome.workNanos());

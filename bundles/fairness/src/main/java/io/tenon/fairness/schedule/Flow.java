@@ -30,6 +30,7 @@ final class Flow {
     private boolean usedSinceSweep;
     private boolean known;
     private long listCost = ScheduledCall.LIST_COST;
+    private boolean hasSmallGets;
     private int skippedComparisons;
 
     /** The levels of the tree, from its root on. */
@@ -77,6 +78,16 @@ final class Flow {
     /** A list was answered, or has made a piece, at this cost. */
     void onListed(long responseCost) {
         listCost = responseCost < ScheduledCall.SHORT_LIST_COST ? ScheduledCall.SHORT_LIST_COST : ScheduledCall.LIST_COST;
+    }
+
+    /** A get was answered at this cost. */
+    void onGot(long responseCost) {
+        hasSmallGets = responseCost == 0;
+    }
+
+    /** True if the answer to its last get was too small to be charged. */
+    boolean hasSmallGets() {
+        return hasSmallGets;
     }
 
     boolean hasCalls() {

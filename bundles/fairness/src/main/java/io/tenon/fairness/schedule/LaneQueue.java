@@ -23,6 +23,7 @@ import java.util.function.Consumer;
  * IDLE             it enters                                                                          WAITING
  * WAITING          its client has left, or the scheduler refuses it                                   IDLE, with a refusal
  * WAITING          its turn comes                                                                     IN_WINDOW; without contention UNLIMITED
+ * WAITING          it is small, and the lane has served too little since the last tick                EXTRA
  * WAITING          it is due, its flow is among the heaviest, and the lane has not stalled meanwhile  IDLE, with a refusal
  * WAITING          it is due                                                                          UNLIMITED
  * IN_WINDOW        it is not a write, and has run for the time of a stall                             STALLED
@@ -38,6 +39,8 @@ final class LaneQueue {
     private static final long SCAN_INTERVAL_NANOS_PER_CALL = 5_000;
     /** While no write is answered, the window grows by 1,000 small puts or 4 MB in a second. */
     private static final long SILENT_NANOS_PER_COST = 1_000_000;
+    /** While small calls wait, a lane starts a cost of at least 500 in a second, which overloads no member. */
+    private static final long MAX_NANOS_PER_COST = 2_000_000;
     private static final int MAX_LATE_ANSWERS = 16;
     private static final long MAX_REST_NANOS = MIN_STALL_NANOS;
     private static final int MAX_CALLS_SCANNED_EACH_TICK = 10_000;
@@ -54,7 +57,7 @@ final class LaneQueue {
     private long inWindowCost;
     /** The cost of the calls in the phase {@code UNLIMITED}. */
     private long unlimitedCost;
-    /** The number of calls in the phase {@code LIGHT}. */
+    /** The number of calls in the phases {@code LIGHT} and {@code EXTRA}. */
     private int lightCalls;
     /** The flow whose last write has kept the apply loop busy for long. Null before the first such write. */
     private FlowShare resting;
@@ -70,8 +73,15 @@ final class LaneQueue {
     private long lastStallNanos;
     /** The last answer to a running call that was not light. */
     private long answeredNanos;
+    /** The time for which that call has run. */
+    private long answerTookNanos;
     /** The last scan for calls that are abandoned or due. */
     private long scannedNanos;
+    private long tickedNanos;
+    /** The cost that has begun to run since then, without that of light flows. */
+    private long startedSinceTick;
+    /** The cost of the calls that the window has measured since then. */
+    private long answeredSinceTick;
     /** The cost that fair turns have had more than the oldest calls. Never negative. */
     private long oldestCredit;
     /** The calls that were refused as too many. It only grows. */
@@ -96,6 +106,7 @@ final class LaneQueue {
         peerContendedUntilNanos = nowNanos;
         lastStallNanos = nowNanos - 1;
         scannedNanos = nowNanos;
+        tickedNanos = nowNanos;
     }
 
     Lane lane() {
@@ -133,7 +144,9 @@ final class LaneQueue {
         long limit = Math.max(window.ownLimit(nowNanos), ownOnly ? 0 : window.lightLimit(nowNanos));
         // Writes that a change of the leader has lost would otherwise fill the window until they time out.
         long silentNanos = lane == Lane.WRITE && !inWindow.isEmpty() ? Math.min(nowNanos - inWindow.getFirst().sinceNanos, nowNanos - answeredNanos) : 0;
-        return silentNanos < MIN_STALL_NANOS ? limit : Math.max(limit, silentNanos / SILENT_NANOS_PER_COST);
+        // A slow disk is silent during each sync. If that let calls into a probe, none would run alone, and the base time would stay that of a fast disk.
+        long usualNanos = window.isProbing(nowNanos) ? 2 * answerTookNanos : 0;
+        return silentNanos < Math.max(MIN_STALL_NANOS, usualNanos) ? limit : Math.max(limit, silentNanos / SILENT_NANOS_PER_COST);
     }
 
     /** A call of a flow that is much lighter than another one of this lane has begun or ended, in any lane. */
@@ -206,10 +219,13 @@ final class LaneQueue {
             }
             case IN_WINDOW -> removeFromWindow(call);
             case UNLIMITED -> unlimitedCost -= call.cost();
+            case EXTRA -> lightCalls--;
             case STALLED -> { }
         }
-        if (exit == Exit.ANSWERED && call.phase != Phase.WAITING && call.phase != Phase.LIGHT) {
+        if (exit == Exit.ANSWERED && call.phase != Phase.WAITING && call.phase != Phase.LIGHT && call.phase != Phase.EXTRA) {
             answeredNanos = nowNanos;
+            answeredSinceTick += call.cost();
+            answerTookNanos = nowNanos - call.sinceNanos;
             window.onAnswer(call, inWindowCost + unlimitedCost, nowNanos);
         }
         call.share().addDemand(-call.cost(), nowNanos);
@@ -243,7 +259,7 @@ final class LaneQueue {
         return due ? oldest : fair;
     }
 
-    /** Frees the places of stalled calls, and ends the wait of calls that are abandoned or due. */
+    /** Frees the places of stalled calls, and ends the wait of calls that are abandoned, due or needed for the least rate. */
     void tick(long nowNanos) {
         long stallNanos = Math.max(MIN_STALL_NANOS, 2 * window.targetNanos());
         while (!inWindow.isEmpty() && nowNanos - inWindow.getFirst().sinceNanos >= stallNanos) {
@@ -259,6 +275,27 @@ final class LaneQueue {
         if (waiting.size() <= MAX_CALLS_SCANNED_EACH_TICK || nowNanos - scannedNanos >= waiting.size() * SCAN_INTERVAL_NANOS_PER_CALL) {
             scannedNanos = nowNanos;
             endLongWaits(nowNanos);
+        }
+        if (!waiting.isEmpty()) {
+            keepLeastRate(nowNanos);
+        }
+        tickedNanos = nowNanos;
+        startedSinceTick = 0;
+        answeredSinceTick = 0;
+    }
+
+    /** While each call takes seconds, even a modest flow has too many open ones to be light. A small window would let its queue grow without end. */
+    private void keepLeastRate(long nowNanos) {
+        // A lane that works off a backlog is not slow. Further calls would only lengthen the backlog, and the next sample with it.
+        long served = Math.max(startedSinceTick, answeredSinceTick);
+        long missing = Math.min(nowNanos - tickedNanos, nowNanos - waiting.getFirst().sinceNanos) / MAX_NANOS_PER_COST - served;
+        List<ScheduledCall> small = waiting.stream().limit(MAX_CALLS_SCANNED_EACH_TICK).filter(call -> call.isSmall() && !isAbandoned(call))
+                .limit(Math.max(0, missing)).toList();
+        for (ScheduledCall call : small) {
+            if (missing > 0) {
+                start(call, Phase.EXTRA, nowNanos);
+                missing -= call.cost();
+            }
         }
     }
 
@@ -330,12 +367,15 @@ final class LaneQueue {
     }
 
     private void run(ScheduledCall call, Phase phase) {
+        startedSinceTick += call.cost();
         call.phase = phase;
         call.costAhead = inWindowCost + unlimitedCost;
         call.behindLightCall = lightCalls > 0;
         if (phase == Phase.IN_WINDOW) {
             inWindow.add(call);
             inWindowCost += call.cost();
+        } else if (phase == Phase.EXTRA) {
+            lightCalls++;
         } else {
             unlimitedCost += call.cost();
         }

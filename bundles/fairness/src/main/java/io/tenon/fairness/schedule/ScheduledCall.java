@@ -22,6 +22,7 @@ final class ScheduledCall {
     private static final int REQUEST_BYTES_PER_UNIT = 4 << 10;
     private static final int RESPONSE_BYTES_PER_UNIT = 16 << 10;
     static final long WORK_NANOS_PER_UNIT = 200_000;
+    private static final long MAX_SMALL_COST = 4;
     private static final int KEYS_PER_UNIT = 4;
     /** A call waits no longer when only this part of its time is left, so that its client learns that a write was not made. */
     private static final int LAST_PART = 8;
@@ -45,9 +46,9 @@ final class ScheduledCall {
     Phase phase = Phase.IDLE;
     /** When it began to wait, or to run. */
     long sinceNanos;
-    /** The cost that ran in its lane when it began, without that of light flows. */
+    /** The cost that ran in its lane when it began, without that of the phases {@code LIGHT} and {@code EXTRA}. */
     long costAhead;
-    /** Whether a call of a light flow ran in its lane then. */
+    /** Whether a call ran in its lane then whose cost is not counted: one of a light flow, or one for the least rate. */
     boolean behindLightCall;
     /** The time for which it has kept a thread busy; 0 until it ends. */
     long workNanos;
@@ -62,6 +63,8 @@ final class ScheduledCall {
         /** It runs beside the window, because its flow is light. */
         LIGHT,
         IN_WINDOW,
+        /** It runs beside the window, because the lane was below its least rate. Its time says nothing about the window, and ends no probe. */
+        EXTRA,
         /** It was in the window, and has run for so long that another call has its place. */
         STALLED
     }
@@ -120,6 +123,11 @@ final class ScheduledCall {
     /** True if its deadline is short, and its present wait or run began after a quarter of it. Only a lasting flood uses up a long one. */
     boolean hasWaitedLong() {
         return dueNanos - arrivedNanos <= MAX_SHORT_DEADLINE.toNanos() && sinceNanos - arrivedNanos > (dueNanos - arrivedNanos) / 4;
+    }
+
+    /** True for a write or get of less than 16 KiB. A get is taken to be like the last one of its flow. */
+    boolean isSmall() {
+        return cost() <= MAX_SMALL_COST && (lane == Lane.WRITE || (lane == Lane.GET && flow.hasSmallGets()));
     }
 
     FlowShare share() {

@@ -21,7 +21,7 @@ class GeneratedLoadTest {
     private static final double UNTHROTTLED = 0.8;
 
     static Stream<GeneratedLoad> loads() {
-        LongStream seeds = Boolean.getBoolean("tenon.test.long") ? LongStream.range(0, 120) : LongStream.of(4, 21, 24, 28, 29, 35, 36, 77, 95, 107);
+        LongStream seeds = Boolean.getBoolean("tenon.test.long") ? LongStream.range(0, 120) : LongStream.of(4, 5, 21, 24, 28, 29, 35, 36, 77, 95, 107);
         return seeds.mapToObj(GeneratedLoad::of);
     }
 

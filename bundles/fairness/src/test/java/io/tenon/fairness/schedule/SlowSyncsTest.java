@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A heavy writer keeps its large batches on a disk that is slow or uneven, where a small window would help no other client. All times are virtual. */
 @Tag("full")
@@ -87,6 +88,66 @@ class SlowSyncsTest {
         int refusedAtFirst = heavy.refused;
         load.run(Duration.ofSeconds(30));
         assertEquals(refusedAtFirst, heavy.refused);
+    }
+
+    private static double bytesAfterSlowdown(Queues queues, Duration sync) {
+        SimulatedLoad load = new SimulatedLoad(queues, Duration.ofMillis(2));
+        load.clientsWait(Duration.ofMinutes(1));
+        quietBeside(load, 0, 0);
+        load.run(Duration.ofSeconds(3));
+        load.syncTakes(sync);
+        Sender heavy = load.keepOpen(500, _ -> new Request(SimulatedLoad.client("heavy", 1), "/pods/a", Lane.WRITE, 100_000));
+        load.run(Duration.ofSeconds(10));
+        load.run(Duration.ofSeconds(60));
+        return heavy.servedBytes;
+    }
+
+    /** Such a sync is as long as the silence after which writes are taken for lost. */
+    @ParameterizedTest
+    @ValueSource(ints = {300, 1_000})
+    void windowOpensWhenFastDiskBecomesVerySlow(int syncMillis) {
+        Duration sync = Duration.ofMillis(syncMillis);
+        double part = bytesAfterSlowdown(Queues.FAIR, sync) / bytesAfterSlowdown(Queues.FIRST_COME, sync);
+        assertTrue(part >= 0.6, "the part of the throughput is " + part);
+    }
+
+    private static double readerMillisOnOverloadedMember(Queues queues) {
+        SimulatedLoad load = new SimulatedLoad(queues, Duration.ofMillis(2));
+        load.clientsWait(Duration.ofMinutes(1));
+        Sender reader = load.every(Duration.ofMillis(10), _ -> new Request(SimulatedLoad.client("quiet", 2), "/leases/a", Lane.GET, 256));
+        load.run(Duration.ofSeconds(3));
+        load.processorsHandle(4);
+        load.keepOpen(80, _ -> new Request(SimulatedLoad.client("heavy", 1), "/pods/a", Lane.WRITE, 100_000));
+        for (int i = 0; i < 20; i++) {
+            load.elect(Duration.ofSeconds(2));
+            load.run(Duration.ofMillis(2_200));
+        }
+        load.run(Duration.ofSeconds(5));
+        return reader.p99Millis();
+    }
+
+    /** The member answers only every two seconds, so the reader has too many open gets to be light. */
+    @Test
+    void modestReaderKeepsUpOnOverloadedMember() {
+        double slowdown = readerMillisOnOverloadedMember(Queues.FAIR) / readerMillisOnOverloadedMember(Queues.FIRST_COME);
+        assertTrue(slowdown <= 1.5, "the gets take " + slowdown + " times as long");
+    }
+
+    private static double writerMillisOnOverloadedMember(Queues queues) {
+        SimulatedLoad load = new SimulatedLoad(queues, Duration.ofMillis(2));
+        load.clientsWait(Duration.ofMinutes(1));
+        Sender writer = load.every(Duration.ofMillis(10), i -> new Request(SimulatedLoad.client("quiet", 2), "/leases/a", Lane.WRITE, i % 2 * 10_000));
+        load.run(Duration.ofSeconds(3));
+        load.syncTakes(Duration.ofSeconds(1));
+        load.keepOpen(500, _ -> new Request(SimulatedLoad.client("heavy", 1), "/pods/a", Lane.WRITE, 100_000));
+        load.run(Duration.ofSeconds(30));
+        return writer.p99Millis();
+    }
+
+    @Test
+    void modestWriterKeepsUpOnOverloadedMember() {
+        double slowdown = writerMillisOnOverloadedMember(Queues.FAIR) / writerMillisOnOverloadedMember(Queues.FIRST_COME);
+        assertTrue(slowdown <= 1.3, "the puts take " + slowdown + " times as long");
     }
 
     private static double bytesBesideOwnLease(Queues queues) {
