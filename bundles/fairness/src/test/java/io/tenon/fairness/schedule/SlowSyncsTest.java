@@ -3,12 +3,14 @@ package io.tenon.fairness.schedule;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.tenon.api.call.Client;
 import io.tenon.fairness.schedule.SimulatedLoad.Queues;
 import io.tenon.fairness.schedule.SimulatedLoad.Request;
 import io.tenon.fairness.schedule.SimulatedLoad.Sender;
 import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -111,43 +113,38 @@ class SlowSyncsTest {
         assertTrue(part >= 0.6, "the part of the throughput is " + part);
     }
 
-    private static double readerMillisOnOverloadedMember(Queues queues) {
+    /** The client makes 100 puts and 100 gets a second, and soon has too many open ones to be light. */
+    private static double modestMillis(Queues queues, Lane measured, Consumer<SimulatedLoad> overload) {
         SimulatedLoad load = new SimulatedLoad(queues, Duration.ofMillis(2));
         load.clientsWait(Duration.ofMinutes(1));
-        Sender reader = load.every(Duration.ofMillis(10), _ -> new Request(SimulatedLoad.client("quiet", 2), "/leases/a", Lane.GET, 256));
+        Client modest = SimulatedLoad.client("quiet", 2);
+        Sender writer = load.every(Duration.ofMillis(10), i -> new Request(modest, "/leases/a", Lane.WRITE, i % 2 == 0 ? 10_000 : 256));
+        Sender reader = load.every(Duration.ofMillis(10), _ -> new Request(modest, "/leases/a", Lane.GET, 256));
         load.run(Duration.ofSeconds(3));
         load.processorsHandle(4);
         load.keepOpen(80, _ -> new Request(SimulatedLoad.client("heavy", 1), "/pods/a", Lane.WRITE, 100_000));
-        for (int i = 0; i < 20; i++) {
-            load.elect(Duration.ofSeconds(2));
-            load.run(Duration.ofMillis(2_200));
-        }
-        load.run(Duration.ofSeconds(5));
-        return reader.p99Millis();
+        overload.accept(load);
+        load.run(Duration.ofSeconds(60));
+        return (measured == Lane.WRITE ? writer : reader).p99Millis();
     }
 
-    /** The member answers only every two seconds, so the reader has too many open gets to be light. */
+    private static void assertKeepsUp(Lane measured, Consumer<SimulatedLoad> overload) {
+        double slowdown = modestMillis(Queues.FAIR, measured, overload) / modestMillis(Queues.FIRST_COME, measured, overload);
+        assertTrue(slowdown <= 1.2, "the calls take " + slowdown + " times as long");
+    }
+
+    /** The member answers for a tenth of the time. */
     @Test
     void modestReaderKeepsUpOnOverloadedMember() {
-        double slowdown = readerMillisOnOverloadedMember(Queues.FAIR) / readerMillisOnOverloadedMember(Queues.FIRST_COME);
-        assertTrue(slowdown <= 1.5, "the gets take " + slowdown + " times as long");
-    }
-
-    private static double writerMillisOnOverloadedMember(Queues queues) {
-        SimulatedLoad load = new SimulatedLoad(queues, Duration.ofMillis(2));
-        load.clientsWait(Duration.ofMinutes(1));
-        Sender writer = load.every(Duration.ofMillis(10), i -> new Request(SimulatedLoad.client("quiet", 2), "/leases/a", Lane.WRITE, i % 2 * 10_000));
-        load.run(Duration.ofSeconds(3));
-        load.syncTakes(Duration.ofSeconds(1));
-        load.keepOpen(500, _ -> new Request(SimulatedLoad.client("heavy", 1), "/pods/a", Lane.WRITE, 100_000));
-        load.run(Duration.ofSeconds(30));
-        return writer.p99Millis();
+        assertKeepsUp(Lane.GET, load -> load.every(Duration.ofMillis(2_200), _ -> {
+            load.elect(Duration.ofSeconds(2));
+            return new Request(SimulatedLoad.client("rare", 3), "/locks/a", Lane.GET, 1);
+        }));
     }
 
     @Test
     void modestWriterKeepsUpOnOverloadedMember() {
-        double slowdown = writerMillisOnOverloadedMember(Queues.FAIR) / writerMillisOnOverloadedMember(Queues.FIRST_COME);
-        assertTrue(slowdown <= 1.3, "the puts take " + slowdown + " times as long");
+        assertKeepsUp(Lane.WRITE, load -> load.syncTakes(Duration.ofSeconds(1)));
     }
 
     private static double bytesBesideOwnLease(Queues queues) {
