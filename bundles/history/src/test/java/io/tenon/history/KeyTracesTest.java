@@ -54,10 +54,10 @@ class KeyTracesTest {
     }
 
     @Test
-    void keyThatTheSpanCreatedAndDeletedComesBack() {
+    void keyThatTheSpanCreatedAndDeletedStaysAway() {
         traces.add(version("first", 10, 10), 11);
         traces.add(version("last", 10, 11), 20).deleteAt(20);
-        assertEquals("last", written(undo(Optional.empty())));
+        assertEquals(new PlainUndo.CreatedAndDeleted(), undo(Optional.empty()));
     }
 
     @Test
