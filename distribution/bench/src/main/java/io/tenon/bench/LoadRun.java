@@ -124,7 +124,9 @@ final class LoadRun {
             nowNanos = System.nanoTime();
             long secondsLeft = Math.max(0, TimeUnit.NANOSECONDS.toSeconds(until - nowNanos));
             long done = recorder.done();
-            progress.show(nowNanos, done, () -> String.format("%s: %d s left, %,d done", what, secondsLeft, done));
+            // A run with a number of requests ends long before its time limit.
+            progress.show(nowNanos, done, () -> options.total > 0 ? String.format("%s: %,d done", what, done)
+                    : String.format("%s: %d s left, %,d done", what, secondsLeft, done));
         }
         progress.end();
     }
