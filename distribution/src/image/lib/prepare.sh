@@ -6,6 +6,8 @@ PREPARE_MAX_ATTEMPTS=3
 # "tenon-bench train" refuses members with other names.
 PREPARE_NAME=tenon-prepare-
 PREPARE_SHORT_RUN=-XX:TieredStopAtLevel=1
+# The JVM's defaults, in place of those of conf/jvm.options: the cache has profiles only of the methods that were optimized during the training.
+PREPARE_RECORDED_RUN='-XX:Tier2InvokeNotifyFreqLog=11 -XX:Tier2BackedgeNotifyFreqLog=14'
 PREPARE_SERVES='ready to serve client requests'
 
 # $1: which member. Addresses of the loopback network that nobody else uses.
@@ -169,7 +171,7 @@ prepare() {
 
     [ -z "$full" ] || prepare_load "$work" 1 put 256 6000
 
-    export TENON_AOT_OUTPUT="$work/aot" TENON_JAVA_OPTS="$options"
+    export TENON_AOT_OUTPUT="$work/aot" TENON_JAVA_OPTS="$PREPARE_RECORDED_RUN $options"
     prepare_member "$work" 3 existing
     unset TENON_AOT_OUTPUT
     TENON_JAVA_OPTS="$options $PREPARE_SHORT_RUN"
