@@ -48,6 +48,9 @@ public final class WarmUpComponent implements WarmUp {
     /** The missed entries may be old. So a warm-up begins only if a few more arrive within a short time. */
     private static final long MIN_NEW_ENTRIES = 5;
     private static final Duration NEW_ENTRIES_TIMEOUT = Duration.ofMillis(250);
+    /** After so many missed entries the wait is longer: a member that has just caught up with them may see no commit for some heartbeats. */
+    private static final long MANY_MISSED_ENTRIES = 500;
+    private static final Duration LONG_NEW_ENTRIES_TIMEOUT = Duration.ofSeconds(1);
     private static final long POLL_MILLIS = 5;
     private static final int MAX_HANDSHAKES = 24;
     private static final int CALLS_PER_HANDSHAKE = 25;
@@ -108,7 +111,7 @@ public final class WarmUpComponent implements WarmUp {
         if (obsolete) {
             return;
         }
-        Optional<String> skipped = reasonToSkip();
+        Optional<String> skipped = reasonToSkip(port);
         if (skipped.isPresent()) {
             LOG.info("the warm-up is skipped reason=\"{}\"", skipped.get());
             return;
@@ -120,8 +123,10 @@ public final class WarmUpComponent implements WarmUp {
         shown.set(Optional.of(bundles.registerService(Lack.class, lack, new Hashtable<>())));
         try {
             WarmUpRules rules = new WarmUpRules(new Sample(beginNanos, commitIndex(), 0, 0, compilerNanos()), timeout);
-            try (GrpcConnection connection = connect(port, rules)) {
-                logEnd(send(connection, rules, port), connection.answers(), beginNanos);
+            Path directive = bundles.getDataFile("compiler-directive.json").toPath();
+            // The connection comes first, because it reserves the client ports.
+            try (GrpcConnection connection = connect(port, rules); var compilation = new BlockingCompilation(directive)) {
+                logEnd(send(connection, rules, port, compilation), connection.answers(), beginNanos);
             } catch (SocketTimeoutException late) {
                 logEnd(End.TIMEOUT, 0, beginNanos);
             }
@@ -139,7 +144,7 @@ public final class WarmUpComponent implements WarmUp {
         return new GrpcConnection(port.connect(rules.remaining(System.nanoTime())));
     }
 
-    private Optional<String> reasonToSkip() throws InterruptedException {
+    private Optional<String> reasonToSkip(Port port) throws InterruptedException {
         if (!timeout.isPositive()) {
             return Optional.of("--tenon-warm-up-timeout is 0");
         }
@@ -149,27 +154,39 @@ public final class WarmUpComponent implements WarmUp {
         if (peers.page().members().size() <= 1 || consensus().filter(status -> !status.learner()).isEmpty()) {
             return Optional.of("the member is a learner, or the only member");
         }
-        if (commitIndex() - indexAtStart < MIN_MISSED_ENTRIES) {
+        long missedCount = commitIndex() - indexAtStart;
+        if (missedCount < MIN_MISSED_ENTRIES) {
             return Optional.of("the member has missed fewer than " + MIN_MISSED_ENTRIES + " entries");
         }
-        return logGrows() ? Optional.empty() : Optional.of("the cluster is not busy now");
+        boolean grows = logGrows(port, missedCount < MANY_MISSED_ENTRIES ? NEW_ENTRIES_TIMEOUT : LONG_NEW_ENTRIES_TIMEOUT);
+        if (isStopping(port)) {
+            return Optional.of(End.CLOSING.text());
+        }
+        return grows ? Optional.empty() : Optional.of("the cluster is not busy now");
     }
 
-    private boolean logGrows() throws InterruptedException {
+    private boolean isStopping(Port port) {
+        return obsolete || port.isClosing();
+    }
+
+    private boolean logGrows(Port port, Duration wait) throws InterruptedException {
         long neededIndex = commitIndex() + MIN_NEW_ENTRIES;
-        long deadlineNanos = System.nanoTime() + NEW_ENTRIES_TIMEOUT.toNanos();
-        while (commitIndex() < neededIndex && System.nanoTime() - deadlineNanos < 0) {
+        long deadlineNanos = System.nanoTime() + wait.toNanos();
+        while (commitIndex() < neededIndex && System.nanoTime() - deadlineNanos < 0 && !isStopping(port)) {
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
         return commitIndex() >= neededIndex;
     }
 
-    private End send(GrpcConnection connection, WarmUpRules rules, Port port) throws IOException {
+    private End send(GrpcConnection connection, WarmUpRules rules, Port port, BlockingCompilation compilation) throws IOException {
         WarmUpCalls calls = new WarmUpCalls(connection, keyspace);
         calls.begin();
         long sampledNanos = System.nanoTime();
         int handshakes = 0;
-        while (!obsolete && !port.isClosing()) {
+        while (!isStopping(port)) {
+            if (consensus().filter(status -> status.leader() == status.id()).isPresent()) {
+                compilation.close();
+            }
             calls.step();
             if (handshakes < Math.min(maxHandshakes, connection.answers() / CALLS_PER_HANDSHAKE)) {
                 handshakes++;

@@ -44,6 +44,8 @@ class WarmUpIT {
     private static final int MAX_STARTS = 6;
     /** Writes that take this long are too few for a warm-up. */
     private static final long SLOW_WRITE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final int BURST_WRITES = 40;
+    private static final long BURST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(600);
 
     @TempDir
     private Path folder;
@@ -52,6 +54,7 @@ class WarmUpIT {
     private final List<EtcdServer> others = new ArrayList<>();
     private final AtomicBoolean writing = new AtomicBoolean();
     private final AtomicBoolean hadSlowWrite = new AtomicBoolean();
+    private final AtomicBoolean pausesBetweenBursts = new AtomicBoolean();
     private final AtomicLong written = new AtomicLong();
     private CompletableFuture<?> writer = CompletableFuture.completedFuture(null);
     private TenonServer member;
@@ -88,6 +91,9 @@ class WarmUpIT {
                     written.incrementAndGet();
                     LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(2));
                     hadSlowWrite.compareAndSet(false, System.nanoTime() - beginNanos >= SLOW_WRITE_NANOS);
+                    if (pausesBetweenBursts.get() && written.get() % BURST_WRITES == 0) {
+                        LockSupport.parkNanos(BURST_PAUSE_NANOS);
+                    }
                 }
             }
         }, Thread::startVirtualThread);
@@ -96,6 +102,12 @@ class WarmUpIT {
 
     private void beginPuts() {
         beginWriting("KV/Put", EtcdClient.putOf("a", ByteString.copyFrom(new byte[500])));
+    }
+
+    /** Most moments of the member's start then lie in a pause of the writes, although each second has enough of them. */
+    private void writeInBursts() {
+        Await.until("600 writes", () -> written.get() > 600);
+        pausesBetweenBursts.set(true);
     }
 
     private void stopWriting() {
@@ -154,7 +166,8 @@ class WarmUpIT {
         String log = member.log();
         assertTrue(log.contains("the compiler has little left to do"), log);
         assertTrue(log.indexOf(ENDS) < log.indexOf("ready to serve client requests"), log);
-        assertFalse(log.contains("rejected connection") || log.contains("warm-up has failed"), log);
+        assertFalse(log.contains("rejected connection") || log.contains("warm-up has failed") || log.contains("compiler directive"), log);
+        assertFalse(log.contains("still wait for the JVM's first compiler"), log);
     }
 
     @Test
@@ -209,8 +222,9 @@ class WarmUpIT {
     }
 
     @Test
-    void signalEndsTheWarmUp() throws Throwable {
+    void warmUpBeginsDespiteShortPausesAndEndsAtASignal() throws Throwable {
         beginPuts();
+        writeInBursts();
         restartWithWarmUp(() -> {
             member.stop();
             String log = member.log();
