@@ -2,6 +2,7 @@ package io.tenon.classpath;
 
 import java.util.Collection;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleActivator;
 import org.osgi.framework.BundleContext;
@@ -45,13 +46,8 @@ record ClassPathHooks(ClassPathConnector connector) implements BundleActivator, 
     private boolean isHidden(ServiceReference<?> service, BundleContext user, String query) {
         Bundle registrant = service.getBundle();
         BundleContext provider = registrant != null ? registrant.getBundleContext() : null;
-        // No stream, because a start calls this for each pair of a service and a listener.
-        for (String type : (String[]) service.getProperty(Constants.OBJECTCLASS)) {
-            if (provider != null && query.contains(type) && (lacks(user, type, provider) || lacks(provider, type, user))) {
-                return true;
-            }
-        }
-        return false;
+        return provider != null && Stream.of((String[]) service.getProperty(Constants.OBJECTCLASS))
+                .anyMatch(type -> query.contains(type) && (lacks(user, type, provider) || lacks(provider, type, user)));
     }
 
     /** True if the bundle is on the class path and imports the type, while the other one has it from a class loader of the framework. */
