@@ -12,7 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * While it is open, a thread that has made a method hot waits until the JVM's first compiler has compiled it (ADR 81). Otherwise a warm-up queues thousands of
+ * While it is open, a thread that has made a method hot waits until the JVM's first compiler has compiled it (ADR 81). Otherwise a restart queues thousands of
  * methods and interprets them meanwhile, and the compiler scans its whole queue for each one. The optimizing compiler is not affected. One thread.
  */
 final class BlockingCompilation implements AutoCloseable {
@@ -54,7 +54,7 @@ final class BlockingCompilation implements AutoCloseable {
                 : server.invoke(commands, command, new Object[] {arguments}, new String[] {String[].class.getName()}));
     }
 
-    /** Removes the JVM's newest directive. A leader must not wait for the compiler, because that would delay its heartbeats. Idempotent. */
+    /** Removes the JVM's newest directive. Idempotent. */
     @Override
     public void close() {
         if (isAdded) {

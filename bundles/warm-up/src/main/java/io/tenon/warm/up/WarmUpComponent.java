@@ -52,6 +52,8 @@ public final class WarmUpComponent implements WarmUp {
     private static final long MANY_MISSED_ENTRIES = 500;
     private static final Duration LONG_NEW_ENTRIES_TIMEOUT = Duration.ofSeconds(1);
     private static final long POLL_MILLIS = 5;
+    /** So long may a member take to catch up, before the JVM compiles as usual again. */
+    private static final Duration CATCH_UP_TIMEOUT = Duration.ofMinutes(1);
     private static final int MAX_HANDSHAKES = 24;
     private static final int CALLS_PER_HANDSHAKE = 25;
     private static final int MAX_READS_OF_A_CHECK = 20;
@@ -66,6 +68,7 @@ public final class WarmUpComponent implements WarmUp {
     private final int maxHandshakes;
     /** What the member had applied before it joined its cluster; 0 at a first start. */
     private final long indexAtStart;
+    private final CompilerMode compilerMode;
     private final AtomicReference<Optional<ServiceRegistration<Lack>>> shown = new AtomicReference<>(Optional.empty());
     /** True once this process has served or warmed up, or this bundle stops. */
     private volatile boolean obsolete;
@@ -83,11 +86,21 @@ public final class WarmUpComponent implements WarmUp {
         timeout = config.duration("tenon-warm-up-timeout");
         maxHandshakes = config.urls().listenClient().stream().anyMatch(ClientPortChoice::isEncrypted) ? MAX_HANDSHAKES : 0;
         indexAtStart = board.read().running().map(NodeStatus.Running::appliedIndex).orElse(0L);
+        compilerMode = new CompilerMode(bundles.getDataFile("compiler-directive.json").toPath(), this::leads, CATCH_UP_TIMEOUT.plus(timeout));
+    }
+
+    /** Runs after {@link #bindClientAddresses}, so an update of this bundle leaves the compilers alone. Whether the cluster is busy is not known yet. */
+    @Activate
+    void start() {
+        if (timeout.isPositive() && indexAtStart > 0 && peers.page().members().size() > 1) {
+            compilerMode.begin();
+        }
     }
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
     void bindClientAddresses(ClientAddresses addresses) {
         obsolete = true;
+        compilerMode.end();
     }
 
     @SuppressWarnings("unused") // Declarative Services calls it.
@@ -96,9 +109,11 @@ public final class WarmUpComponent implements WarmUp {
     }
 
     @Deactivate
-    void stop() {
+    void stop() throws InterruptedException {
         obsolete = true;
+        compilerMode.end();
         withdraw();
+        compilerMode.awaitEnd();
     }
 
     /** The framework unregisters the services of a bundle that has stopped, and then refuses to do so again. */
@@ -113,6 +128,7 @@ public final class WarmUpComponent implements WarmUp {
         }
         Optional<String> skipped = reasonToSkip(port);
         if (skipped.isPresent()) {
+            compilerMode.end();
             LOG.info("the warm-up is skipped reason=\"{}\"", skipped.get());
             return;
         }
@@ -123,15 +139,14 @@ public final class WarmUpComponent implements WarmUp {
         shown.set(Optional.of(bundles.registerService(Lack.class, lack, new Hashtable<>())));
         try {
             WarmUpRules rules = new WarmUpRules(new Sample(beginNanos, commitIndex(), 0, 0, compilerNanos()), timeout);
-            Path directive = bundles.getDataFile("compiler-directive.json").toPath();
-            // The connection comes first, because it reserves the client ports.
-            try (GrpcConnection connection = connect(port, rules); var compilation = new BlockingCompilation(directive)) {
-                logEnd(send(connection, rules, port, compilation), connection.answers(), beginNanos);
+            try (GrpcConnection connection = connect(port, rules)) {
+                logEnd(send(connection, rules, port), connection.answers(), beginNanos);
             } catch (SocketTimeoutException late) {
                 logEnd(End.TIMEOUT, 0, beginNanos);
             }
         } finally {
             obsolete = true;
+            compilerMode.end();
             withdraw();
         }
     }
@@ -178,15 +193,12 @@ public final class WarmUpComponent implements WarmUp {
         return commitIndex() >= neededIndex;
     }
 
-    private End send(GrpcConnection connection, WarmUpRules rules, Port port, BlockingCompilation compilation) throws IOException {
+    private End send(GrpcConnection connection, WarmUpRules rules, Port port) throws IOException {
         WarmUpCalls calls = new WarmUpCalls(connection, keyspace);
         calls.begin();
         long sampledNanos = System.nanoTime();
         int handshakes = 0;
         while (!isStopping(port)) {
-            if (consensus().filter(status -> status.leader() == status.id()).isPresent()) {
-                compilation.close();
-            }
             calls.step();
             if (handshakes < Math.min(maxHandshakes, connection.answers() / CALLS_PER_HANDSHAKE)) {
                 handshakes++;
@@ -224,6 +236,10 @@ public final class WarmUpComponent implements WarmUp {
 
     private Optional<ConsensusStatus> consensus() {
         return board.read().running().flatMap(NodeStatus.Running::consensus);
+    }
+
+    private boolean leads() {
+        return consensus().filter(status -> status.leader() == status.id()).isPresent();
     }
 
     private long commitIndex() {

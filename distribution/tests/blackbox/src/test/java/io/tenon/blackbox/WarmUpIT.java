@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.tenon.servers.Await;
+import io.tenon.servers.CommandResult;
 import io.tenon.servers.FreePorts;
 import io.tenon.wire.etcdserverpb.AlarmRequest;
 import io.tenon.wire.etcdserverpb.RangeResponse;
@@ -167,7 +168,16 @@ class WarmUpIT {
         assertTrue(log.contains("the compiler has little left to do"), log);
         assertTrue(log.indexOf(ENDS) < log.indexOf("ready to serve client requests"), log);
         assertFalse(log.contains("rejected connection") || log.contains("warm-up has failed") || log.contains("compiler directive"), log);
-        assertFalse(log.contains("still wait for the JVM's first compiler"), log);
+        awaitUsualCompilation();
+    }
+
+    private boolean waitsForTheCompiler() {
+        String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+        return CommandResult.of(jcmd, Long.toString(member.pid()), "Compiler.directives_print").ok().contains("BackgroundCompilation:false");
+    }
+
+    private void awaitUsualCompilation() {
+        Await.until("no thread waits for the compiler", () -> !waitsForTheCompiler());
     }
 
     @Test
@@ -213,12 +223,22 @@ class WarmUpIT {
         member.start();
         assertFalse(member.log().contains(BEGINS), "an idle cluster");
         assertTrue(member.log().contains("the warm-up is skipped"), member::log);
+        awaitUsualCompilation();
         member.stop();
         beginPuts();
         member.launch(List.of("--tenon-warm-up-timeout=0"));
         member.awaitReady();
         assertFalse(member.log().contains(BEGINS), "the flag is ignored");
         assertTrue(member.log().contains("--tenon-warm-up-timeout is 0"), member::log);
+    }
+
+    @Test
+    void threadsWaitForTheCompilerBeforeTheMemberHasCaughtUp() {
+        others.forEach(EtcdServer::close);
+        others.clear();
+        member.launch();
+        Await.until("the member runs", () -> probe("/livez").startsWith("200"));
+        Await.until("threads wait for the compiler", this::waitsForTheCompiler);
     }
 
     @Test
