@@ -19,17 +19,17 @@
   <modules>
     <module>kernel</module>
     <module>bundles</module>
-    <module>distribution/classpath</module>
-    <module>distribution/cli</module>
+    <module>distribution/server/classpath</module>
+    <module>distribution/server/cli</module>
     <module>distribution/tests/harness</module>
     <!-- Before the image, which takes it in. -->
-    <module>distribution/bench</module>
-    <module>distribution/offline</module>
-    <module>distribution/gateway</module>
-    <module>distribution/takeover</module>
-    <module>distribution/setup</module>
-    <module>distribution/map-engine</module>
-    <module>distribution/sdk</module>
+    <module>distribution/tools/bench</module>
+    <module>distribution/tools/offline</module>
+    <module>distribution/tools/gateway</module>
+    <module>distribution/tools/takeover</module>
+    <module>distribution/tools/setup</module>
+    <module>distribution/libraries/map-engine</module>
+    <module>distribution/tools/sdk</module>
     <module>distribution</module>
   </modules>
 
@@ -593,9 +593,9 @@
       <activation><property><name>embedded</name></property></activation>
       <properties><skipTests>true</skipTests><maven.install.skip>true</maven.install.skip></properties>
       <modules>
-        <module>distribution/embedded/host</module>
-        <module>distribution/embedded/api</module>
-        <module>distribution/embedded/runtime</module>
+        <module>distribution/libraries/embedded/host</module>
+        <module>distribution/libraries/embedded/api</module>
+        <module>distribution/libraries/embedded/runtime</module>
       </modules>
     </profile>
     <profile>
@@ -683,9 +683,9 @@
         <module>distribution/template</module>
         <module>distribution/tests/blackbox</module>
         <!-- Modules begin in this order. Those that others wait for come first, so that no core is idle at the end. -->
-        <module>distribution/embedded/host</module>
-        <module>distribution/embedded/api</module>
-        <module>distribution/embedded/runtime</module>
+        <module>distribution/libraries/embedded/host</module>
+        <module>distribution/libraries/embedded/api</module>
+        <module>distribution/libraries/embedded/runtime</module>
         <module>distribution/packages</module>
         <module>distribution/tests/chaos</module>
         <module>distribution/tests/browser</module>

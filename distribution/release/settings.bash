@@ -122,7 +122,7 @@ configure() {
     write_addresses
     # Both files tell users which dependency to add.
     sed -i -E "s#${previous:-io.tenon}(:tenon-|</groupId>)#${option[group]}\1#g" docs/embedding.md \
-        distribution/embedded/api/src/main/java/io/tenon/embedded/JavaSearch.java
+        distribution/libraries/embedded/api/src/main/java/io/tenon/embedded/JavaSearch.java
     # A longer group must not make a line of prose exceed the manual's width.
     sed -i -E '/^[^|].{120}/s/(:tenon-embedded`) /\1\n/' docs/embedding.md
     FIELDS="Maintainer: ${option[maintainer]}"$'\n'"Homepage: ${option[url]}" \

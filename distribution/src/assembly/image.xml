@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Content of the server image. The folders of bundles begin with their start level (see FrameworkLauncher in distribution/cli):
+<!-- Content of the server image. The folders of bundles begin with their start level (see FrameworkLauncher in distribution/server/cli):
 
      1-libraries  contracts, messages and libraries, and what runs Declarative Services
      2-runtime    the slots, before anybody asks for them
@@ -50,25 +50,25 @@
     </fileSet>
     <!-- A module below this one adds to the image by leaving bin and lib in its target/image; nothing is added if it is not built. -->
     <fileSet>
-      <directory>bench/target/image/bin</directory>
+      <directory>tools/bench/target/image/bin</directory>
       <outputDirectory>bin</outputDirectory>
       <fileMode>0755</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
     <fileSet>
-      <directory>bench/target/image/lib</directory>
+      <directory>tools/bench/target/image/lib</directory>
       <outputDirectory>lib</outputDirectory>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
     <fileSet>
-      <directory>offline/target/image/lib</directory>
+      <directory>tools/offline/target/image/lib</directory>
       <outputDirectory>lib</outputDirectory>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
     <fileSet>
-      <directory>sdk/target/image/lib</directory>
+      <directory>tools/sdk/target/image/lib</directory>
       <outputDirectory>lib</outputDirectory>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>

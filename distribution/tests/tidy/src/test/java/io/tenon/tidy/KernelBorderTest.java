@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 class KernelBorderTest {
     private static final Pattern DEPENDENCY = Pattern.compile("(?s)<dependency>.*?<groupId>(.*?)</groupId>.*?<artifactId>(.*?)</artifactId>");
     /** The main code that runs in every server and stays as long as its process. */
-    private static final List<String> PERMANENT = List.of("kernel/api", "kernel/launcher", "kernel/member", "kernel/runtime", "distribution/cli",
-            "distribution/classpath");
+    private static final List<String> PERMANENT = List.of("kernel/api", "kernel/launcher", "kernel/member", "kernel/runtime", "distribution/server/cli",
+            "distribution/server/classpath");
     /** The lines of code in release 0.3.0, and an allowance for deployment and contracts. Comments and blank lines do not count. */
     private static final long MAX_PERMANENT_LINES = 32_678 + 1_200;
     /** Matches a text block, a string or a character, so that its content cannot begin a comment. Group 1 is a comment. */

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 @Tag("full")
 class OptionalBundlesTest {
     private static final List<String> HOSTS = List.of("kernel/launcher/src/main/", "kernel/member/src/main/", "kernel/runtime/src/main/",
-            "distribution/cli/src/main/", "distribution/classpath/src/main/");
+            "distribution/server/cli/src/main/", "distribution/server/classpath/src/main/");
     private static final String API = "kernel/api/src/main/";
     /** Each of these types serves one optional bundle, and stays only because released jars of that bundle use it. Do not add to this list. */
     private static final Set<String> RELEASED_EXCEPTIONS = Set.of("ConsoleChoice.java", "PeersChoice.java");

@@ -19,10 +19,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Builds the manual's website with {@code distribution/site/build}, and checks its HTML. */
+/** Builds the manual's website with {@code distribution/release/site/build}, and checks its HTML. */
 @Tag("full")
 class SiteTest {
-    private static final String BUILD = "../../site/build";
+    private static final String BUILD = "../../release/site/build";
     private static final int NOT_INSTALLED = 77;
     private static final Map<String, String> MOVED = Map.of("../README.md", "quick-start.md", "../CONTRIBUTING.md", "contributing.md");
     private static final Pattern LOCAL_LINK = Pattern.compile("(?:href|src)=\"(?![a-z]+:)([^\"]+)\"");

@@ -54,7 +54,7 @@ class StructureTest {
         sources.remove("distribution/tests/tidy/src/test/java/io/tenon/tidy/StructureTest.java");
         // These are shipped without the testkit, and their processes end with their input.
         sources.remove("bundles/membership/src/main/java/io/tenon/membership/RecoverProcess.java");
-        sources.remove("distribution/embedded/api/src/main/java/io/tenon/embedded/HostConnection.java");
+        sources.remove("distribution/libraries/embedded/api/src/main/java/io/tenon/embedded/HostConnection.java");
         sources.values().removeIf(source -> !START.matcher(source).find());
         assertEquals(Set.of(STARTER), sources.keySet(), "use ChildProcess.builder instead");
     }

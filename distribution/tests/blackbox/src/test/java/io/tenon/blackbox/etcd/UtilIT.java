@@ -92,7 +92,7 @@ class UtilIT {
         migrateToEtcd("rocksdb");
     }
 
-    /** The tests of {@code distribution/offline} run the same commands with these engines, in one process. */
+    /** The tests of {@code distribution/tools/offline} run the same commands with these engines, in one process. */
     @ParameterizedTest
     @ValueSource(strings = {"mvstore", "bolt"})
     @Tag("long")
