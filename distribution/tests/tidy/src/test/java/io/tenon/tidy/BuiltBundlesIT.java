@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.jar.Attributes;
 import java.util.jar.JarFile;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -50,6 +51,46 @@ class BuiltBundlesIT {
         }
         assertEquals("", String.join("\n", complaints));
         assertTrue(checked >= 10, "only " + checked + " bundles found");
+    }
+
+    @Test
+    void readmeListsEveryBundleAsItsManifestDoes() throws IOException {
+        var sourceTree = SourceTree.here();
+        List<ReadmeItem> unmatched = ReadmeItem.readAll(sourceTree.root().resolve("bundles/README.md"));
+        var corrections = new ArrayList<String>();
+        for (String module : sourceTree.modules().stream().filter(name -> !PLAIN_JARS.contains(name)).toList()) {
+            try (var content = new JarFile(sourceTree.jar(module).orElseThrow().toFile())) {
+                var item = ReadmeItem.of(module, content.getManifest().getMainAttributes());
+                if (!unmatched.remove(item)) {
+                    corrections.add("add below \"" + item.heading() + "\":\n" + item.line());
+                }
+            }
+        }
+        unmatched.forEach(item -> corrections.add("remove below \"" + item.heading() + "\":\n" + item.line()));
+        assertTrue(corrections.isEmpty(), "bundles/README.md differs from the manifests:\n" + String.join("\n", corrections) + "\n");
+    }
+
+    /** A bundle's line in {@code bundles/README.md}, with the heading of its role. */
+    private record ReadmeItem(String heading, String line) {
+
+        static ReadmeItem of(String module, Attributes headers) {
+            Path folder = Path.of("bundles").relativize(Path.of(module));
+            return new ReadmeItem("## " + headers.getValue("Bundle-Category"),
+                    "* [" + headers.getValue("Bundle-Name") + "](" + folder + "): " + headers.getValue("Bundle-Description"));
+        }
+
+        static List<ReadmeItem> readAll(Path page) throws IOException {
+            var items = new ArrayList<ReadmeItem>();
+            String heading = "";
+            for (String line : Files.readAllLines(page)) {
+                if (line.startsWith("#")) {
+                    heading = line;
+                } else if (line.startsWith("* ")) {
+                    items.add(new ReadmeItem(heading, line));
+                }
+            }
+            return items;
+        }
     }
 
     /** Without this header, the kernel would let an old version replace the bundle and bypass the audit log (ADR 71). */
