@@ -35,7 +35,7 @@ class SamplesIT {
             check("docs/shell.md", "`deleted` and `undelete`: keys that come back");
             awaitShell(node, "to now (revision 6)", "backup verify", "backup");
             check("docs/backup.md", "Turning it on");
-            check("docs/deploying.md", "Another storage engine on a running node");
+            check("docs/engines.md", "On one member");
             check("docs/shell.md", "`diag`: what is missing");
         }
     }
