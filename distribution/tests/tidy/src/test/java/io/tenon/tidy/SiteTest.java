@@ -58,8 +58,9 @@ class SiteTest {
     @Test
     void everyPageIsInTheNavigation() throws IOException {
         String home = Files.readString(site.resolve("index.html"));
-        assertEquals(List.of(), pages().stream().filter(page -> !home.contains("href=\"" + page + "\" class=\"md-nav__link")).toList(),
-                "list these in docs/index.md");
+        // The index of a folder is the title of its section, and that link has no class.
+        assertEquals(List.of(), pages().stream().filter(page -> !page.endsWith("/index.html"))
+                .filter(page -> !home.contains("href=\"" + page + "\" class=\"md-nav__link")).toList(), "list these in docs/index.md");
     }
 
     @Test
