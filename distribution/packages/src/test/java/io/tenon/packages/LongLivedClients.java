@@ -9,8 +9,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
 
 /** Clients that keep their connections to the Service of a release: a {@link SteadyWriter}, and a watch and the renewals of a lease by etcdctl. */
 final class LongLivedClients implements AutoCloseable {
@@ -58,11 +56,8 @@ final class LongLivedClients implements AutoCloseable {
     /** Fails unless the cluster has every acknowledged write. Requests may have failed. */
     void assertNothingIsLost() {
         awaitProgress();
-        Set<String> lost = new TreeSet<>(printed(SteadyWriter.ACKNOWLEDGED));
-        int acknowledged = lost.size();
-        release.etcdctl("get", "--prefix", "--keys-only", SteadyWriter.PREFIX).ok().lines().forEach(lost::remove);
-        assertEquals(Set.of(), lost, "of " + acknowledged + " acknowledged writes");
-        System.out.println(acknowledged + " writes were acknowledged, and " + printed(SteadyWriter.FAILED).size() + " failed");
+        List<String> acknowledged = printed(SteadyWriter.ACKNOWLEDGED);
+        WriteLoad.assertStored(acknowledged, release.etcdctl("get", "--prefix", "--keys-only", SteadyWriter.PREFIX), printed(SteadyWriter.FAILED).size());
     }
 
     /** Fails unless every write has succeeded, the watch has shown each of them once and in order, and the lease still exists. */

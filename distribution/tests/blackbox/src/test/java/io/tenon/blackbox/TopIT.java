@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.tenon.harness.BackgroundLoad;
 import io.tenon.harness.RawCalls;
 import io.tenon.servers.Await;
 import io.tenon.wire.etcdserverpb.MemberAddRequest;
@@ -13,10 +14,6 @@ import io.tenon.wire.etcdserverpb.RangeRequest;
 import io.tenon.wire.etcdserverpb.TxnRequest;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -87,23 +84,12 @@ class TopIT {
     }
 
     private static void updateAndStopUnderLoadFailNoRequest(TenonServer server, EtcdClient client) throws Exception {
-        AtomicBoolean done = new AtomicBoolean();
-        try (ExecutorService threads = Executors.newSingleThreadExecutor()) {
-            Future<Void> load = threads.submit(() -> {
-                while (!done.get()) {
-                    client.putOk("/app/key", EtcdClient.bytes("value"));
-                }
-                return null;
-            });
-            try {
-                server.shell().run("update top").ok();
-                Await.value("calls after the update", () -> rows(server, "top prefixes", "prefix"), prefixes -> prefixes.contains("/app/"));
-                assertTrue(server.shell().run("stop top").ok().startsWith("top stopped\n"));
-                client.assertServed();
-            } finally {
-                done.set(true);
-            }
-            load.get();
+        try (BackgroundLoad load = new BackgroundLoad()) {
+            load.repeat("the writer", () -> client.putOk("/app/key", EtcdClient.bytes("value")));
+            server.shell().run("update top").ok();
+            Await.value("calls after the update", () -> rows(server, "top prefixes", "prefix"), prefixes -> prefixes.contains("/app/"));
+            assertTrue(server.shell().run("stop top").ok().startsWith("top stopped\n"));
+            client.assertServed();
         }
     }
 }

@@ -2,6 +2,7 @@ package io.tenon.blackbox.backup;
 
 import com.google.protobuf.ByteString;
 import io.tenon.blackbox.EtcdClient;
+import io.tenon.harness.BackgroundLoad;
 import io.tenon.harness.RawCalls;
 import io.tenon.servers.Await;
 import io.tenon.wire.etcdserverpb.CompactionRequest;
@@ -15,15 +16,11 @@ import io.tenon.wire.etcdserverpb.RequestOp;
 import io.tenon.wire.etcdserverpb.TxnRequest;
 import io.tenon.wire.mvccpb.KeyValue;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Random;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 
 /** Random writes, leases and compactions through any member, and the keyspaces that the cluster has shown meanwhile. */
 final class RandomLoad implements AutoCloseable {
@@ -32,20 +29,12 @@ final class RandomLoad implements AutoCloseable {
     private final List<EtcdClient> clients;
     private final Random random;
     private final NavigableMap<Long, List<KeyValue>> seen = new ConcurrentSkipListMap<>();
-    private final ExecutorService thread = Executors.newSingleThreadExecutor();
-    private final Future<?> running;
-    private volatile boolean isStopped;
+    private final BackgroundLoad load = new BackgroundLoad();
 
     RandomLoad(List<String> endpoints, long seed) {
         clients = endpoints.stream().map(EtcdClient::new).toList();
         random = new Random(seed);
-        running = thread.submit(() -> {
-            while (!isStopped) {
-                step(clients.get(random.nextInt(clients.size())));
-                TimeUnit.MILLISECONDS.sleep(10);
-            }
-            return null;
-        });
+        load.repeat("the random load", Duration.ofMillis(10), () -> step(clients.get(random.nextInt(clients.size()))));
     }
 
     /** A request may fail, because members are killed. Only what a read has returned counts. */
@@ -81,20 +70,21 @@ final class RandomLoad implements AutoCloseable {
     /** Waits until the cluster has made so many further revisions. */
     void awaitRevisions(int count) {
         int before = seen.size();
-        Await.until(count + " revisions", () -> running.isDone() || seen.size() >= before + count);
+        Await.until(count + " revisions", () -> load.hasFailed() || seen.size() >= before + count);
     }
 
     /** Ends the load, and returns the keyspaces by their revisions. */
-    NavigableMap<Long, List<KeyValue>> stop() throws InterruptedException, ExecutionException {
-        isStopped = true;
-        running.get();
+    NavigableMap<Long, List<KeyValue>> stop() {
+        load.close();
         return seen;
     }
 
     @Override
     public void close() {
-        isStopped = true;
-        thread.close();
-        clients.forEach(EtcdClient::close);
+        try {
+            load.close();
+        } finally {
+            clients.forEach(EtcdClient::close);
+        }
     }
 }

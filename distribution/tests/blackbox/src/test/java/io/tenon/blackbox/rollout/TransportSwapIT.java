@@ -11,17 +11,15 @@ import io.tenon.blackbox.EtcdClient;
 import io.tenon.blackbox.EtcdPrograms;
 import io.tenon.blackbox.MetricsScrape;
 import io.tenon.blackbox.TenonServer;
+import io.tenon.harness.BackgroundLoad;
 import io.tenon.servers.Await;
 import io.tenon.servers.FreePorts;
 import io.tenon.servers.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -138,34 +136,23 @@ class TransportSwapIT {
 
     /** Each client counts its puts in the version of a key of its own, which shows a lost or a repeated proposal. */
     private void underLoad(Executable steps) throws Throwable {
-        List<String> wrong = new CopyOnWriteArrayList<>();
         AtomicLong answered = new AtomicLong();
-        List<Thread> clients = new ArrayList<>();
-        CountDownLatch over = new CountDownLatch(1);
-        for (TenonServer server : cluster.servers()) {
-            clients.add(Thread.ofPlatform().daemon().start(() -> {
-                String key = "counter/" + server.port() + "/" + Thread.currentThread().threadId();
-                try (EtcdClient client = new EtcdClient(server)) {
-                    for (long version = 1; !over.await(5, TimeUnit.MILLISECONDS); version++) {
-                        client.putOk(key, EtcdClient.bytes(VALUE));
-                        assertEquals(version, client.get(key).getKvs(0).getVersion());
-                        answered.incrementAndGet();
-                    }
-                } catch (Exception | AssertionError failure) {
-                    wrong.add(server.dataDirectory().getFileName() + ": " + failure);
-                }
-            }));
-        }
-        try {
-            Await.until("the first answers", () -> answered.get() >= 30 || !wrong.isEmpty());
+        Map<String, EtcdClient> clients = TENONS.stream().collect(Collectors.toMap(name -> name, name -> new EtcdClient(cluster.server(name))));
+        try (BackgroundLoad load = new BackgroundLoad()) {
+            clients.forEach((name, client) -> {
+                String key = "counter/" + name;
+                AtomicLong version = new AtomicLong();
+                load.repeat(name, Duration.ofMillis(5), () -> {
+                    client.putOk(key, EtcdClient.bytes(VALUE));
+                    assertEquals(version.incrementAndGet(), client.get(key).getKvs(0).getVersion());
+                    answered.incrementAndGet();
+                });
+            });
+            Await.until("the first answers", () -> answered.get() >= 30 || load.hasFailed());
             steps.execute();
         } finally {
-            over.countDown();
-            for (Thread client : clients) {
-                client.join();
-            }
+            clients.values().forEach(EtcdClient::close);
         }
         System.err.printf("%,d puts and as many reads were answered%n", answered.get());
-        assertEquals(List.of(), wrong);
     }
 }

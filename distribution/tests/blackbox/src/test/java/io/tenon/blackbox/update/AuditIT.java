@@ -10,6 +10,7 @@ import com.google.gson.JsonParser;
 import io.grpc.Status;
 import io.tenon.blackbox.EtcdClient;
 import io.tenon.blackbox.TenonServer;
+import io.tenon.harness.BackgroundLoad;
 import io.tenon.servers.Await;
 import io.tenon.wire.etcdserverpb.AuthEnableRequest;
 import io.tenon.wire.etcdserverpb.AuthUserAddRequest;
@@ -24,8 +25,6 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -133,22 +132,13 @@ class AuditIT {
     }
 
     private static List<String> writeDuringUpdate(ImageCopy image, TenonServer server, EtcdClient client) throws Exception {
-        var updated = new AtomicBoolean();
-        var load = new FutureTask<List<String>>(() -> {
-            var revisions = new ArrayList<String>();
-            while (!updated.get()) {
-                revisions.add(Long.toString(client.putOk("/load", EtcdClient.ZERO)));
-            }
-            return revisions;
-        });
-        Thread.ofPlatform().start(load);
-        try {
+        var revisions = new ArrayList<String>();
+        try (BackgroundLoad load = new BackgroundLoad()) {
+            load.repeat("the writer", () -> revisions.add(Long.toString(client.putOk("/load", EtcdClient.ZERO))));
             image.deploy("audit.jar", ImageCopy.version(ImageCopy.jar("audit"), "0.1.1"));
             server.awaitPrinted("\"file\":\"audit.jar\",\"state\":\"deployed\"");
-        } finally {
-            updated.set(true);
         }
-        return load.get();
+        return revisions;
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.MessageLite;
 import io.tenon.blackbox.EtcdClient;
+import io.tenon.harness.BackgroundLoad;
 import io.tenon.harness.RawCalls;
 import io.tenon.wire.authpb.Permission;
 import io.tenon.wire.etcdserverpb.AuthEnableRequest;
@@ -19,7 +20,6 @@ import io.tenon.wire.etcdserverpb.RangeRequest;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -44,24 +44,21 @@ class AuthUpdateIT {
                 byte[] answer = client.ok("Auth/Authenticate", AuthenticateRequest.newBuilder().setName("bob").setPassword("b").build());
                 Map<String, String> token = Map.of("token", AuthenticateResponse.parseFrom(answer).getToken());
                 findings.add("user");
-                AtomicBoolean over = new AtomicBoolean();
-                Thread working = Thread.ofPlatform().start(() -> {
-                    while (!over.get()) {
+                try (BackgroundLoad load = new BackgroundLoad()) {
+                    load.repeat("user", () -> {
                         expect("OK", client, "KV/Range", read("app"), token);
                         expect("OK", client, "KV/Put", PutRequest.newBuilder().setKey(bytes("app")).build(), token);
                         expect("PERMISSION_DENIED", client, "KV/Range", read("other"), token);
                         expect("INVALID_ARGUMENT", client, "KV/Range", read("app"), Map.of());
                         expect("UNAUTHENTICATED", client, "KV/Range", read("app"), Map.of("token", "bad.1"));
                         findings.progressed("user");
+                    });
+                    for (int round = 0; round < ROUNDS; round++) {
+                        findings.awaitProgress();
+                        node.update("io.tenon.auth");
                     }
-                });
-                for (int round = 0; round < ROUNDS; round++) {
                     findings.awaitProgress();
-                    node.update("io.tenon.auth");
                 }
-                findings.awaitProgress();
-                over.set(true);
-                working.join();
                 assertEquals(List.of(), findings.wrong());
             }
         }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import io.tenon.blackbox.EtcdClient;
 import io.tenon.blackbox.TenonServer;
+import io.tenon.harness.BackgroundLoad;
 import io.tenon.harness.RawCalls;
 import io.tenon.wire.etcdserverpb.RangeRequest;
 import java.net.URI;
@@ -16,10 +17,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,7 +29,6 @@ class FairnessIT {
     private static final byte[] LIST = RangeRequest.newBuilder().setKey(EtcdClient.bytes("/pods/")).setRangeEnd(EtcdClient.bytes("/pods0")).build()
             .toByteArray();
 
-    private final AtomicBoolean loading = new AtomicBoolean(true);
     @TempDir
     private Path folder;
 
@@ -43,13 +39,12 @@ class FairnessIT {
         image.deploy("fair.jar", ImageCopy.jar("fairness"));
         try (TenonServer server = TenonServer.startFrom(image.home(), folder.resolve("a.etcd"));
                 EtcdClient heavy = new EtcdClient(server);
-                EtcdClient quiet = new EtcdClient(server);
-                ExecutorService threads = Executors.newCachedThreadPool()) {
+                EtcdClient quiet = new EtcdClient(server)) {
             for (int pod = 0; pod < 20; pod++) {
                 heavy.putOk("/pods/" + pod, ByteString.copyFrom(new byte[20_000]));
             }
-            Future<?> load = threads.submit(() -> load(heavy.calls()));
-            try {
+            try (BackgroundLoad load = new BackgroundLoad()) {
+                load.repeat("the heavy client", () -> listAndPut(heavy.calls()));
                 awaitDelays(server, quiet);
                 image.deploy("fair.jar", ImageCopy.version(ImageCopy.jar("fairness"), "0.1.1"));
                 server.awaitPrinted("fairness 0.1.1 runs");
@@ -57,24 +52,17 @@ class FairnessIT {
                 Files.delete(image.deployed("fair.jar"));
                 server.awaitPrinted("\"msg\":\"bundle removed from the deploy folder\",\"bundle\":\"io.tenon.fairness\"");
                 quiet.assertServed();
-            } finally {
-                loading.set(false);
             }
-            load.get();
             assertEquals(List.of(), server.log().lines().filter(line -> line.contains("\"level\":\"error\"")).toList());
         }
     }
 
-    private int load(RawCalls calls) throws Exception {
-        int rounds = 0;
-        for (; loading.get(); rounds++) {
-            List<RawCalls.Pending> open = Stream.concat(Stream.generate(() -> calls.begin("KV/Range", LIST)).limit(16),
-                    Stream.generate(() -> calls.begin("KV/Put", PUT)).limit(400)).toList();
-            for (RawCalls.Pending call : open) {
-                assertTrue(call.end().isOk(), call.end().toString());
-            }
+    private static void listAndPut(RawCalls calls) throws Exception {
+        List<RawCalls.Pending> open = Stream.concat(Stream.generate(() -> calls.begin("KV/Range", LIST)).limit(16),
+                Stream.generate(() -> calls.begin("KV/Put", PUT)).limit(400)).toList();
+        for (RawCalls.Pending call : open) {
+            assertTrue(call.end().isOk(), call.end().toString());
         }
-        return rounds;
     }
 
     /** Sends the quiet client's requests until calls have waited in each lane. */

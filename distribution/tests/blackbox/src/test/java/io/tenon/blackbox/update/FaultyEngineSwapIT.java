@@ -11,6 +11,7 @@ import com.google.protobuf.MessageLite;
 import io.tenon.blackbox.EtcdClient;
 import io.tenon.blackbox.TenonUtil;
 import io.tenon.blackbox.update.PlantedJars.EngineMistake;
+import io.tenon.harness.BackgroundLoad;
 import io.tenon.harness.RawCalls;
 import io.tenon.servers.Await;
 import io.tenon.servers.CommandResult;
@@ -26,8 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -210,31 +209,22 @@ class FaultyEngineSwapIT {
     }
 
     private <T> T whileWriting(Callable<T> action) throws Exception {
-        var over = new AtomicBoolean();
-        var writer = CompletableFuture.runAsync(() -> write(over), Thread::startVirtualThread);
-        try {
+        try (RawCalls calls = new RawCalls(member.endpoint(), Duration.ofSeconds(20)); BackgroundLoad load = new BackgroundLoad()) {
+            load.repeat("the writer", Duration.ofMillis(20), () -> write(calls));
             return action.call();
-        } finally {
-            over.set(true);
-            writer.join();
         }
     }
 
     /** Every fourth round deletes an older key, which often is in the previous store. */
-    private void write(AtomicBoolean over) {
-        try (RawCalls calls = new RawCalls(member.endpoint(), Duration.ofSeconds(20))) {
-            while (!over.get()) {
-                int round = rounds.incrementAndGet();
-                String key = "/key/" + round;
-                acknowledged.put(key, EtcdClient.bytes(key));
-                send(calls, "KV/Put", key, EtcdClient.putOf(key, EtcdClient.bytes(key)));
-                if (round % 4 == 0) {
-                    String older = "/key/" + round / 2;
-                    acknowledged.remove(older);
-                    send(calls, "KV/DeleteRange", older, DeleteRangeRequest.newBuilder().setKey(EtcdClient.bytes(older)).build());
-                }
-                OperatedMember.pause(20);
-            }
+    private void write(RawCalls calls) {
+        int round = rounds.incrementAndGet();
+        String key = "/key/" + round;
+        acknowledged.put(key, EtcdClient.bytes(key));
+        send(calls, "KV/Put", key, EtcdClient.putOf(key, EtcdClient.bytes(key)));
+        if (round % 4 == 0) {
+            String older = "/key/" + round / 2;
+            acknowledged.remove(older);
+            send(calls, "KV/DeleteRange", older, DeleteRangeRequest.newBuilder().setKey(EtcdClient.bytes(older)).build());
         }
     }
 

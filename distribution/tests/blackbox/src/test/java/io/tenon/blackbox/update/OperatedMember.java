@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.gson.JsonParser;
 import io.tenon.blackbox.update.OperatorJars.JarVariant;
 import io.tenon.blackbox.update.OperatorStep.FailedStart;
+import io.tenon.harness.BackgroundLoad;
 import io.tenon.harness.OperatorShell;
 import io.tenon.servers.Await;
 import io.tenon.servers.CommandResult;
@@ -33,8 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -220,26 +220,22 @@ final class OperatedMember implements AutoCloseable {
 
     /** Runs an action while a client for each of these writes repeats it. Fails if one is accepted. */
     void forbidding(Set<GuardedWrite> forbidden, Runnable action) {
-        var over = new AtomicBoolean();
-        var clients = forbidden.stream().map(write -> CompletableFuture.runAsync(() -> insist(write, over), Thread::startVirtualThread)).toList();
-        try {
+        try (BackgroundLoad load = new BackgroundLoad()) {
+            forbidden.forEach(write -> load.repeat("the client for " + write, insisting(write)));
             action.run();
-        } finally {
-            over.set(true);
         }
-        clients.forEach(CompletableFuture::join);
     }
 
-    private void insist(GuardedWrite write, AtomicBoolean over) {
-        long pauseMillis = 15;
-        while (!over.get()) {
+    private BackgroundLoad.Step insisting(GuardedWrite write) {
+        var pauseMillis = new AtomicLong(15);
+        return () -> {
             HttpAnswer answer = post(write.path, write.body);
             assertFalse(answer.isOk(), () -> "the forbidden " + write + " was accepted");
-            pause(pauseMillis);
+            pause(pauseMillis.get());
             if (answer.status() != 0) {
-                pauseMillis = Math.min(MAX_PROBE_PAUSE_MILLIS, pauseMillis * 3 / 2);
+                pauseMillis.set(Math.min(MAX_PROBE_PAUSE_MILLIS, pauseMillis.get() * 3 / 2));
             }
-        }
+        };
     }
 
     private HttpAnswer post(String path, String body) {
