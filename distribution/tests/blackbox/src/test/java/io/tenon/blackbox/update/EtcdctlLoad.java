@@ -16,7 +16,6 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 
 /** etcd's Go client with its default retries: puts and gets one after the other, a watch, and a lease that it keeps alive. */
 final class EtcdctlLoad implements AutoCloseable {
@@ -100,22 +99,14 @@ final class EtcdctlLoad implements AutoCloseable {
     }
 
     private void compare(Map<String, Long> acknowledged) {
-        Map<String, Long> seen = new TreeMap<>();
-        long last = 0;
+        WatchedPuts seen = new WatchedPuts("etcdctl's watch", findings);
         for (String line : lines(watched)) {
             for (JsonElement event : events(line)) {
                 JsonObject kv = event.getAsJsonObject().getAsJsonObject("kv");
-                long revision = kv.get("mod_revision").getAsLong();
-                String key = new String(Base64.getDecoder().decode(kv.get("key").getAsString()), UTF_8);
-                if (revision <= last || seen.put(key, revision) != null) {
-                    findings.wrong("etcdctl's watch told of " + key + ", revision " + revision + ", after " + last);
-                }
-                last = revision;
+                seen.onEvent(new String(Base64.getDecoder().decode(kv.get("key").getAsString()), UTF_8), kv.get("mod_revision").getAsLong());
             }
         }
-        if (!seen.equals(acknowledged)) {
-            findings.wrong("etcdctl's watch told of " + seen.size() + " of " + acknowledged.size() + " puts, or of other revisions");
-        }
+        seen.checkEquals(acknowledged);
     }
 
     @Override

@@ -38,20 +38,20 @@ public final class JetcdLoad implements AutoCloseable {
 
     /** Revision of every acknowledged put; each key is used once. */
     final Map<String, Long> acknowledged = new ConcurrentHashMap<>();
-    private final Map<String, Long> seen = new ConcurrentHashMap<>();
     private final AtomicReference<Optional<String>> newest = new AtomicReference<>(Optional.empty());
     private final Semaphore room = new Semaphore(MOST_UNDER_WAY);
     private final LoadFindings findings;
+    private final WatchedPuts seen;
     private final Client client;
     private final long gapNanos;
     private final Thread caller;
     private volatile boolean calling = true;
     private volatile boolean stopping;
     private volatile boolean renewed;
-    private long lastRevision;
 
     public JetcdLoad(String endpoint, int requestsPerSecond, LoadFindings findings) throws Exception {
         this.findings = findings;
+        seen = new WatchedPuts("jetcd's watch", findings);
         findings.add("jetcd put", "jetcd get", "jetcd watch");
         gapNanos = TimeUnit.SECONDS.toNanos(1) / requestsPerSecond;
         client = Client.builder().endpoints("http://" + endpoint).build();
@@ -158,15 +158,7 @@ public final class JetcdLoad implements AutoCloseable {
 
     private void events(WatchResponse response) {
         for (WatchEvent event : response.getEvents()) {
-            long revision = event.getKeyValue().getModRevision();
-            String key = event.getKeyValue().getKey().toString(UTF_8);
-            if (revision <= lastRevision) {
-                findings.wrong("jetcd's watch told of revision " + revision + " after " + lastRevision);
-            }
-            lastRevision = revision;
-            if (seen.put(key, revision) != null) {
-                findings.wrong("jetcd's watch told of " + key + " twice");
-            }
+            seen.onEvent(event.getKeyValue().getKey().toString(UTF_8), event.getKeyValue().getModRevision());
             findings.progressed("jetcd watch");
         }
     }
@@ -178,10 +170,8 @@ public final class JetcdLoad implements AutoCloseable {
         stopping = true;
         caller.join();
         room.acquireUninterruptibly(MOST_UNDER_WAY);
-        Await.value("events of jetcd's watch for " + acknowledged.size() + " puts", seen::size, size -> size >= acknowledged.size());
-        if (!seen.equals(acknowledged)) {
-            findings.wrong("jetcd's watch told of " + seen.size() + " of " + acknowledged.size() + " puts, or of other revisions");
-        }
+        Await.value("events of jetcd's watch for " + acknowledged.size() + " puts", seen::count, size -> size >= acknowledged.size());
+        seen.checkEquals(acknowledged);
     }
 
     @Override

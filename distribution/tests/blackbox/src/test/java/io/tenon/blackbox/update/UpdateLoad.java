@@ -171,8 +171,7 @@ final class UpdateLoad implements AutoCloseable {
         private static final long TTL_SECONDS = StrictRun.ENABLED ? StrictRun.LEASE_SECONDS : 60;
         private static final long RENEW_MILLIS = 50;
 
-        /** Revision of every put that the watch has reported. */
-        private final Map<String, Long> seen = new ConcurrentHashMap<>();
+        private final WatchedPuts seen = new WatchedPuts(clients.prefix + "watch", findings);
         private final AtomicLong renewals = new AtomicLong();
         private final AtomicLong asked = new AtomicLong();
         private final Queue<Long> askedAtNanos = new ConcurrentLinkedQueue<>();
@@ -180,7 +179,6 @@ final class UpdateLoad implements AutoCloseable {
         private final RawCalls.Stream renewing = calls.stream("Lease/LeaseKeepAlive");
         private final long leaseId;
         private volatile boolean isOver;
-        private long lastRevision;
 
         Streams() throws Exception {
             leaseId = ask("Lease/LeaseGrant", LeaseGrantRequest.newBuilder().setTTL(TTL_SECONDS).build(), LeaseGrantResponse.parser()).getID();
@@ -232,30 +230,19 @@ final class UpdateLoad implements AutoCloseable {
                 findings.wrong("watch answered " + response);
             }
             for (Event event : response.getEventsList()) {
-                long revision = event.getKv().getModRevision();
-                if (revision <= lastRevision) {
-                    findings.wrong("event of revision " + revision + " after " + lastRevision);
-                }
-                lastRevision = revision;
-                if (seen.put(event.getKv().getKey().toStringUtf8(), revision) != null) {
-                    findings.wrong("event seen twice: " + event);
-                }
+                seen.onEvent(event.getKv().getKey().toStringUtf8(), event.getKv().getModRevision());
                 findings.progressed(clients.prefix + "watch");
             }
         }
 
         /** Waits until the streams have received everything, and compares. */
         void finish(Map<String, Long> acknowledged) {
-            Await.until("the last events and renewals", () -> seen.size() >= acknowledged.size() && askedAtNanos.isEmpty());
+            Await.until("the last events and renewals", () -> seen.count() >= acknowledged.size() && askedAtNanos.isEmpty());
             isOver = true;
             if (renewals.get() == 0 || !askedAtNanos.isEmpty() && asked.get() - renewals.get() > 1) {
                 findings.wrong(asked + " keep-alives were asked for, " + renewals + " answered");
             }
-            acknowledged.forEach((key, revision) -> {
-                if (!revision.equals(seen.get(key))) {
-                    findings.wrong("put of " + key + " was acknowledged with revision " + revision + ", the watch told " + seen.get(key));
-                }
-            });
+            seen.checkIncludes(acknowledged);
         }
     }
 }
