@@ -11,7 +11,6 @@ import io.tenon.servers.ServerProcess;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,9 +26,9 @@ class SmokeIT {
         Path programs = ServerKind.image().resolve("bin");
         Path data = folder.resolve("data");
         ServerAddresses addresses = ServerAddresses.loopback();
-        try (var node = new ServerProcess(Stream.concat(Stream.of(programs.resolve("tenon").toString(), "--data-dir", data.toString(), "--initial-cluster",
-                "default=" + addresses.peerUrl()), addresses.flags().stream()).toList(), Map.of(), folder.resolve("log"))) {
-            node.start();
+        try (var node = new ServerProcess(List.of(programs.resolve("tenon").toString()), Map.of(), folder.resolve("log"))) {
+            node.launch(addresses.soleMemberFlags(data));
+            node.awaitReady();
             String load = CommandResult.of(List.of(programs.resolve("tenon-bench").toString(), "txn-mixed", "--endpoints", addresses.endpoint(),
                     "--total", "100", "--key-space", "50", "--warmup", "0")).ok();
             assertTrue(load.contains("txn-mixed"), load);

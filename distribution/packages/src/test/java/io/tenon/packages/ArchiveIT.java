@@ -47,10 +47,10 @@ class ArchiveIT {
         String tenon = home.resolve("bin/tenon").toString();
         String data = folder.resolve("node.etcd").toString();
         // With this option a JVM does not start unless it can use its cache.
-        try (var server = new ServerProcess(List.of(tenon, "--data-dir", data, "--initial-cluster", "default=" + addresses.peerUrl()),
+        try (var server = new ServerProcess(List.of(tenon),
                 Map.of("TENON_JAVA_OPTS", "-XX:AOTMode=on", "JAVA_HOME", System.getProperty("java.home")), folder.resolve("node.log"));
                 HttpClient client = HttpClient.newHttpClient()) {
-            server.launch(addresses.flags());
+            server.launch(addresses.soleMemberFlags(Path.of(data)));
             server.awaitReady();
             assertEquals(home.resolve("runtime/bin/java"), Files.readSymbolicLink(Path.of("/proc/" + server.pid() + "/exe")));
             assertTrue(Files.readString(Path.of("/proc/" + server.pid() + "/maps")).contains(home.resolve("aot").toString()));

@@ -134,9 +134,8 @@ class ContainerImageIT {
 
     private static void saveSnapshotOfEtcd(Path file) {
         var addresses = ServerAddresses.loopback();
-        try (var etcd = new ServerProcess(List.of(Packages.etcdProgram("etcd").toString(), "--data-dir", folder + "/go.etcd", "--initial-cluster",
-                "default=" + addresses.peerUrl()), Map.of(), folder.resolve("go.log"))) {
-            etcd.launch(addresses.flags());
+        try (var etcd = new ServerProcess(List.of(Packages.etcdProgram("etcd").toString()), Map.of(), folder.resolve("go.log"))) {
+            etcd.launch(addresses.soleMemberFlags(folder.resolve("go.etcd")));
             etcd.awaitReady();
             String etcdctl = Packages.etcdProgram("etcdctl").toString();
             CommandResult.of(etcdctl, "--endpoints", addresses.endpoint(), "put", "saved", "yes").ok();

@@ -3,7 +3,9 @@ package io.tenon.servers;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The addresses of a server.
@@ -40,6 +42,12 @@ public record ServerAddresses(String host, int clientPort, int peerPort, int adv
     public List<String> flags() {
         return List.of("--listen-client-urls", clientUrl(), "--advertise-client-urls", clientUrl(),
                 "--listen-peer-urls", "http://" + host + ":" + peerPort, "--initial-advertise-peer-urls", peerUrl());
+    }
+
+    /** etcd's flags for the only member of a cluster, with these addresses and the default name. */
+    public List<String> soleMemberFlags(Path dataDirectory) {
+        return Stream.of(List.of("--data-dir", dataDirectory.toString()), flags(), List.of("--initial-cluster", "default=" + peerUrl()))
+                .flatMap(List::stream).toList();
     }
 
     /** True if the client port accepts connections. */

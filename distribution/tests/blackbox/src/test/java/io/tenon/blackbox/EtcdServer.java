@@ -7,21 +7,27 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** A server of stock etcd with one member. */
+/** A server of stock etcd. It is the only member of its cluster, unless its flags name others. */
 public final class EtcdServer extends ServerProcess {
     private final ServerAddresses addresses;
 
     private EtcdServer(ServerAddresses addresses, Path dataDirectory, List<String> flags) {
-        super(Stream.of(List.of(EtcdPrograms.program("etcd").toString(), "--data-dir", dataDirectory.toString()), addresses.flags(),
-                List.of("--initial-cluster", "default=" + addresses.peerUrl()), flags).flatMap(List::stream).toList(), Map.of(),
-                dataDirectory.resolveSibling(dataDirectory.getFileName() + ".go.log"));
+        super(Stream.of(List.of(EtcdPrograms.program("etcd").toString()), addresses.soleMemberFlags(dataDirectory), flags).flatMap(List::stream).toList(),
+                Map.of(), dataDirectory.resolveSibling(dataDirectory.getFileName() + ".go.log"));
         this.addresses = addresses;
     }
 
     /** Starts on this data directory and waits until the server serves. */
     public static EtcdServer start(Path dataDirectory, String... flags) {
+        EtcdServer server = launch(dataDirectory, flags);
+        server.awaitReady();
+        return server;
+    }
+
+    /** Starts without waiting, for a member that cannot serve before its peers run. */
+    public static EtcdServer launch(Path dataDirectory, String... flags) {
         EtcdServer server = new EtcdServer(ServerAddresses.loopback(), dataDirectory, List.of(flags));
-        server.start();
+        server.launch();
         return server;
     }
 

@@ -56,9 +56,8 @@ class RecordedVersionsTest {
 
     private static List<String> askEtcd(EtcdVersion version, Path folder, Function<RawCalls, List<String>> questions) throws IOException {
         ServerAddresses addresses = ServerAddresses.loopback();
-        List<String> command = Stream.of(List.of(version.require("etcd").toString(), "--data-dir", folder.resolve("data").toString(),
-                "--initial-cluster", "default=" + addresses.peerUrl()), addresses.flags(), TokenSigner.in(Files.createDirectory(folder)).flags())
-                .flatMap(List::stream).toList();
+        List<String> command = Stream.of(List.of(version.require("etcd").toString()), addresses.soleMemberFlags(folder.resolve("data")),
+                TokenSigner.in(Files.createDirectory(folder)).flags()).flatMap(List::stream).toList();
         try (ServerProcess etcd = new ServerProcess(command, Map.of(), folder.resolve("log")); RawCalls calls = new RawCalls(addresses.endpoint())) {
             etcd.start();
             etcd.awaitPrinted("set initial cluster version");

@@ -26,8 +26,7 @@ final class ServerUnderTest extends ServerProcess {
     private final ServerAddresses addresses;
 
     private ServerUnderTest(NamedCommand server, Path folder, ServerAddresses addresses) {
-        super(Stream.of(server.command(), List.of("--data-dir", folder.resolve("data").toString()), addresses.flags(),
-                List.of("--initial-cluster", "default=" + addresses.peerUrl())).flatMap(List::stream).toList(), Map.of(), folder.resolve("log"));
+        super(Stream.concat(server.command().stream(), addresses.soleMemberFlags(folder.resolve("data")).stream()).toList(), Map.of(), folder.resolve("log"));
         this.name = server.name();
         this.folder = folder;
         this.addresses = addresses;

@@ -51,9 +51,8 @@ class SameAsEtcdIT {
     void leasesLocksAndWatchesGiveTheSameResults(Tenon tenon, @TempDir Path folder) {
         Path program = TestPrograms.find("etcd").orElseGet(() -> Assumptions.abort(TestPrograms.missing()));
         var addresses = ServerAddresses.loopback();
-        try (var etcd = new ServerProcess(List.of(program.toString(), "--data-dir", folder + "/go.etcd", "--initial-cluster", "default=" + addresses.peerUrl()),
-                Map.of(), folder.resolve("log"))) {
-            etcd.launch(addresses.flags());
+        try (var etcd = new ServerProcess(List.of(program.toString()), Map.of(), folder.resolve("log"))) {
+            etcd.launch(addresses.soleMemberFlags(folder.resolve("go.etcd")));
             etcd.awaitReady();
             assertEquals(transcript(addresses.clientUrl(), time -> new CompletableFuture<Boolean>()
                     .completeOnTimeout(true, time.toMillis(), TimeUnit.MILLISECONDS).join()), transcript(tenon.endpoint(), tenon.clock()::advance));

@@ -56,9 +56,8 @@ record Trial(ServerKind kind, Path folder) {
         Map<String, String> flags = features();
         cases.forEach(each -> flags.put(each.flag().name(), each.value()));
         Path program = kind == ServerKind.ETCD ? EtcdPrograms.program("etcd") : kind.requireProgram();
-        List<String> command = new ArrayList<>(List.of(program.toString(), "--data-dir=" + place.resolve("data"),
-                "--initial-cluster=default=" + addresses.peerUrl()));
-        command.addAll(addresses.flags());
+        List<String> command = new ArrayList<>(List.of(program.toString()));
+        command.addAll(addresses.soleMemberFlags(place.resolve("data")));
         command.add("--listen-client-urls=" + addresses.clientUrl() + ",https://127.0.0.1:" + FreePorts.next());
         flags.forEach((name, value) -> command.add("--" + name + "=" + value));
         try (var server = new ServerProcess(command, Map.of(), place.resolve("log"))) {

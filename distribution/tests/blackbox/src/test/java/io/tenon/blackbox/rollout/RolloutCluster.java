@@ -7,6 +7,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.tenon.blackbox.EtcdClient;
+import io.tenon.blackbox.EtcdServer;
 import io.tenon.blackbox.InitialCluster;
 import io.tenon.blackbox.TenonServer;
 import io.tenon.blackbox.update.PacedLoad;
@@ -96,6 +97,11 @@ public final class RolloutCluster implements AutoCloseable {
                 .toArray(String[]::new);
         servers.put(name, TenonServer.launch(folder.resolve(name), all));
         return server(name);
+    }
+
+    /** Starts a member of stock etcd without waiting. The caller closes it, and the checks of this class leave it out. */
+    EtcdServer launchEtcd(String name) throws IOException {
+        return EtcdServer.launch(folder.resolve(name), peerFlags(name));
     }
 
     /** Waits until all members serve, and each knows that the others are ready. */

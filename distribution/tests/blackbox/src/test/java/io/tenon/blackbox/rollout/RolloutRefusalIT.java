@@ -7,22 +7,19 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.tenon.blackbox.EtcdPrograms;
+import io.tenon.blackbox.EtcdServer;
 import io.tenon.blackbox.InitialCluster;
 import io.tenon.blackbox.TenonServer;
 import io.tenon.blackbox.rollout.TroubleBundle.Mistake;
 import io.tenon.servers.Await;
 import io.tenon.servers.CommandResult;
-import io.tenon.servers.FreePorts;
 import io.tenon.servers.JarSigning;
-import io.tenon.servers.ServerProcess;
 import io.tenon.testkit.TlsClient;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -164,22 +161,18 @@ class RolloutRefusalIT {
     /** The third member runs Tenon without the bundle, as an older release does. */
     @Test
     void membersWithoutRolloutsAreNamedAndLeftAlone() throws IOException {
-        String endpoint = "127.0.0.1:" + FreePorts.next();
         try (RolloutCluster cluster = new RolloutCluster(folder, "m1", "m2", "etcd", "older");
-             ServerProcess etcd = new ServerProcess(Stream.concat(Stream.of(EtcdPrograms.program("etcd").toString(), "--data-dir=" + folder.resolve("etcd"),
-                     "--listen-client-urls=http://" + endpoint, "--advertise-client-urls=http://" + endpoint), Stream.of(cluster.peerFlags("etcd"))).toList(),
-                     Map.of(), folder.resolve("etcd.log"));
+             EtcdServer etcd = cluster.launchEtcd("etcd");
              TenonServer older = TenonServer.launch(folder.resolve("older"),
                      Stream.concat(Stream.of(cluster.peerFlags("older")), Stream.of("--profile=minimal")).toArray(String[]::new))) {
-            etcd.launch();
             cluster.launch("m1");
             cluster.launch("m2");
             etcd.awaitReady();
             older.awaitReady();
             cluster.awaitReady();
-            List<String> all = List.of(endpoint, older.endpoint(), cluster.server("m1").endpoint(), cluster.server("m2").endpoint());
+            List<String> all = List.of(etcd.endpoint(), older.endpoint(), cluster.server("m1").endpoint(), cluster.server("m2").endpoint());
 
-            RolloutCluster.lead(endpoint, all);
+            RolloutCluster.lead(etcd.endpoint(), all);
             cluster.assertFailed(cluster.run("m1", SET + NOW), "the leader etcd ", "move-leader", UNCHANGED);
 
             RolloutCluster.lead(cluster.server("m2").endpoint(), all);
@@ -187,7 +180,7 @@ class RolloutRefusalIT {
             assertTrue(output.contains("Left alone: etcd") && output.contains("Left alone: older"), output);
             assertEquals(List.of("", ""), cluster.versions("raft-prevote"));
 
-            RolloutCluster.lead(endpoint, all);
+            RolloutCluster.lead(etcd.endpoint(), all);
             cluster.replace("m1", RolloutCluster.status(cluster.server("m1").endpoint()).getHeader().getMemberId());
             assertEquals("", cluster.version("m1", "raft-prevote"));
             assertTrue(etcd.isAlive() && older.isAlive());

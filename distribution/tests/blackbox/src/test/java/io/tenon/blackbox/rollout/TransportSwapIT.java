@@ -8,13 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
 import io.tenon.blackbox.EtcdClient;
-import io.tenon.blackbox.EtcdPrograms;
+import io.tenon.blackbox.EtcdServer;
 import io.tenon.blackbox.MetricsScrape;
 import io.tenon.blackbox.TenonServer;
 import io.tenon.harness.BackgroundLoad;
 import io.tenon.servers.Await;
-import io.tenon.servers.FreePorts;
-import io.tenon.servers.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -42,17 +40,15 @@ class TransportSwapIT {
 
     @Test
     void swapsFailNoRequestAndCauseNoElection() throws Throwable {
-        String etcdEndpoint = "127.0.0.1:" + FreePorts.next();
         cluster = new RolloutCluster(folder, "m1", "m2", "m3", "etcd");
-        try (RolloutCluster _ = cluster; ServerProcess etcd = etcd(etcdEndpoint)) {
-            etcd.launch();
+        try (RolloutCluster _ = cluster; EtcdServer etcd = cluster.launchEtcd("etcd")) {
             cluster.launch("m1", ELECTION_TIMEOUT);
             cluster.launch("m2", ELECTION_TIMEOUT, "--tenon-transport-zstd");
             cluster.launch("m3", ELECTION_TIMEOUT);
             etcd.awaitReady();
             cluster.awaitReady();
             RolloutCluster.lead(cluster.server("m3").endpoint(),
-                    Stream.concat(Stream.of(etcdEndpoint), cluster.servers().stream().map(TenonServer::endpoint)).toList());
+                    Stream.concat(Stream.of(etcd.endpoint()), cluster.servers().stream().map(TenonServer::endpoint)).toList());
             awaitCompressing("m2");
 
             underLoad(this::swapWithoutElection);
@@ -64,12 +60,6 @@ class TransportSwapIT {
                     .filter(line -> !line.contains("overrides --tenon-transport-zstd")).toList());
             assertFalse(etcd.log().contains("/raft/upgrade"), etcd::log);
         }
-    }
-
-    private ServerProcess etcd(String endpoint) throws IOException {
-        return new ServerProcess(Stream.concat(Stream.of(EtcdPrograms.program("etcd").toString(), "--data-dir=" + folder.resolve("etcd"), ELECTION_TIMEOUT,
-                "--listen-client-urls=http://" + endpoint, "--advertise-client-urls=http://" + endpoint), Stream.of(cluster.peerFlags("etcd"))).toList(),
-                Map.of(), folder.resolve("etcd.log"));
     }
 
     private void swapWithoutElection() throws IOException {
