@@ -4,30 +4,24 @@ import com.google.gson.Gson;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.tenon.servers.FreePorts;
+import io.tenon.servers.KubernetesConfig;
+import io.tenon.servers.LocalAuthority;
 import io.tenon.servers.ServerProcess;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 
 /** A kube-apiserver on loopback, with a client of it, and on request its controllers and its scheduler. The requests are thread-safe. */
 final class KubernetesProcesses implements AutoCloseable {
@@ -37,10 +31,8 @@ final class KubernetesProcesses implements AutoCloseable {
     private static final int NOT_FOUND = 404;
     private static final Gson GSON = new Gson();
 
-    private final String url;
-    private final String token = UUID.randomUUID().toString();
     private final Path program;
-    private final MemberUnderTest.Tls tls;
+    private final KubernetesConfig config;
     /** The first is kube-apiserver. */
     private final List<ServerProcess> processes = new ArrayList<>();
     private final HttpClient client;
@@ -53,36 +45,12 @@ final class KubernetesProcesses implements AutoCloseable {
      */
     KubernetesProcesses(Path program, ClusterUnderTest cluster) throws IOException, GeneralSecurityException {
         this.program = program;
-        tls = cluster.tls().orElseThrow();
-        int port = FreePorts.next();
-        url = "https://127.0.0.1:" + port;
-        Path tokens = Files.writeString(tls.key().resolveSibling("tokens.csv"), token + ",bench,1,system:masters\n");
+        MemberUnderTest.Tls tls = cluster.tls().orElseThrow();
+        config = KubernetesConfig.withCertificate(tls.key().getParent(), FreePorts.next(), tls.authority(),
+                new LocalAuthority.Issued(tls.certificate(), tls.key()));
         String members = cluster.members().stream().map(member -> "https://" + member.addresses().endpoint()).collect(Collectors.joining(","));
-        add(program, "--etcd-servers=" + members, "--etcd-cafile=" + tls.authority(), "--etcd-certfile=" + tls.certificate(), "--etcd-keyfile=" + tls.key(),
-                "--tls-cert-file=" + tls.certificate(), "--tls-private-key-file=" + tls.key(), "--bind-address=127.0.0.1", "--advertise-address=127.0.0.1",
-                "--endpoint-reconciler-type=none", "--secure-port=" + port, "--token-auth-file=" + tokens, "--service-account-issuer=" + url,
-                "--service-account-key-file=" + tls.certificate(), "--service-account-signing-key-file=" + tls.key(),
-                "--service-cluster-ip-range=10.96.0.0/16");
-        client = HttpClient.newBuilder().sslContext(trusting(tls.authority())).build();
-    }
-
-    private ServerProcess add(Path file, String... flags) {
-        processes.add(new ServerProcess(Stream.concat(Stream.of(file.toString()), Stream.of(flags)).toList(), Map.of(),
-                tls.key().resolveSibling(file.getFileName() + ".log")));
-        return processes.getLast();
-    }
-
-    private static SSLContext trusting(Path authority) throws IOException, GeneralSecurityException {
-        KeyStore trusted = KeyStore.getInstance("PKCS12");
-        trusted.load(null, null);
-        try (InputStream in = Files.newInputStream(authority)) {
-            trusted.setCertificateEntry("authority", CertificateFactory.getInstance("X.509").generateCertificate(in));
-        }
-        TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
-        trust.init(trusted);
-        SSLContext context = SSLContext.getInstance("TLS");
-        context.init(null, trust.getTrustManagers(), null);
-        return context;
+        processes.add(config.apiServer(program.toString(), members, List.of()));
+        client = HttpClient.newBuilder().sslContext(config.trust()).build();
     }
 
     /** Starts kube-apiserver with further flags, and waits until it is ready. */
@@ -92,19 +60,17 @@ final class KubernetesProcesses implements AutoCloseable {
     }
 
     /** Starts kube-controller-manager and kube-scheduler without waiting. They open no port, and a late lease does not make a node fail. */
-    void startControllers() throws IOException {
-        Path config = Files.writeString(tls.key().resolveSibling("kubeconfig"), """
-                apiVersion: v1
-                kind: Config
-                clusters: [{name: c, cluster: {server: "%s", certificate-authority: "%s"}}]
-                users: [{name: u, user: {token: "%s"}}]
-                contexts: [{name: c, context: {cluster: c, user: u}}]
-                current-context: c
-                """.formatted(url, tls.authority(), token));
-        add(program.resolveSibling("kube-controller-manager"), "--kubeconfig=" + config, "--leader-elect=false", "--secure-port=0",
-                "--root-ca-file=" + tls.authority(), "--service-account-private-key-file=" + tls.key(), "--kube-api-qps=200", "--kube-api-burst=200",
-                "--flex-volume-plugin-dir=" + config.resolveSibling("plugins"), "--node-monitor-grace-period=1h").launch();
-        add(program.resolveSibling("kube-scheduler"), "--kubeconfig=" + config, "--leader-elect=false", "--secure-port=0").launch();
+    void startControllers() {
+        Path kubeconfig = config.kubeconfig();
+        launch(config.controllerManager(program.resolveSibling("kube-controller-manager").toString(), List.of("--kube-api-qps=200", "--kube-api-burst=200",
+                "--flex-volume-plugin-dir=" + kubeconfig.resolveSibling("plugins"), "--node-monitor-grace-period=1h")));
+        launch(new ServerProcess(List.of(program.resolveSibling("kube-scheduler").toString(), "--kubeconfig=" + kubeconfig, "--leader-elect=false",
+                "--secure-port=0"), Map.of(), kubeconfig.resolveSibling("scheduler.log")));
+    }
+
+    private void launch(ServerProcess process) {
+        processes.add(process);
+        process.launch();
     }
 
     /** Waits for up to five minutes. It fails at once if one of the programs has ended. */
@@ -155,8 +121,7 @@ final class KubernetesProcesses implements AutoCloseable {
 
     private HttpRequest request(String method, String path, String body) {
         String type = method.equals("PATCH") ? "application/strategic-merge-patch+json" : "application/json";
-        return HttpRequest.newBuilder(URI.create(url + path)).timeout(REQUEST_TIMEOUT).headers("Authorization", "Bearer " + token, "Content-Type", type)
-                .method(method, HttpRequest.BodyPublishers.ofString(body)).build();
+        return config.request(path).timeout(REQUEST_TIMEOUT).header("Content-Type", type).method(method, HttpRequest.BodyPublishers.ofString(body)).build();
     }
 
     @Override

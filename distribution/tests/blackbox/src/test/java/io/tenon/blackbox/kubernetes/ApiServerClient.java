@@ -2,33 +2,25 @@ package io.tenon.blackbox.kubernetes;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.tenon.servers.KubernetesConfig;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
-import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.List;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 
 /** Calls kube-apiserver over one HTTP/2 connection, which is far cheaper than kubectl. Bodies are lenient JSON. Any thread may call it. */
 final class ApiServerClient implements AutoCloseable {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(90);
 
-    private final String address;
-    private final String token;
+    private final KubernetesConfig config;
     private final HttpClient http;
 
     /** The server has answered with an error. */
@@ -51,21 +43,9 @@ final class ApiServerClient implements AutoCloseable {
     record ObjectList(String version, List<ApiObject> items) {
     }
 
-    ApiServerClient(String address, String token, Path certificates) throws IOException, GeneralSecurityException {
-        this.address = address;
-        this.token = token;
-        KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
-        trusted.load(null, null);
-        try (InputStream in = Files.newInputStream(certificates)) {
-            for (Certificate certificate : CertificateFactory.getInstance("X.509").generateCertificates(in)) {
-                trusted.setCertificateEntry("certificate-" + trusted.size(), certificate);
-            }
-        }
-        TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        trust.init(trusted);
-        SSLContext tls = SSLContext.getInstance("TLS");
-        tls.init(null, trust.getTrustManagers(), null);
-        http = HttpClient.newBuilder().sslContext(tls).proxy(HttpClient.Builder.NO_PROXY).build();
+    ApiServerClient(KubernetesConfig config) throws IOException, GeneralSecurityException {
+        this.config = config;
+        http = HttpClient.newBuilder().sslContext(config.trust()).proxy(HttpClient.Builder.NO_PROXY).build();
     }
 
     /** @param path that of the kind, perhaps with a query */
@@ -118,7 +98,7 @@ final class ApiServerClient implements AutoCloseable {
     }
 
     private HttpRequest.Builder request(String path) {
-        return HttpRequest.newBuilder(URI.create(address + path)).header("Authorization", "Bearer " + token).timeout(REQUEST_TIMEOUT);
+        return config.request(path).timeout(REQUEST_TIMEOUT);
     }
 
     private JsonObject send(String method, String path, String type, String body) {

@@ -8,55 +8,34 @@ import com.google.gson.JsonParser;
 import io.tenon.servers.Await;
 import io.tenon.servers.ChildProcess;
 import io.tenon.servers.CommandResult;
-import io.tenon.servers.FreePorts;
+import io.tenon.servers.KubernetesConfig;
 import io.tenon.servers.ServerProcess;
 import io.tenon.testkit.process.TestPrograms;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyPairGenerator;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** kube-apiserver and kube-controller-manager on loopback. There is no kubelet, so pods stay pending unless {@link StandIns} run. */
 final class ControlPlane implements AutoCloseable {
     private final Path folder;
-    private final int port = FreePorts.next();
-    private final String token = UUID.randomUUID().toString();
+    private final KubernetesConfig config;
     private final ServerProcess apiServer;
     private final ServerProcess controllers;
 
     /** Does not start it yet. */
     ControlPlane(Path folder, String etcdEndpoint, List<String> flags) throws IOException, GeneralSecurityException {
         this.folder = Files.createDirectories(folder);
-        Path tokens = Files.writeString(folder.resolve("tokens"), token + ",admin,admin,system:masters\n");
-        Path key = Files.writeString(folder.resolve("accounts.key"), "-----BEGIN PRIVATE KEY-----\n"
-                + Base64.getMimeEncoder().encodeToString(KeyPairGenerator.getInstance("RSA").generateKeyPair().getPrivate().getEncoded())
-                + "\n-----END PRIVATE KEY-----\n");
-        Path authority = folder.resolve("apiserver.crt");
-        Files.writeString(folder.resolve("kubeconfig"), """
-                apiVersion: v1
-                kind: Config
-                clusters: [{name: c, cluster: {server: "https://127.0.0.1:%d", certificate-authority: "%s"}}]
-                users: [{name: u, user: {token: "%s"}}]
-                contexts: [{name: c, context: {cluster: c, user: u}}]
-                current-context: c
-                """.formatted(port, authority, token));
-        List<String> words = new ArrayList<>(List.of(program("kube-apiserver"), "--etcd-servers=http://" + etcdEndpoint, "--etcd-compaction-interval=3s",
-                "--bind-address=127.0.0.1", "--advertise-address=127.0.0.1", "--endpoint-reconciler-type=none", "--secure-port=" + port, "--cert-dir=" + folder,
-                "--token-auth-file=" + tokens, "--service-account-issuer=https://kubernetes.default.svc", "--service-account-key-file=" + key,
-                "--service-account-signing-key-file=" + key, "--service-cluster-ip-range=10.96.0.0/16"));
-        words.addAll(flags);
-        apiServer = new ServerProcess(words, Map.of(), folder.resolve("apiserver.log"));
-        controllers = new ServerProcess(List.of(program("kube-controller-manager"), "--kubeconfig=" + folder.resolve("kubeconfig"), "--leader-elect=false",
-                "--secure-port=0", "--root-ca-file=" + authority, "--service-account-private-key-file=" + key, "--kube-api-qps=500", "--kube-api-burst=500"),
-                Map.of(), folder.resolve("controllers.log"));
+        config = KubernetesConfig.selfSigned(folder);
+        apiServer = config.apiServer(program("kube-apiserver"), "http://" + etcdEndpoint,
+                Stream.concat(Stream.of("--etcd-compaction-interval=3s"), flags.stream()).toList());
+        controllers = config.controllerManager(program("kube-controller-manager"), List.of("--kube-api-qps=500", "--kube-api-burst=500"));
     }
 
     /** Skips the test without them. */
@@ -91,22 +70,19 @@ final class ControlPlane implements AutoCloseable {
 
     /** A client with its own connection. kube-apiserver must have started, because it makes its certificate then. */
     ApiServerClient connect() throws IOException, GeneralSecurityException {
-        return new ApiServerClient("https://127.0.0.1:" + port, token, folder.resolve("apiserver.crt"));
+        return new ApiServerClient(config);
     }
 
     /** Runs Helm without the user's settings and plugins. */
     CommandResult helm(List<String> arguments) {
         List<String> words = new ArrayList<>(List.of("env", "--ignore-environment", ChildProcess.mark() + "=1", "HOME=" + folder.resolve("helm"),
-                "KUBECONFIG=" + folder.resolve("kubeconfig"), program("helm")));
+                "KUBECONFIG=" + config.kubeconfig(), program("helm")));
         words.addAll(arguments);
         return CommandResult.of(words);
     }
 
     CommandResult kubectl(String input, List<String> arguments) {
-        List<String> words = new ArrayList<>(List.of(program("kubectl"), "--kubeconfig=" + folder.resolve("kubeconfig"), "--cache-dir="
-                + folder.resolve("cache")));
-        words.addAll(arguments);
-        return CommandResult.of(words, Map.of(), input);
+        return config.kubectl(program("kubectl"), input, arguments);
     }
 
     String ok(String... arguments) {

@@ -5,11 +5,9 @@ import io.tenon.chaos.member.MemberProcess;
 import io.tenon.chaos.member.ProcessCluster;
 import io.tenon.chaos.network.NamespaceNetwork;
 import io.tenon.servers.CommandResult;
-import io.tenon.servers.LocalAuthority;
+import io.tenon.servers.KubernetesConfig;
 import io.tenon.servers.ServerProcess;
 import java.io.IOException;
-import java.net.URI;
-import java.net.URL;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -19,9 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadLocalRandom;
@@ -37,7 +33,7 @@ import java.util.stream.Stream;
 final class KubernetesLoad implements AutoCloseable {
     static final String USER = "kube-apiserver";
 
-    private static final String URL = "https://127.0.0.1:6443";
+    private static final int PORT = 6443;
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
     private static final int CONFIG_MAPS = 300;
     private static final int CONFIG_MAPS_OF_ACCIDENT = 30;
@@ -46,7 +42,7 @@ final class KubernetesLoad implements AutoCloseable {
     private static final Pattern COUNTER = Pattern.compile("\"counter\": ?\"(\\d+)\"");
 
     private final Path folder;
-    private final String token = UUID.randomUUID().toString();
+    private final KubernetesConfig config;
     private final HttpClient http;
     private final ServerProcess apiServer;
     private final ServerProcess controllers;
@@ -60,27 +56,13 @@ final class KubernetesLoad implements AutoCloseable {
 
     KubernetesLoad(Path folder, List<MemberProcess> members, RenewedCertificates certificates, Duration period) throws IOException {
         this.folder = Files.createDirectories(folder);
-        LocalAuthority.Issued own = certificates.issue(USER);
+        config = KubernetesConfig.withCertificate(folder, PORT, certificates.authority(), certificates.issue(USER));
         http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).sslContext(certificates.trust()).build();
-        Path config = Files.writeString(folder.resolve("kubeconfig"), """
-                apiVersion: v1
-                kind: Config
-                clusters: [{name: c, cluster: {server: "%s", certificate-authority: "%s"}}]
-                users: [{name: u, user: {token: "%s"}}]
-                contexts: [{name: c, context: {cluster: c, user: u}}]
-                current-context: c
-                """.formatted(URL, certificates.authority(), token));
-        apiServer = new ServerProcess(List.of(SoakCommand.program("kube-apiserver"),
-                "--etcd-servers=" + members.stream().map(member -> "https://" + member.endpoint()).collect(Collectors.joining(",")),
-                "--etcd-cafile=" + certificates.authority(), "--etcd-certfile=" + own.certificate(), "--etcd-keyfile=" + own.key(),
-                "--etcd-compaction-interval=" + SoakPlan.flag(period), "--event-ttl=" + SoakPlan.flag(period), "--bind-address=127.0.0.1",
-                "--advertise-address=" + NamespaceNetwork.OWN_HOST, "--tls-cert-file=" + own.certificate(), "--tls-private-key-file=" + own.key(),
-                "--token-auth-file=" + Files.writeString(folder.resolve("tokens"), token + ",admin,admin,system:masters\n"),
-                "--service-account-issuer=https://kubernetes.default.svc", "--service-account-key-file=" + own.certificate(),
-                "--service-account-signing-key-file=" + own.key(), "--service-cluster-ip-range=10.96.0.0/16"), Map.of(), folder.resolve("apiserver.log"));
-        controllers = new ServerProcess(List.of(SoakCommand.program("kube-controller-manager"), "--kubeconfig=" + config, "--leader-elect=false",
-                "--secure-port=0", "--root-ca-file=" + certificates.authority(), "--service-account-private-key-file=" + own.key()), Map.of(),
-                folder.resolve("controllers.log"));
+        apiServer = config.apiServer(SoakCommand.program("kube-apiserver"),
+                members.stream().map(member -> "https://" + member.endpoint()).collect(Collectors.joining(",")),
+                List.of("--etcd-compaction-interval=" + SoakPlan.flag(period), "--event-ttl=" + SoakPlan.flag(period),
+                        "--advertise-address=" + NamespaceNetwork.OWN_HOST, "--endpoint-reconciler-type=lease"));
+        controllers = config.controllerManager(SoakCommand.program("kube-controller-manager"), List.of());
     }
 
     void start(BackgroundTasks tasks) {
@@ -151,7 +133,7 @@ final class KubernetesLoad implements AutoCloseable {
     }
 
     private HttpRequest.Builder request(String path) {
-        return HttpRequest.newBuilder(URI.create(URL + path)).header("Authorization", "Bearer " + token).timeout(REQUEST_TIMEOUT);
+        return config.request(path).timeout(REQUEST_TIMEOUT);
     }
 
     private Optional<String> send(HttpRequest.Builder request) {
