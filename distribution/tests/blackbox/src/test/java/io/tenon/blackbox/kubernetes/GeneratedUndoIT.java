@@ -15,20 +15,13 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Gatherers;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -40,11 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * accidents at the same time, and one command undoes them. CONTRIBUTING.md describes the properties.
  */
 class GeneratedUndoIT {
-    private static final long FIRST = Long.getLong("tenon.undo.first", 1);
-    private static final int SEEDS = Integer.getInteger("tenon.undo.seeds", 6);
-    private static final int ROUND_SEEDS = Integer.getInteger("tenon.undo.round", 25);
-    private static final List<Variant> VARIANTS = Stream.of(System.getProperty("tenon.undo.variant", "prefixes").split(",", -1))
-            .map(name -> Variant.valueOf(name.toUpperCase(Locale.ROOT))).toList();
+    private static final UndoRounds ROUNDS = UndoRounds.fromProperties(6, 25, Variant.PREFIXES);
     /**
      * These seeds must end without a conflict, unless a key is rotated. They only create and delete objects, and each volume or claim that they delete is in
      * use, so no disk is destroyed. Of the other default seeds, 2 removes the labels of a ControllerRevision, 3 creates a Job again with another immutable
@@ -72,19 +61,19 @@ class GeneratedUndoIT {
     @Timeout(value = 24, unit = TimeUnit.HOURS)
     void everyObjectIsAsItWasOrIsNamed() throws Exception {
         ControlPlane.assumePrograms();
-        List<List<Long>> rounds = new ArrayList<>(LongStream.range(FIRST, FIRST + SEEDS).boxed().gather(Gatherers.windowFixed(ROUND_SEEDS)).toList());
-        if (TestEffort.LONG && FIRST != 1) {
+        List<List<Long>> rounds = new ArrayList<>(ROUNDS.seedsByCluster(ROUNDS.roundSize()));
+        if (TestEffort.LONG && ROUNDS.first() != 1) {
             // Any new seed may end with a conflict, so only these show that undo succeeds.
             rounds.add(REVERSIBLE_SEEDS.stream().sorted().toList());
         }
         for (int round = 0; round < rounds.size(); round++) {
-            try (UndoCluster cluster = new UndoCluster(folder.resolve("round-" + round), VARIANTS.get(round % VARIANTS.size()))) {
+            try (UndoCluster cluster = ROUNDS.startCluster(folder, round)) {
                 List<ApiResource> kinds = ClusterDump.kinds(cluster.plane());
                 assertEquals(List.of(), kinds.stream().filter(kind -> !GeneratedAccident.SAMPLES.containsKey(kind.kind())).toList(), "kinds without a sample");
                 run(cluster, rounds.get(round).stream().map(seed -> new GeneratedAccident(seed, cluster.api(), kinds)).toList());
             }
         }
-        String summary = SEEDS + " seeds: " + faults.size() + " faults; " + refused + " of " + counted + " without a rotation ended with a conflict";
+        String summary = ROUNDS.count() + " seeds: " + faults.size() + " faults; " + refused + " of " + counted + " without a rotation ended with a conflict";
         System.out.println(summary);
         assertEquals(List.of(), faults);
         assertTrue(refused <= counted * MAX_REFUSED_SHARE + MAX_EXTRA_REFUSALS, summary);
@@ -94,7 +83,7 @@ class GeneratedUndoIT {
         Optional<ControlPlane> neighbour = cluster.variant() == Variant.PREFIXES ? Optional.of(cluster.startNeighbour()) : Optional.empty();
         neighbour.ifPresent(plane -> plane.ok("create", "configmap", "unwanted"));
         await("the controllers", () -> cluster.copies(ApiResource.ACCOUNT::equals).findAny().isPresent());
-        inParallel(round, GeneratedAccident::install);
+        UndoRounds.inParallel(round, GeneratedAccident::install);
         await("the workloads", () -> cluster.copies(Set.of(ApiResource.DEPLOYMENT, ApiResource.STATEFUL_SET)::contains)
                 .filter(workload -> workload.number("status.readyReplicas") == 2).count() == 2L * round.size()
                 && cluster.copies(ApiResource.CLAIM::equals).allMatch(claim -> claim.text("status.phase").equals("Bound")));
@@ -103,7 +92,7 @@ class GeneratedUndoIT {
         String command = "undo --since " + Instant.now().truncatedTo(ChronoUnit.MILLIS) + (deletesCreated ? " --delete-created" : "")
                 + (neighbour.isPresent() ? " --prefix " + UndoCluster.OTHER_PREFIX : "");
         neighbour.ifPresent(plane -> plane.ok("delete", "configmap", "unwanted"));
-        inParallel(round, accident -> accident.cause(start));
+        UndoRounds.inParallel(round, accident -> accident.cause(start));
         ClusterDump damaged = settle(cluster);
         if (cluster.variant() == Variant.ENCRYPTED) {
             cluster.rotateKey();
@@ -198,11 +187,5 @@ class GeneratedUndoIT {
             SeedObjects.pause(QUIET_MILLIS);
             return before.equals(cluster.copies(_ -> true).collect(Collectors.toSet()));
         });
-    }
-
-    private static void inParallel(List<GeneratedAccident> round, Consumer<GeneratedAccident> phase) {
-        try (ExecutorService threads = Executors.newCachedThreadPool()) {
-            round.stream().map(seed -> CompletableFuture.runAsync(() -> phase.accept(seed), threads)).toList().forEach(CompletableFuture::join);
-        }
     }
 }

@@ -8,20 +8,14 @@ import io.tenon.blackbox.Etcdctl;
 import io.tenon.blackbox.InitialCluster;
 import io.tenon.blackbox.TenonServer;
 import io.tenon.testkit.process.TestPrograms;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
-import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.stream.LongStream;
-import java.util.stream.Stream;
+import java.util.stream.Gatherers;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -31,18 +25,14 @@ import org.junit.jupiter.api.io.TempDir;
  * Kubernetes judges {@code undo}: each seed installs random applications, has a random accident, undoes it, and compares what kube-apiserver says then
  * with its record. CONTRIBUTING.md describes the properties.
  *
- * <p>The seeds of a round run at the same time, phase by phase. Only the spans of unfiltered seeds have the cluster to themselves.
+ * <p>The seeds run in {@link UndoRounds}. Only the spans of unfiltered seeds have the cluster to themselves.
  *
  * <p>The tests with fixed {@link Accidents} cover cases that no seed generates: {@code undelete}, the deletion of all keys past kube-apiserver, an encrypted
  * custom kind, exported manifests, and {@code restore} from a snapshot of etcd. They compare the whole cluster, so they cannot share it with seeds.
  */
 class SeededUndoIT {
-    private static final long FIRST = Long.getLong("tenon.undo.first", 1);
-    private static final int SEEDS = Integer.getInteger("tenon.undo.seeds", 10);
-    private static final List<UndoCluster.Variant> VARIANTS = Stream.of(System.getProperty("tenon.undo.variant", "member").split(",", -1))
-            .map(name -> UndoCluster.Variant.valueOf(name.toUpperCase(Locale.ROOT))).toList();
+    private static final UndoRounds ROUNDS = UndoRounds.fromProperties(10, 13, UndoCluster.Variant.MEMBER);
     private static final String OPTIONS = System.getProperty("tenon.undo.options", "");
-    private static final int ROUND_SEEDS = Integer.getInteger("tenon.undo.round", 13);
     private static final int MAX_RESTART_DELAY_MILLIS = 10_000;
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -55,25 +45,22 @@ class SeededUndoIT {
         ControlPlane.assumePrograms();
         assumeTrue(TestPrograms.find("helm").isPresent(), "Helm is missing: run distribution/tests/programs/fetch-deployment-tools");
         List<UndoSeed> done = new ArrayList<>();
-        int share = Math.min(SeedObjects.MAX_SEEDS, Math.ceilDiv(SEEDS, VARIANTS.size()));
-        for (int part = 0; done.size() < SEEDS; part++) {
-            int end = Math.min(SEEDS, done.size() + share);
-            try (UndoCluster cluster = new UndoCluster(folder.resolve("cluster-" + part), VARIANTS.get(part % VARIANTS.size()))) {
-                while (done.size() < end) {
-                    List<UndoSeed> round = LongStream.range(done.size(), Math.min(end, done.size() + ROUND_SEEDS))
-                            .mapToObj(index -> new UndoSeed(cluster, FIRST + index)).toList();
+        List<List<Long>> shares = ROUNDS.seedsByCluster(Math.clamp(Math.ceilDiv(ROUNDS.count(), ROUNDS.variants().size()), 1, SeedObjects.MAX_SEEDS));
+        for (int part = 0; part < shares.size(); part++) {
+            try (UndoCluster cluster = ROUNDS.startCluster(folder, part)) {
+                List<UndoSeed> round = List.of();
+                for (List<Long> seeds : shares.get(part).stream().gather(Gatherers.windowFixed(ROUNDS.roundSize())).toList()) {
+                    inParallel(round, UndoSeed::cleanUp);
+                    round = seeds.stream().map(seed -> new UndoSeed(cluster, seed)).toList();
                     run(cluster, round);
                     done.addAll(round);
-                    if (done.size() < end) {
-                        inParallel(round, UndoSeed::cleanUp);
-                    }
                 }
             }
         }
         List<Long> failed = done.stream().filter(seed -> !seed.hasPassed()).map(UndoSeed::seed).toList();
         long succeeded = done.stream().filter(seed -> seed.hasPassed() && seed.hasSucceeded()).count();
-        System.out.println(SEEDS + " seeds: " + succeeded + " undos succeeded, " + (SEEDS - succeeded - failed.size()) + " failed and named the objects, "
-                + failed.size() + " seeds found a fault " + failed);
+        System.out.println(done.size() + " seeds: " + succeeded + " undos succeeded, " + (done.size() - succeeded - failed.size())
+                + " failed and named the objects, " + failed.size() + " seeds found a fault " + failed);
         assertTrue(failed.isEmpty(), () -> "the seeds " + failed + " have failed; the logs are in " + folder + ". The first one:\n"
                 + done.stream().filter(seed -> !seed.hasPassed()).findFirst().orElseThrow().report());
     }
@@ -83,11 +70,7 @@ class SeededUndoIT {
     @Timeout(600)
     void encryptedObjectsComeBackAndStay() throws Exception {
         ControlPlane.assumePrograms();
-        Path configuration = Files.writeString(folder.resolve("encryption.yaml"), """
-                apiVersion: apiserver.config.k8s.io/v1
-                kind: EncryptionConfiguration
-                resources: [{resources: [secrets, widgets.example.com], providers: [{aescbc: {keys: [{name: one, secret: "%s"}]}}]}]
-                """.formatted(Base64.getEncoder().encodeToString(new byte[32])));
+        Path configuration = UndoCluster.writeKeys(folder, "secrets, widgets.example.com", 0);
         try (TenonServer tenon = TenonServer.start(folder.resolve("data"), "--profile=kubernetes");
                 ControlPlane plane = new ControlPlane(folder.resolve("plane"), tenon.endpoint(), List.of("--encryption-provider-config=" + configuration))) {
             Accidents accidents = new Accidents(plane, tenon);
@@ -104,18 +87,15 @@ class SeededUndoIT {
     void learnerRestoresTheObjectsOfEtcd() throws Exception {
         ControlPlane.assumePrograms();
         InitialCluster first = InitialCluster.of("go");
-        InitialCluster both = first.with("learner");
-        try (EtcdServer etcd = EtcdServer.start(folder.resolve("go"), first.flags("go"))) {
-            Etcdctl.ok(etcd.endpoint(), "member", "add", "learner", "--learner", "--peer-urls=" + both.urls().get("learner"));
-            try (TenonServer learner = TenonServer.start(folder.resolve("learner"), both.flags("learner", "--initial-cluster-state=existing"));
-                    ControlPlane plane = new ControlPlane(folder.resolve("plane"), etcd.endpoint(), List.of())) {
-                Accidents accidents = new Accidents(plane, learner);
-                String snapshot = folder.resolve("snapshot.db").toString();
-                Etcdctl.ok(etcd.endpoint(), "snapshot", "save", snapshot);
-                accidents.deleteAndRestoreByKubectl(Accidents.Watch.SHORT);
-                accidents.deleteAndRestoreAllKeys(etcd.endpoint(), Accidents.Watch.FULL);
-                accidents.rollBack(snapshot);
-            }
+        try (EtcdServer etcd = EtcdServer.start(folder.resolve("go"), first.flags("go"));
+                TenonServer learner = TenonServer.start(folder.resolve("learner"), UndoCluster.addLearner(etcd, first));
+                ControlPlane plane = new ControlPlane(folder.resolve("plane"), etcd.endpoint(), List.of())) {
+            Accidents accidents = new Accidents(plane, learner);
+            String snapshot = folder.resolve("snapshot.db").toString();
+            Etcdctl.ok(etcd.endpoint(), "snapshot", "save", snapshot);
+            accidents.deleteAndRestoreByKubectl(Accidents.Watch.SHORT);
+            accidents.deleteAndRestoreAllKeys(etcd.endpoint(), Accidents.Watch.FULL);
+            accidents.rollBack(snapshot);
         }
     }
 
@@ -139,8 +119,6 @@ class SeededUndoIT {
     }
 
     private static void inParallel(List<UndoSeed> round, Consumer<UndoSeed> phase) {
-        try (ExecutorService threads = Executors.newCachedThreadPool()) {
-            round.stream().map(seed -> CompletableFuture.runAsync(() -> seed.attempt(phase), threads)).toList().forEach(CompletableFuture::join);
-        }
+        UndoRounds.inParallel(round, seed -> seed.attempt(phase));
     }
 }

@@ -40,7 +40,7 @@ class SpanUndoIT {
     @Timeout(600)
     void deletionThatBeganInTheSpanIsUndoneAsAWhole(String source) throws Exception {
         ControlPlane.assumePrograms();
-        String[] flags = source.endsWith("bin") ? new String[0] : new String[] {"--tenon-backup-url=" + folder.resolve("backup"), "--tenon-recycle-bin-age=0s"};
+        String[] flags = source.endsWith("bin") ? new String[0] : UndoCluster.backupFlags(folder);
         try (TenonServer tenon = TenonServer.start(folder.resolve("data"), flags); EtcdClient client = new EtcdClient(tenon);
                 ControlPlane plane = new ControlPlane(folder.resolve("plane"), tenon.endpoint(), List.of())) {
             plane.startApiServer();

@@ -109,42 +109,54 @@ final class UndoCluster implements AutoCloseable {
         }
     }
 
-    private static String[] addLearner(EtcdServer etcd, InitialCluster first) {
+    /** Adds a learner to the cluster of etcd, and returns the flags with which Tenon starts as that learner. */
+    static String[] addLearner(EtcdServer etcd, InitialCluster first) {
         InitialCluster both = first.with("learner");
         Etcdctl.ok(etcd.endpoint(), "member", "add", "learner", "--learner", "--peer-urls=" + both.urls().get("learner"));
         return both.flags("learner", "--initial-cluster-state=existing");
     }
 
     private String[] memberFlags() {
-        return variant == Variant.BACKUP ? new String[] {"--tenon-backup-url=" + folder.resolve("backup"), "--tenon-recycle-bin-age=0s"} : new String[0];
+        return variant == Variant.BACKUP ? backupFlags(folder) : new String[0];
+    }
+
+    /** The flags of a member that has no recycle bin, and a continuous backup in this folder. */
+    static String[] backupFlags(Path folder) {
+        return new String[] {"--tenon-backup-url=" + folder.resolve("backup"), "--tenon-recycle-bin-age=0s"};
     }
 
     private List<String> apiServerFlags() throws IOException {
         List<String> flags = new ArrayList<>(List.of("--etcd-compaction-interval=4s"));
         if (variant == Variant.ENCRYPTED) {
-            flags.add("--encryption-provider-config=" + writeKeys(encryptionKey));
+            flags.add("--encryption-provider-config=" + writeKeys(folder, "secrets", encryptionKey));
         } else if (variant == Variant.PREFIXES) {
             flags.add("--etcd-prefix=" + OTHER_PREFIX);
         }
         return flags;
     }
 
-    private Path writeKeys(int... numbers) throws IOException {
+    /**
+     * Writes the encryption configuration of kube-apiserver into a folder, and returns its file.
+     *
+     * @param resources the encrypted resources, separated by commas
+     * @param numbers   each determines a key. The first key encrypts
+     */
+    static Path writeKeys(Path folder, String resources, int... numbers) throws IOException {
         return Files.writeString(folder.resolve("encryption.yaml"), """
                 apiVersion: apiserver.config.k8s.io/v1
                 kind: EncryptionConfiguration
-                resources: [{resources: [secrets], providers: [{aescbc: {keys: [%s]}}]}]
-                """.formatted(IntStream.of(numbers).mapToObj(number -> "{name: key%d, secret: \"%s\"}".formatted(number,
+                resources: [{resources: [%s], providers: [{aescbc: {keys: [%s]}}]}]
+                """.formatted(resources, IntStream.of(numbers).mapToObj(number -> "{name: key%d, secret: \"%s\"}".formatted(number,
                 Base64.getEncoder().encodeToString(ByteBuffer.allocate(32).putInt(number).array()))).collect(Collectors.joining(", "))));
     }
 
     /** By the steps of Kubernetes' documentation. The old key is removed. */
     synchronized void rotateKey() throws IOException {
         encryptionKey++;
-        writeKeys(encryptionKey, encryptionKey - 1);
+        writeKeys(folder, "secrets", encryptionKey, encryptionKey - 1);
         plane.restartApiServer();
         plane.kubectl(plane.ok("get", "secrets", "-A", "-o", "json"), List.of("replace", "--validate=false", "-f", "-")).ok();
-        writeKeys(encryptionKey);
+        writeKeys(folder, "secrets", encryptionKey);
         plane.restartApiServer();
         restartControllers();
     }
