@@ -28,8 +28,8 @@ import picocli.CommandLine.Spec;
 /** {@code chaos soak}. */
 @Command(name = "soak", mixinStandardHelpOptions = true, sortOptions = false, description = {
     "Runs three managed members with TLS, authentication, a backup to S3, the recycle bin, fairness and the audit log, under Kubernetes and checking "
-            + "clients. Each round has one fault or operation, and ends with checks of the answers, the watches, the members' keys and a recovery. "
-            + "During maintenance, every request has to succeed.",
+            + "clients. Each round has one fault or operation, and ends with checks of the answers, the watches, the members' keys and choices, and a "
+            + "recovery. During maintenance, every request has to succeed.",
     "",
     "A run of an hour or more also fails if memory, threads, descriptors or disk use keep growing. It needs root, 6 GiB of memory and 5 GiB of disk.",
     ""}, exitCodeListHeading = "%nExit codes:%n", exitCodeList = {"0:no error was found", "1:an error was found", "2:bad arguments, or an unfit machine"})
@@ -53,6 +53,9 @@ public final class SoakCommand implements Callable<Integer> {
     @Option(names = "--round", paramLabel = "TIME", defaultValue = "50s", description = "minimum time of load in a round (default: ${DEFAULT-VALUE})")
     private String round;
 
+    @Option(names = "--per-round", paramLabel = "N", description = "events in a round, one after the other (default: ${DEFAULT-VALUE})")
+    private int perRound = 1;
+
     @Option(names = "--delay", paramLabel = "TIME", defaultValue = "2ms", description = "of each packet between members (default: ${DEFAULT-VALUE})")
     private String delay;
 
@@ -67,7 +70,10 @@ public final class SoakCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        SoakPlan plan = new SoakPlan(time("--duration", duration, "1s", MAX_DURATION), time("--round", round, "1s", "2m"), events, seed,
+        if (perRound < 1 || perRound > events.size()) {
+            throw new IllegalArgumentException("--per-round must be from 1 to " + events.size() + ", the number of events (set to " + perRound + ")");
+        }
+        SoakPlan plan = new SoakPlan(time("--duration", duration, "1s", MAX_DURATION), time("--round", round, "1s", "2m"), events, perRound, seed,
                 time("--delay", delay, "0s", "100ms"), upgradeFrom);
         Optional<Sandbox.Setup> inside = Sandbox.inside();
         if (inside.isPresent()) {

@@ -10,13 +10,27 @@ enum SoakEvent {
     SWAP,
     UNDO,
     S3_OUTAGE,
-    HEAVY_CLIENT;
+    HEAVY_CLIENT,
+    ROLLOUT,
+    KEPT_CHOICES,
+    TRANSPORT;
 
     /** Whether the members stay healthy, so that every request has to succeed. */
     boolean allowsNoFailure() {
         return switch (this) {
-            case UPDATE, SWAP, UNDO, S3_OUTAGE -> true;
-            case KILL, PARTITION, SLOW_DISK, LOST_VOLUME, HEAVY_CLIENT -> false;
+            case UPDATE, SWAP, UNDO, S3_OUTAGE, ROLLOUT, TRANSPORT -> true;
+            case KILL, PARTITION, SLOW_DISK, LOST_VOLUME, HEAVY_CLIENT, KEPT_CHOICES -> false;
+        };
+    }
+
+    /** How many bundles the maintained member replaces. */
+    int updates() {
+        return switch (this) {
+            case UPDATE -> SoakOperator.BUNDLES.size();
+            // One jar stays, and another one comes and goes.
+            case ROLLOUT -> 3;
+            case TRANSPORT -> 1;
+            case KILL, PARTITION, SLOW_DISK, LOST_VOLUME, SWAP, UNDO, S3_OUTAGE, HEAVY_CLIENT, KEPT_CHOICES -> 0;
         };
     }
 }

@@ -11,6 +11,7 @@ import io.tenon.chaos.member.MemberProcess;
 import io.tenon.chaos.member.ProcessCluster;
 import io.tenon.chaos.member.SharedLogin;
 import io.tenon.harness.ServerKind;
+import io.tenon.servers.JarSigning;
 import io.tenon.servers.LocalAuthority;
 import io.tenon.servers.ServerAddresses;
 import io.tenon.testkit.backup.S3Server;
@@ -21,6 +22,7 @@ import io.tenon.wire.etcdserverpb.AuthUserGrantRoleResponse;
 import io.tenon.wire.etcdserverpb.Member;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -46,12 +48,17 @@ final class SoakMembers {
     private final SharedLogin root = new SharedLogin("root", password);
     private final ChannelCredentials tls;
     private final SslContext balancedTls;
+    private final JarSigning signer = JarSigning.newKey("soak");
+    private final Path jars;
+    private final Path signersFile;
     private final List<String> commonFlags = new ArrayList<>();
 
     /** Gives the members their disks and addresses, and does not start them yet. */
     SoakMembers(ProcessCluster cluster, SoakPlan plan, RenewedCertificates certificates, Path folder) throws IOException {
         this.cluster = cluster;
         this.plan = plan;
+        jars = Files.createDirectory(folder.resolve("jars"));
+        signersFile = signer.writeSignersFile(folder.resolve("signers.pem"));
         // No user has this name, so the token decides.
         LocalAuthority.Issued client = certificates.issue("soak");
         tls = TlsChannelCredentials.newBuilder().trustManager(certificates.authority().toFile())
@@ -70,6 +77,7 @@ final class SoakMembers {
                         + Files.writeString(folder.resolve("token.key"), UUID.randomUUID().toString()),
                 "--tenon-backup-keep=" + retention, "--tenon-backup-base-every=" + period, "--tenon-backup-verify-every=" + period,
                 "--tenon-recycle-bin-age=" + retention, "--snapshot-count=5000", "--max-wals=1", "--experimental-compact-hash-check-enabled",
+                "--tenon-audit", "--tenon-audit-max-bytes=4MiB", "--tenon-storage-check-interval=" + period,
                 "--enable-log-rotation", "--log-rotation-config-json={\"maxsize\": 1, \"maxbackups\": 50}"));
     }
 
@@ -95,10 +103,16 @@ final class SoakMembers {
         awaitVoters();
     }
 
-    /** Starts a member with this build, and with the flags that version 0.1.0 lacks. */
+    /** Starts a member with this build, and with the flags that version 0.3.0 lacks. */
     void launchCurrent(MemberProcess member) {
-        launch(member, ServerKind.image(), List.of("--tenon-audit", "--tenon-audit-max-bytes=4MiB",
-                "--tenon-storage-check-interval=" + SoakPlan.flag(plan.period())));
+        launch(member, ServerKind.image(), List.of("--tenon-rollout-signers-file=" + signersFile));
+    }
+
+    /** Writes a copy of one of this build's bundles with another version, and signs it with the key that the members trust. */
+    Path signedJar(String bundle, String version) throws IOException {
+        try (DirectoryStream<Path> shipped = Files.newDirectoryStream(ServerKind.image().resolve("bundles/3-state"), "tenon-" + bundle + "-[0-9]*.jar")) {
+            return signer.signAs(shipped.iterator().next(), version, Files.createTempFile(jars, bundle + "-", ".jar"));
+        }
     }
 
     private void launch(MemberProcess member, Path installation, List<String> flags) {
@@ -142,7 +156,7 @@ final class SoakMembers {
         return cluster.members().get(1);
     }
 
-    /** The member that keeps its process, bundles and store, because their replacement would hide its leaks. */
+    /** The member that keeps its process, its store and all bundles with a state, because their replacement would hide its leaks. */
     MemberProcess longLived() {
         return cluster.members().getFirst();
     }

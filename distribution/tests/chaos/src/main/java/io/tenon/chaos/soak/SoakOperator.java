@@ -20,6 +20,7 @@ import io.tenon.wire.etcdserverpb.DeleteRangeRequest;
 import io.tenon.wire.etcdserverpb.PutRequest;
 import io.tenon.wire.etcdserverpb.RangeRequest;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -41,7 +42,8 @@ final class SoakOperator {
     static final String HEAVY_USER = "batch";
 
     static final List<String> BUNDLES = List.of("raft", "wal", "transport-http", "mvcc", "lease", "auth", "watch", "cluster", "storage-mvstore",
-            "corruption", "listener", "api-grpc", "history", "kubernetes", "backup", "backup-s3", "audit", "fairness", "top", "membership", "metrics");
+            "corruption", "listener", "api-grpc", "history", "kubernetes", "backup", "backup-s3", "audit", "fairness", "top", "membership", "metrics",
+            "rollout");
     private static final List<FaultKind> PARTITIONS = List.of(FaultKind.ISOLATE, FaultKind.ISOLATE_LEADER, FaultKind.MUTE_LEADER, FaultKind.DEAF_LEADER,
             FaultKind.ONE_WAY, FaultKind.BRIDGE);
     private static final int MAX_HOLD_MILLIS = 20_000;
@@ -56,10 +58,12 @@ final class SoakOperator {
     private final ProcessCluster cluster;
     private final Surroundings around;
     private final Nemesis nemesis;
+    private final SoakChoices choices;
     private final Random random;
     private final int holdMillis;
     private int accidents;
     private int swaps;
+    private int restarts;
 
     /** @param watched the revision that all watchers have received */
     record Surroundings(KubernetesLoad kubernetes, BackupBucket bucket, LongSupplier watched, Consumer<Anomaly> anomalies) {
@@ -72,6 +76,7 @@ final class SoakOperator {
         nemesis = new Nemesis(cluster, around.watched);
         random = new Random(plan.seed());
         holdMillis = (int) Math.min(MAX_HOLD_MILLIS, plan.round().toMillis() / 3);
+        choices = new SoakChoices(members, Duration.ofSeconds(Math.max(1, holdMillis / 4_000)));
     }
 
     /** Replaces the installation of one member after the other, and lets each mix of versions serve under a leader of each version. */
@@ -91,7 +96,14 @@ final class SoakOperator {
         }
     }
 
-    void run(SoakEvent event) throws IOException, InterruptedException {
+    /** All members have to run this build. */
+    void run(List<SoakEvent> events) throws IOException, InterruptedException {
+        for (SoakEvent event : events) {
+            run(event);
+        }
+    }
+
+    private void run(SoakEvent event) throws IOException, InterruptedException {
         switch (event) {
             case KILL -> {
                 killOne();
@@ -99,16 +111,26 @@ final class SoakOperator {
             }
             case PARTITION -> inflict(any(PARTITIONS));
             case SLOW_DISK -> inflict(any(List.of(FaultKind.SLOW_DISK, FaultKind.SLOW_DISK_LEADER, FaultKind.SLOW_SYNCS)));
-            case LOST_VOLUME -> FileTree.remove(killOne().data());
+            case LOST_VOLUME -> {
+                FileTree.remove(killOne().data());
+                choices.forgetKept();
+            }
             case UPDATE -> update(perhapsLeading(members.maintained()));
             case SWAP -> swap(perhapsLeading(members.maintained()));
             case UNDO -> undoDeletedNamespace();
             case S3_OUTAGE -> interruptBucket();
             case HEAVY_CLIENT -> runHeavyClient(any(cluster.members()));
+            case ROLLOUT -> rollOut();
+            case KEPT_CHOICES -> keepChoicesAndRestart();
+            case TRANSPORT -> {
+                perhapsLeading(members.maintained());
+                choices.swapTransport(any(cluster.members()));
+            }
         }
         nemesis.undo();
         nemesis.crashes().forEach(crash -> around.anomalies.accept(new Anomaly(Anomaly.Kind.CRASHED, crash)));
         members.awaitVoters();
+        choices.check();
     }
 
     private MemberProcess perhapsLeading(MemberProcess member) {
@@ -142,6 +164,28 @@ final class SoakOperator {
         runInShell(member, List.of("storage swap " + (swaps++ % 2 == 0 ? "rocksdb" : "bolt") + " --wait"));
         Thread.sleep(holdMillis);
         runInShell(member, List.of("storage swap mvstore --wait"));
+    }
+
+    private void rollOut() throws IOException, InterruptedException {
+        choices.rollOutFlag(any(cluster.members()));
+        choices.rollOutJar(any(cluster.members()));
+        choices.cancelRollout(any(cluster.members()));
+    }
+
+    /** Kills and orderly restarts take turns. Before a kill the choices are new, and before an orderly restart they replace older ones. */
+    private void keepChoicesAndRestart() throws IOException {
+        if (restarts++ % 2 == 0) {
+            choices.resetKept();
+            choices.check();
+            choices.keep();
+            killOne();
+            return;
+        }
+        choices.keep();
+        MemberProcess member = perhapsLeading(members.restarted());
+        announce(member.name() + " is restarted");
+        member.stop();
+        member.launch();
     }
 
     private void undoDeletedNamespace() {

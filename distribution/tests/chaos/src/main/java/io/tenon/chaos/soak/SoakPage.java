@@ -44,7 +44,7 @@ final class SoakPage {
                 """);
         page.append("<p>").append(escape(verdict)).append("</p>\n");
         anomalies.forEach(anomaly -> page.append("<pre>").append(escape(anomaly.toString())).append("</pre>\n"));
-        page.append("<p>The horizontal axes show minutes. Only m2 gets updates and swaps, and only m3 is restarted.</p>\n<main>\n");
+        page.append("<p>The horizontal axes show minutes. Only m2 gets series of updates and swaps, and only m3 is restarted.</p>\n<main>\n");
         series.forEach((quantity, lines) -> page.append(section(quantity.title(), chart(lines))));
         tables.forEach((title, rows) -> page.append(section(title, rows.entrySet().stream()
                 .map(row -> format("<tr><td>%s<td>%,d", escape(row.getKey()), row.getValue())).collect(Collectors.joining("\n", "<table>", "</table>")))));

@@ -8,11 +8,12 @@ import java.util.Optional;
 /**
  * The settings of a run, and the timers that follow from its duration.
  *
- * @param round       the minimum time from one event to the next
+ * @param round       the minimum time from the start of one round to the next
+ * @param perRound    the number of events in a round
  * @param delay       of each packet between members
  * @param upgradeFrom the installation with which the members begin
  */
-record SoakPlan(Duration duration, Duration round, List<SoakEvent> events, long seed, Duration delay, Optional<Path> upgradeFrom) {
+record SoakPlan(Duration duration, Duration round, List<SoakEvent> events, int perRound, long seed, Duration delay, Optional<Path> upgradeFrom) {
     /** In a shorter run, caches and logs are still filling, and timers have not fired often. */
     static final Duration MIN_JUDGED_DURATION = Duration.ofHours(1);
     static final int MIN_TIMER_EFFECTS = 10;

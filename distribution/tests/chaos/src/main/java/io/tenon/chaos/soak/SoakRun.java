@@ -151,24 +151,28 @@ final class SoakRun implements AutoCloseable {
         SoakOperator operator = new SoakOperator(members,
                 new SoakOperator.Surroundings(kubernetes, bucket, () -> Math.min(load.everybodyHas(), mirror.revision()), tasks::report), plan);
         if (plan.upgradeFrom().isPresent()) {
-            round("UPGRADE", Promise.BALANCED_CLIENTS, load, operator::upgrade);
+            round(List.of("UPGRADE"), Promise.BALANCED_CLIENTS, load, operator::upgrade);
         }
         List<SoakEvent> turn = new ArrayList<>();
         Random order = new Random(plan.seed());
         while (tasks.anomalies().isEmpty() && (events.isEmpty() || System.nanoTime() - startNanos < plan.duration().toNanos())) {
-            if (turn.isEmpty()) {
-                turn.addAll(plan.events());
+            List<SoakEvent> chosen = new ArrayList<>();
+            while (chosen.size() < plan.perRound()) {
+                if (turn.isEmpty()) {
+                    turn.addAll(plan.events());
+                }
+                chosen.add(turn.remove(order.nextInt(turn.size())));
             }
-            SoakEvent event = turn.remove(order.nextInt(turn.size()));
-            round(event.name(), event.allowsNoFailure() ? Promise.ALL_CLIENTS : Promise.NONE, load, () -> operator.run(event));
+            Promise promise = chosen.stream().allMatch(SoakEvent::allowsNoFailure) ? Promise.ALL_CLIENTS : Promise.NONE;
+            round(chosen.stream().map(SoakEvent::name).toList(), promise, load, () -> operator.run(chosen));
         }
     }
 
-    private void round(String name, Promise promise, ClusterLoad load, BackgroundTasks.Repeated event) throws IOException, InterruptedException {
+    private void round(List<String> names, Promise promise, ClusterLoad load, BackgroundTasks.Repeated event) throws IOException, InterruptedException {
         long roundStartNanos = System.nanoTime();
         long endNanos = roundStartNanos + plan.round().toNanos();
-        System.out.println(WallClock.now() + " " + name);
-        events.merge(name, 1L, Long::sum);
+        System.out.println(WallClock.now() + " " + String.join(", ", names));
+        names.forEach(name -> events.merge(name, 1L, Long::sum));
         load.begin();
         Thread.sleep(plan.round().dividedBy(10));
         event.run();
@@ -274,7 +278,7 @@ final class SoakRun implements AutoCloseable {
     }
 
     private List<String> growth() {
-        long updates = events.getOrDefault(SoakEvent.UPDATE.name(), 0L) * SoakOperator.BUNDLES.size();
+        long updates = Stream.of(SoakEvent.values()).mapToLong(event -> events.getOrDefault(event.name(), 0L) * event.updates()).sum();
         return Stream.of(members.longLived().name(), members.maintained().name(), BUCKET_LINE)
                 .flatMap(line -> page.growthOf(line, line.equals(members.maintained().name()) ? updates : 0).stream().map(growth -> line + ": " + growth))
                 .toList();
