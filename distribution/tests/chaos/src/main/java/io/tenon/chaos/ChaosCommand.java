@@ -6,6 +6,7 @@ import io.tenon.chaos.machine.Sandbox;
 import io.tenon.chaos.machine.TestEnvironment;
 import io.tenon.chaos.odd.OddCommand;
 import io.tenon.chaos.soak.SoakCommand;
+import io.tenon.chaos.soak.UpdatesCommand;
 import io.tenon.chaos.swap.SwapCommand;
 import io.tenon.chaos.versus.VersusCommand;
 import io.tenon.harness.EtcdVersion;
@@ -29,7 +30,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** {@code chaos}. */
-@Command(name = "chaos", subcommands = {SwapCommand.class, CompareCommand.class, OddCommand.class, SoakCommand.class, VersusCommand.class},
+@Command(name = "chaos", subcommands = {SwapCommand.class, CompareCommand.class, OddCommand.class, SoakCommand.class, UpdatesCommand.class,
+    VersusCommand.class},
         mixinStandardHelpOptions = true, sortOptions = false, resourceBundle = "tenon-version", version = "tenon chaos ${bundle:tenon.version}",
         description = "Starts a cluster, puts it under load and faults, and checks everything that its clients saw.",
         exitCodeListHeading = "%nExit codes:%n", exitCodeList = {"0:no error was found", "1:an error was found", "2:bad arguments"})

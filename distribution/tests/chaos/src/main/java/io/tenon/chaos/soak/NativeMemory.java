@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Divides a JVM's memory outside the heap into categories, from the answers of {@code jcmd}. The JVM needs native memory tracking and glibc. */
+/** Divides a JVM's memory outside the heap into categories, from the answers of {@code jcmd}. The JVM needs glibc. */
 final class NativeMemory {
     static final String COMMANDS = "VM.native_memory summary scale=KB\nSystem.native_heap_info\n";
 
@@ -23,15 +23,24 @@ final class NativeMemory {
     private NativeMemory() {
     }
 
-    /** In MiB. The JVM does not track native libraries, so they get the bytes that malloc has handed out beyond the JVM's own. */
+    /**
+     * In MiB. The JVM does not track native libraries, so they get the bytes that malloc has handed out beyond the JVM's own. Without native memory tracking,
+     * only the free memory of malloc is known.
+     */
     static Map<Quantity, Double> parse(String printed) throws IOException {
         Map<Quantity, Double> mib = new EnumMap<>(Quantity.class);
+        long freeBytes = mallocBytes(printed, "fast") + mallocBytes(printed, "rest");
+        mib.put(Quantity.MALLOC_FREE, freeBytes / KIB / KIB);
+        if (printed.contains("Native memory tracking is not enabled")) {
+            return mib;
+        }
         CATEGORY.matcher(printed).results().filter(found -> !IGNORED.contains(found.group(1)))
                 .forEach(found -> mib.merge(QUANTITIES.getOrDefault(found.group(1), Quantity.OTHER_JVM), Long.parseLong(found.group(2)) / KIB, Double::sum));
         mib.put(Quantity.METASPACE_GAPS, METASPACE_GAPS.matcher(printed).results().mapToLong(found -> Long.parseLong(found.group(1))).sum() / KIB);
         mib.merge(Quantity.CLASSES, -mib.get(Quantity.METASPACE_GAPS), Double::sum);
-        long allocatedBytes = mallocBytes(printed, "current") + mallocBytes(printed, "mmap") - mallocBytes(printed, "fast") - mallocBytes(printed, "rest");
-        mib.put(Quantity.LIBRARIES, Math.max(0, allocatedBytes / KIB - (double) lastNumber(printed, "(?m)^ +malloc: (\\d+)KB")) / KIB);
+        long allocatedBytes = mallocBytes(printed, "current") + mallocBytes(printed, "mmap") - freeBytes;
+        mib.put(Quantity.JVM_MALLOC, lastNumber(printed, "(?m)^ +malloc: (\\d+)KB") / KIB);
+        mib.put(Quantity.LIBRARIES, Math.max(0, allocatedBytes / KIB / KIB - mib.get(Quantity.JVM_MALLOC)));
         return mib;
     }
 
@@ -40,7 +49,8 @@ final class NativeMemory {
         return lastNumber(printed, "type=\"" + type + "\"[^>]* size=\"(\\d+)\"");
     }
 
-    private static long lastNumber(String printed, String pattern) throws IOException {
+    /** The first group of the last match. */
+    static long lastNumber(String printed, String pattern) throws IOException {
         return Pattern.compile(pattern).matcher(printed).results().map(found -> Long.parseLong(found.group(1))).reduce((_, later) -> later)
                 .orElseThrow(() -> new IOException("the answer of jcmd has nothing like " + pattern + ": " + printed));
     }

@@ -7,6 +7,9 @@ import java.util.stream.IntStream;
 
 /** The figures that a run takes after each round, each with a chart. */
 enum Quantity {
+    /** This sum and the next one follow the size that the collector chooses for the heap, so only their parts are judged. */
+    RESIDENT("Resident memory, MiB", Double.POSITIVE_INFINITY),
+    PRIVATE("Private resident memory, MiB", Double.POSITIVE_INFINITY),
     HEAP("Heap after a full collection, MiB", 8),
     NATIVE_MEMORY("Resident memory outside the heap, MiB", 32),
     /** The JVM compiles rarely used code for hours, but its code cache has a fixed size. So this has a {@link #maximum} in the place of a tolerance. */
@@ -20,11 +23,21 @@ enum Quantity {
     DIRECT_BUFFERS("Native memory: direct buffers, MiB", 4),
     OTHER_JVM("Native memory: other parts of the JVM, MiB", 1),
     LIBRARIES("Native memory: libraries, such as TLS and RocksDB, MiB", 2),
+    /** The categories above judge this figure and the next two. */
+    JVM_MALLOC("Native memory: all that the JVM has from malloc, MiB", Double.POSITIVE_INFINITY),
+    METASPACE("Used metaspace, MiB", Double.POSITIVE_INFINITY),
+    CODE_CACHE("Used code cache, MiB", Double.POSITIVE_INFINITY),
+    /** This includes the pages that a trim has returned to the system. The others count as {@link #NATIVE_MEMORY}. */
+    MALLOC_FREE("Free memory in the arenas of malloc, MiB", Double.POSITIVE_INFINITY),
+    LOADED_CLASSES("Loaded classes", 500),
     CLASS_LOADERS("Class loaders of bundles", 3),
     THREADS("Threads", 6),
     DESCRIPTORS("Open files and sockets", 6),
     /** The tolerance is one segment of the log. */
     DISK("Data directory, MiB", 64),
+    FRAMEWORK_CACHE("Data directory: the framework's cache, MiB", 4),
+    /** The jars of rollouts stay for an hour. */
+    KEPT_JARS("Data directory: kept jars and those of rollouts, MiB", 8),
     BACKUP("Backup, MiB", 64),
     LATENCY("Latency, faults included, ms", Double.POSITIVE_INFINITY),
     FAILURES("Requests that failed in a round", Double.POSITIVE_INFINITY);
@@ -77,19 +90,28 @@ enum Quantity {
      * @param updates of bundles in the whole run. Half of them lie between the quarters that are compared.
      */
     Optional<String> growth(List<Double> values, long updates) {
+        return growthBeyond(values, tolerance + maxKibPerUpdate() / KIB * (double) updates / 2);
+    }
+
+    /** As {@link #growth}, with this limit in the place of the tolerance and the allowance for updates. */
+    Optional<String> growthBeyond(List<Double> values, double limit) {
         if (values.stream().anyMatch(value -> value > maximum())) {
             return Optional.of(String.format(Locale.ROOT, "%s: more than %.0f", title, maximum()));
         }
         if (values.size() < PARTS) {
             return Optional.empty();
         }
-        double[] levels = IntStream.range(1, PARTS).mapToDouble(part -> {
-            List<Double> sorted = values.subList(part * values.size() / PARTS, (part + 1) * values.size() / PARTS).stream().sorted().toList();
-            return sorted.get(sorted.size() / 4);
-        }).toArray();
-        double limit = tolerance + maxKibPerUpdate() / KIB * (double) updates / 2;
+        double[] levels = levels(values);
         boolean grows = levels[2] - levels[0] > limit && Math.min(levels[1] - levels[0], levels[2] - levels[1]) > limit / 4;
         return grows ? Optional.of(String.format(Locale.ROOT, "%s: %.1f, %.1f and %.1f in the last three quarters of the run", title, levels[0], levels[1],
                 levels[2])) : Optional.empty();
+    }
+
+    /** The lower quartiles of the last three quarters of at least four values. */
+    static double[] levels(List<Double> values) {
+        return IntStream.range(1, PARTS).mapToDouble(part -> {
+            List<Double> sorted = values.subList(part * values.size() / PARTS, (part + 1) * values.size() / PARTS).stream().sorted().toList();
+            return sorted.get(sorted.size() / 4);
+        }).toArray();
     }
 }

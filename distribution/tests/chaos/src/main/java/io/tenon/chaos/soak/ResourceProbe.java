@@ -3,6 +3,7 @@ package io.tenon.chaos.soak;
 import io.tenon.chaos.member.MemberProcess;
 import io.tenon.servers.CommandResult;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -24,7 +25,8 @@ final class ResourceProbe {
     /** Causes a full collection in the member, which has to use G1. */
     static Map<Quantity, Double> measure(MemberProcess member) throws IOException {
         String printed = CommandResult.of(List.of(Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(), "-J-XX:TieredStopAtLevel=1",
-                Long.toString(member.pid()), "-f", "/dev/stdin"), Map.of(), "GC.run\nGC.heap_info\nVM.classloader_stats\n" + NativeMemory.COMMANDS).ok();
+                Long.toString(member.pid()), "-f", "/dev/stdin"), Map.of(), "GC.run\nGC.heap_info\nVM.classloader_stats\nCompiler.codecache\n"
+                + NativeMemory.COMMANDS).ok();
         Matcher heap = HEAP.matcher(printed);
         if (!heap.find()) {
             throw new IOException("jcmd shows no heap of G1 for " + member.name() + ": " + printed);
@@ -35,6 +37,12 @@ final class ResourceProbe {
                 Quantity.CLASS_LOADERS, (double) printed.lines().filter(line -> line.contains("BundleClassLoader")).count(),
                 Quantity.NATIVE_MEMORY, anonymousKibOutside(process, Long.parseLong(heap.group(2), 16), Long.parseLong(heap.group(3), 16)) / KIB,
                 Quantity.THREADS, threads(member), Quantity.DESCRIPTORS, entries(process.resolve("fd")), Quantity.DISK, diskMib(member.data())));
+        Path own = member.data().resolve("member/tenon");
+        measured.putAll(Map.of(Quantity.RESIDENT, member.usage().residentBytes() / KIB / KIB, Quantity.PRIVATE, member.usage().privateBytes() / KIB / KIB,
+                Quantity.LOADED_CLASSES, (double) NativeMemory.lastNumber(printed, "(?m)^Total = \\d+ +(\\d+)"),
+                Quantity.METASPACE, NativeMemory.lastNumber(printed, "(?m)^Total = \\d+ +\\d+ +\\d+ +(\\d+)") / KIB / KIB,
+                Quantity.CODE_CACHE, NativeMemory.lastNumber(printed, "CodeCache: size=\\d+Kb,? used=(\\d+)Kb") / KIB,
+                Quantity.FRAMEWORK_CACHE, diskMib(own, "felix-*"), Quantity.KEPT_JARS, diskMib(own, "{bundles,rollout}")));
         return measured;
     }
 
@@ -62,6 +70,16 @@ final class ResourceProbe {
         try (Stream<Path> entries = Files.list(folder)) {
             return (double) entries.count();
         }
+    }
+
+    private static double diskMib(Path folder, String glob) throws IOException {
+        double mib = 0;
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder, glob)) {
+            for (Path entry : entries) {
+                mib += diskMib(entry);
+            }
+        }
+        return mib;
     }
 
     static double diskMib(Path folder) {

@@ -14,7 +14,8 @@ class NativeMemoryTest {
 
     @Test
     void librariesGetTheAllocationsThatTheJvmDoesNotTrack() throws IOException {
-        assertEquals(Map.of(Quantity.CLASSES, 2.25, Quantity.METASPACE_GAPS, 0.75, Quantity.OTHER_JVM, 0.5, Quantity.LIBRARIES, 5.0), NativeMemory.parse("""
+        assertEquals(Map.of(Quantity.CLASSES, 2.25, Quantity.METASPACE_GAPS, 0.75, Quantity.OTHER_JVM, 0.5, Quantity.LIBRARIES, 5.0,
+                Quantity.JVM_MALLOC, 2.0, Quantity.MALLOC_FREE, 2.0), NativeMemory.parse("""
                 Total: reserved=99999KB, committed=9999KB
                        malloc: 2048KB #47975, peak=28216KB #47962
                 -                 Java Heap (reserved=8192KB, committed=4096KB)
@@ -28,6 +29,15 @@ class NativeMemoryTest {
                 <total type="rest" count="48" size="2097152"/>
                 <total type="mmap" count="9" size="1048576"/>
                 <system type="current" size="8388608"/>
+                """));
+    }
+
+    @Test
+    void onlyFreeMemoryIsKnownWithoutTracking() throws IOException {
+        assertEquals(Map.of(Quantity.MALLOC_FREE, 3.0), NativeMemory.parse("""
+                Native memory tracking is not enabled
+                <total type="fast" count="1" size="1048576"/>
+                <total type="rest" count="48" size="2097152"/>
                 """));
     }
 
