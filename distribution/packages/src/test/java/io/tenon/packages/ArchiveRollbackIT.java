@@ -4,9 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import io.tenon.harness.ManyProcessors;
+import io.tenon.servers.Await;
 import io.tenon.servers.CommandResult;
 import io.tenon.servers.FreePorts;
+import io.tenon.servers.JarSigning;
 import io.tenon.servers.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,19 +29,31 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Takes three members from the previous archive to this build and back, with the commands of {@code docs/upgrading.md}. Each host is a folder with its own
- * {@code opt} and {@code var}, and the test plays {@code systemctl}. Each member has another storage engine, and that of {@code bolt} keeps a real database
- * at the path of the placeholder.
+ * Takes three members from the previous archive to this build, back and forth again, with the commands of {@code docs/upgrading.md}. Each host is a folder
+ * with its own {@code opt} and {@code var}, and the test plays {@code systemctl}. Each member has another storage engine.
  */
 @Tag("long")
 class ArchiveRollbackIT extends UpgradeStory {
     private static final List<String> ENGINES = List.of("mvstore", "rocksdb", "bolt");
+    private static final String SIGNERS_FLAG = "tenon-rollout-signers-file";
+    private static final String PATCH = "99.0.0";
 
     @TempDir
     private Path folder;
     private final List<Host> hosts = new ArrayList<>();
 
     private record Host(Path root, String clientUrl, ServerProcess member) {
+    }
+
+    /**
+     * The state of a member that {@link #makeChoices} changes. The rollouts choose the first three, and the first member keeps the others by itself.
+     *
+     * @param zstd the version of the bundle, or an empty text if it does not run. The same holds for the other bundles.
+     */
+    private record Effects(String maxTxnOps, String watch, String zstd, String quotaBytes, String lease, String console) {
+        static Effects withoutChoices(String version) {
+            return new Effects("128", version, "", "0", version, version);
+        }
     }
 
     @BeforeEach
@@ -88,40 +105,122 @@ class ArchiveRollbackIT extends UpgradeStory {
             deleteAndCompact("/before/");
             String status = run(upgrade.getFirst().replace("https://10.0.0.1:2379", hosts.getFirst().clientUrl()));
             String leader = find("\\| (https://\\S+) .* true \\|", status);
-            for (Host host : hosts.stream().sorted(Comparator.comparing(each -> each.clientUrl().equals(leader))).toList()) {
-                runOn(host, upgrade.get(1));
-                run(upgrade.get(2));
-                load.awaitProgress();
-            }
+            JarSigning key = JarSigning.newKey("test");
+            key.writeSignersFile(signersFile());
+            changeEach(hosts.stream().sorted(Comparator.comparing(each -> each.clientUrl().equals(leader))).toList(), upgrade.subList(1, 3), load);
             assertAllRun(Packages.VERSION);
             assertHashesAgree(run(upgrade.getLast()));
             assertUndoneFromTheBin("/before/");
+            makeChoices(key);
+            assertChoicesHold();
             deleteAndCompact("/upgraded/");
             // The previous release then has to recover from a base that this build has written.
             tenon("shell", "-c", "backup save").ok();
 
-            assertPlaceholderIsRefused(hosts.getFirst());
-            for (Host host : hosts) {
-                runOn(host, back.getFirst());
-                run(back.getLast());
-                load.awaitProgress();
-            }
+            assertNewFlagIsRefused(hosts.getFirst());
+            changeEach(hosts.subList(0, 1), back, load);
+            awaitTransports(hosts.get(1), Map.of("mvstore", "http", "bolt", "zstd"));
+            changeEach(hosts.subList(1, 3), back, load);
             assertAllRun(PreviousRelease.VERSION);
+            hosts.forEach(host -> awaitEffects(host, Effects.withoutChoices(PreviousRelease.VERSION)));
             assertHashesAgree(run(upgrade.getLast()));
             assertUndoneFromTheBin("/upgraded/");
             load.assertNothingIsLost();
             assertEquals(List.of(), load.failures());
         }
         assertBackupRecovers(backupUrl(), "load/", folder + "/recovered.db");
+        assertSecondUpgradeRestoresChoices(upgrade);
     }
 
-    /** An operator changes only the link. */
-    private void assertPlaceholderIsRefused(Host host) {
+    /** The previous release has left the files of the choices alone, so they count again without a command. The last rollout can be undone. */
+    private void assertSecondUpgradeRestoresChoices(List<String> upgrade) {
+        // The new load writes the same keys.
+        etcdctl("del", "--prefix", "load/").ok();
+        try (WriteLoad load = new WriteLoad(arguments -> etcdctl(arguments.toArray(String[]::new)))) {
+            changeEach(hosts, upgrade.subList(1, 3), load);
+            assertAllRun(Packages.VERSION);
+            assertChoicesHold();
+            rollOut("undo");
+            awaitTransports(hosts.get(1), Map.of("mvstore", "http", "bolt", "http"));
+            assertHashesAgree(run(upgrade.getLast()));
+            load.assertNothingIsLost();
+            assertEquals(List.of(), load.failures());
+        }
+    }
+
+    /** @param blocks the commands for a host, and those that then wait on the workstation */
+    private void changeEach(List<Host> order, List<String> blocks, WriteLoad load) {
+        for (Host host : order) {
+            runOn(host, blocks.getFirst());
+            run(blocks.getLast());
+            load.awaitProgress();
+        }
+    }
+
+    private void makeChoices(JarSigning key) throws IOException {
+        rollOut("set max-txn-ops=200");
+        rollOut("deploy " + patch("watch", key));
+        rollOut("start transport-zstd");
+        tenon("shell", "-c", "config set quota-backend-bytes=1GiB --keep").ok();
+        tenon("shell", "-c", "update lease " + patch("lease", key) + " --keep").ok();
+        tenon("shell", "-c", "stop console --keep").ok();
+    }
+
+    private Path patch(String bundle, JarSigning key) throws IOException {
+        Path shipped = hosts.getFirst().root().resolve("opt/tenon/bundles/3-state/tenon-" + bundle + "-" + Packages.VERSION + ".jar");
+        return key.signAs(shipped, PATCH, Files.createTempFile(folder, bundle, ".jar"));
+    }
+
+    /** Each member first has to learn that the others are ready. */
+    private void rollOut(String change) {
+        hosts.forEach(host -> Await.value("rollouts on " + host.root(), () -> tenon(host, "shell", "-c", "rollout status").output(),
+                status -> status.lines().filter(line -> line.strip().endsWith("takes part")).count() == hosts.size()));
+        tenon("shell", "-c", "rollout " + change + " --yes --observe 1s").ok();
+    }
+
+    private void assertChoicesHold() {
+        String version = Packages.VERSION;
+        awaitEffects(hosts.getFirst(), new Effects("200", PATCH, version, "1073741824", PATCH, ""));
+        hosts.subList(1, 3).forEach(host -> awaitEffects(host, new Effects("200", PATCH, version, "0", version, version)));
+        awaitTransports(hosts.get(1), Map.of("mvstore", "zstd", "bolt", "zstd"));
+    }
+
+    /** A member starts its console after it serves. */
+    private void awaitEffects(Host host, Effects expected) {
+        Await.value(expected + " on " + host.root(), () -> effects(host), expected::equals);
+    }
+
+    private Effects effects(Host host) {
+        Map<String, String> flags = column(rows(host, "config --all", "flags"), "flag", "value");
+        Map<String, String> running = column(rows(host, "bundles", "bundles").filter(row -> row.get("state").getAsString().equals("active")),
+                "name", "version");
+        return new Effects(flags.get("max-txn-ops"), running.getOrDefault("watch", ""), running.getOrDefault("transport-zstd", ""),
+                flags.get("quota-backend-bytes"), running.getOrDefault("lease", ""), running.getOrDefault("console", ""));
+    }
+
+    private void awaitTransports(Host host, Map<String, String> expected) {
+        Await.value(expected + " from " + host.root(), () -> column(rows(host, "members", "members"), "name", "transport"), expected::equals);
+    }
+
+    /** The rows of a table in the answer of a command; none while the shell starts. */
+    private static Stream<JsonObject> rows(Host host, String command, String table) {
+        CommandResult result = tenon(host, "shell", "-c", command + " --json");
+        return result.exitCode() != 0 ? Stream.empty()
+                : JsonParser.parseString(result.out()).getAsJsonObject().getAsJsonArray(table).asList().stream().map(JsonElement::getAsJsonObject);
+    }
+
+    private static Map<String, String> column(Stream<JsonObject> rows, String key, String value) {
+        return rows.filter(row -> !row.get(value).isJsonNull())
+                .collect(Collectors.toMap(row -> row.get(key).getAsString(), row -> row.get(value).getAsString()));
+    }
+
+    /** An operator changes only the link, and leaves a flag of this build in place. */
+    private void assertNewFlagIsRefused(Host host) {
         host.member().stop();
         linkPreviousRelease(host);
         host.member().launch();
         assertNotEquals(0, host.member().awaitExit());
-        assertTrue(host.member().log().contains(REFUSAL), host.member()::log);
+        assertTrue(host.member().log().contains("flag provided but not defined: -" + SIGNERS_FLAG), host.member()::log);
     }
 
     private void linkPreviousRelease(Host host) {
@@ -136,16 +235,19 @@ class ArchiveRollbackIT extends UpgradeStory {
     private void runOn(Host host, String commands) {
         for (String line : commands.replace("systemctl restart tenon", "systemctl stop tenon\nsystemctl start tenon").lines().toList()) {
             if (line.startsWith("systemctl")) {
-                playSystemctl(host.member(), line);
+                playSystemctl(host, line);
             } else {
                 run(line.replace(" /", " " + host.root() + "/"));
             }
         }
     }
 
-    private static void playSystemctl(ServerProcess member, String line) {
+    /** The operator sets the flag for signed jars with the upgrade, and removes it for the way back. */
+    private void playSystemctl(Host host, String line) {
+        ServerProcess member = host.member();
         if (line.equals("systemctl start tenon")) {
-            member.launch();
+            boolean isUpgraded = Files.exists(host.root().resolve("opt/tenon/lib/tenon-launcher-" + Packages.VERSION + ".jar"));
+            member.launch(isUpgraded ? List.of("--" + SIGNERS_FLAG + "=" + signersFile()) : List.of());
             member.awaitReady(ChartRelease.TIMEOUT);
             return;
         }
@@ -166,6 +268,10 @@ class ArchiveRollbackIT extends UpgradeStory {
                 "ETCDCTL_DIAL_TIMEOUT", "15s", "ETCDCTL_COMMAND_TIMEOUT", "15s");
     }
 
+    private Path signersFile() {
+        return folder.resolve("signers.pem");
+    }
+
     private String backupUrl() {
         return folder.resolve("backup").toString();
     }
@@ -177,7 +283,11 @@ class ArchiveRollbackIT extends UpgradeStory {
 
     @Override
     CommandResult tenon(String... arguments) {
-        Path root = hosts.getFirst().root();
+        return tenon(hosts.getFirst(), arguments);
+    }
+
+    private static CommandResult tenon(Host host, String... arguments) {
+        Path root = host.root();
         return CommandResult.of(Stream.concat(Stream.of(root + "/opt/tenon/bin/tenon"), Stream.of(arguments)).toList(),
                 Map.of("ETCD_DATA_DIR", root + "/var/lib/tenon"), "");
     }

@@ -1,7 +1,6 @@
 package io.tenon.packages;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.servers.CommandResult;
@@ -60,24 +59,22 @@ class ChartRollbackIT extends UpgradeStory {
         String members = etcdctl("member", "list").ok();
         try (LongLivedClients clients = new LongLivedClients(node, release)) {
             upgrade();
-            goBack("Going back with Helm");
+            run(blocks("Going back with Helm", 1).getFirst());
+            assertHasGoneBack();
             assertEquals(members, etcdctl("member", "list").ok());
             clients.assertUndisturbed();
         }
     }
 
     @Test
-    void helmRollbackStopsOnePodAndIsRepaired() throws IOException {
+    void helmRollbackFailsNoRequest() throws IOException {
         String members = etcdctl("member", "list").ok();
         try (LongLivedClients clients = new LongLivedClients(node, release)) {
             upgrade();
             node.helm("rollback", Manifests.RELEASE).ok();
-            release.awaitLog(2, REFUSAL);
+            release.awaitRollout();
             clients.awaitProgress();
-            assertFalse(release.isReady(2));
-            Stream.of(0, 1).forEach(pod -> assertVersion(Packages.VERSION, metrics(pod)));
-
-            goBack("If you have run helm rollback");
+            assertHasGoneBack();
             assertEquals(members, etcdctl("member", "list").ok());
             clients.assertUndisturbed();
         }
@@ -92,8 +89,7 @@ class ChartRollbackIT extends UpgradeStory {
         deleteAndCompact("/upgraded/");
     }
 
-    private void goBack(String heading) throws IOException {
-        run(blocks(heading, 1).getFirst());
+    private void assertHasGoneBack() throws IOException {
         release.awaitSetup();
         assertMembersAgree(PreviousRelease.VERSION);
         assertUndoneFromTheBin("/upgraded/");

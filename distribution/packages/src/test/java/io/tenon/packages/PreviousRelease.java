@@ -1,5 +1,7 @@
 package io.tenon.packages;
 
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+
 import io.tenon.servers.CommandResult;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -14,9 +16,9 @@ import java.util.Map;
  * {@code tenon.previous.checkout} names a checkout of that release to use instead, in which {@code mvn -Dcontainer -Detcdctl=FILE package} has run.
  */
 final class PreviousRelease {
-    static final String VERSION = "0.2.0";
+    static final String VERSION = "0.3.0";
 
-    private static final String COMMIT = "6d02ea62";
+    private static final String COMMIT = "424c18bb";
 
     private PreviousRelease() {
     }
@@ -34,6 +36,7 @@ final class PreviousRelease {
     }
 
     private static Path packages() throws IOException {
+        assertNotEquals(VERSION, Packages.VERSION, "the tests tell the releases apart by their versions: run distribution/release/release set-version");
         String given = System.getProperty("tenon.previous.checkout", "");
         return (given.isEmpty() ? build() : Path.of(given).toAbsolutePath()).resolve("distribution/packages");
     }

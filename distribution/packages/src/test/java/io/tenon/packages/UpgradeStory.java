@@ -13,8 +13,6 @@ import java.util.regex.Pattern;
 
 /** The commands of {@code docs/upgrading.md}, and the checks of three members after a change of their version. A subclass provides the platform. */
 abstract class UpgradeStory {
-    /** The message with which the previous release refuses the placeholder. The page quotes it. */
-    static final String REFUSAL = "was put there without its log";
     /** The members run only for minutes, so the optimizing compiler would take more processor time than it saves. */
     static final String JAVA_OPTIONS = "-XX:TieredStopAtLevel=1";
 
