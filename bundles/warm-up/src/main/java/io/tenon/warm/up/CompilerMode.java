@@ -18,11 +18,12 @@ final class CompilerMode {
     private final Thread thread;
 
     /**
+     * @param hasPeers begins the mode when it is true. A member knows its peers only after it has begun to apply its log.
      * @param leads ends the mode when it is true, because waiting for the compiler would delay a leader's heartbeats
      * @param timeout ends the mode of a member whose client ports never open
      */
-    CompilerMode(Path directiveFile, BooleanSupplier leads, Duration timeout) {
-        thread = Thread.ofPlatform().daemon().name("tenon-warm-up-compiler").unstarted(() -> block(directiveFile, leads, timeout));
+    CompilerMode(Path directiveFile, BooleanSupplier hasPeers, BooleanSupplier leads, Duration timeout) {
+        thread = Thread.ofPlatform().daemon().name("tenon-warm-up-compiler").unstarted(() -> run(directiveFile, hasPeers, leads, timeout));
     }
 
     /** Has no effect after {@link #end}. */
@@ -32,16 +33,26 @@ final class CompilerMode {
         }
     }
 
-    private void block(Path directiveFile, BooleanSupplier leads, Duration timeout) {
+    private void run(Path directiveFile, BooleanSupplier hasPeers, BooleanSupplier leads, Duration timeout) {
         long beginNanos = System.nanoTime();
-        try (var _ = new BlockingCompilation(directiveFile)) {
-            while (!leads.getAsBoolean() && Duration.ofNanos(System.nanoTime() - beginNanos).compareTo(timeout) < 0) {
-                if (ended.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
-                    return;
+        BooleanSupplier isOver = () -> ended.getCount() == 0 || leads.getAsBoolean()
+                || Duration.ofNanos(System.nanoTime() - beginNanos).compareTo(timeout) >= 0;
+        try {
+            await(() -> hasPeers.getAsBoolean() || isOver.getAsBoolean());
+            if (!isOver.getAsBoolean()) {
+                try (var _ = new BlockingCompilation(directiveFile)) {
+                    await(isOver);
                 }
             }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    private void await(BooleanSupplier condition) throws InterruptedException {
+        boolean hasEnded = false;
+        while (!hasEnded && !condition.getAsBoolean()) {
+            hasEnded = ended.await(POLL_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 

@@ -86,13 +86,14 @@ public final class WarmUpComponent implements WarmUp {
         timeout = config.duration("tenon-warm-up-timeout");
         maxHandshakes = config.urls().listenClient().stream().anyMatch(ClientPortChoice::isEncrypted) ? MAX_HANDSHAKES : 0;
         indexAtStart = board.read().running().map(NodeStatus.Running::appliedIndex).orElse(0L);
-        compilerMode = new CompilerMode(bundles.getDataFile("compiler-directive.json").toPath(), this::leads, CATCH_UP_TIMEOUT.plus(timeout));
+        compilerMode = new CompilerMode(bundles.getDataFile("compiler-directive.json").toPath(), this::hasPeers, this::leads,
+                CATCH_UP_TIMEOUT.plus(timeout));
     }
 
-    /** Runs after {@link #bindClientAddresses}, so an update of this bundle leaves the compilers alone. Whether the cluster is busy is not known yet. */
+    /** Whether the cluster is busy is not known yet. If consensus already runs, this is an update of the bundle, which leaves the compilers alone. */
     @Activate
     void start() {
-        if (timeout.isPositive() && indexAtStart > 0 && peers.page().members().size() > 1) {
+        if (timeout.isPositive() && indexAtStart > 0 && consensus().isEmpty()) {
             compilerMode.begin();
         }
     }
@@ -166,7 +167,7 @@ public final class WarmUpComponent implements WarmUp {
         if (indexAtStart == 0) {
             return Optional.of("this is the member's first start");
         }
-        if (peers.page().members().size() <= 1 || consensus().filter(status -> !status.learner()).isEmpty()) {
+        if (!hasPeers() || consensus().filter(status -> !status.learner()).isEmpty()) {
             return Optional.of("the member is a learner, or the only member");
         }
         long missedCount = commitIndex() - indexAtStart;
@@ -236,6 +237,10 @@ public final class WarmUpComponent implements WarmUp {
 
     private Optional<ConsensusStatus> consensus() {
         return board.read().running().flatMap(NodeStatus.Running::consensus);
+    }
+
+    private boolean hasPeers() {
+        return peers.page().members().size() > 1;
     }
 
     private boolean leads() {

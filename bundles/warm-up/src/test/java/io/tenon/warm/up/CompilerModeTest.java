@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.management.JMException;
@@ -21,6 +20,7 @@ class CompilerModeTest {
 
     @TempDir
     private Path folder;
+    private final AtomicBoolean hasPeers = new AtomicBoolean(true);
     private final AtomicBoolean leads = new AtomicBoolean();
 
     private Path file() {
@@ -39,7 +39,7 @@ class CompilerModeTest {
 
     private CompilerMode begin(Duration timeout) throws JMException, InterruptedException {
         assertFalse(blocks());
-        var mode = new CompilerMode(file(), leads::get, timeout);
+        var mode = new CompilerMode(file(), hasPeers::get, leads::get, timeout);
         mode.begin();
         awaitBlocking(true);
         return mode;
@@ -63,18 +63,35 @@ class CompilerModeTest {
 
     @Test
     void endsAtItsTimeout() throws JMException, InterruptedException {
-        var hasBegun = new CountDownLatch(1);
-        new CompilerMode(file(), () -> {
-            hasBegun.countDown();
-            return false;
-        }, Duration.ofMillis(50)).begin();
-        hasBegun.await();
+        begin(Duration.ofSeconds(5));
         awaitBlocking(false);
     }
 
     @Test
+    void beginsOnlyWhenTheMemberHasPeers() throws JMException, InterruptedException {
+        hasPeers.set(false);
+        var mode = new CompilerMode(file(), hasPeers::get, leads::get, NEVER);
+        mode.begin();
+        TimeUnit.MILLISECONDS.sleep(100);
+        assertFalse(Files.exists(file()));
+        hasPeers.set(true);
+        awaitBlocking(true);
+        mode.end();
+        awaitBlocking(false);
+    }
+
+    @Test
+    void doesNotBeginOnALeader() throws InterruptedException {
+        leads.set(true);
+        var mode = new CompilerMode(file(), hasPeers::get, leads::get, NEVER);
+        mode.begin();
+        mode.awaitEnd();
+        assertFalse(Files.exists(file()));
+    }
+
+    @Test
     void doesNotBeginAfterItsEnd() throws InterruptedException {
-        var mode = new CompilerMode(file(), leads::get, NEVER);
+        var mode = new CompilerMode(file(), hasPeers::get, leads::get, NEVER);
         mode.end();
         mode.begin();
         mode.awaitEnd();
