@@ -22,7 +22,7 @@ class SoakIT {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path folder;
 
-    /** One round with four events, and in the long profile about ten rounds with two. */
+    /** Two rounds with two events each, and in the long profile about ten. */
     @Test
     void soakPassesAndWritesItsCharts() throws Exception {
         assumeTrue(TestPrograms.find("kube-apiserver").isPresent(), "Kubernetes is missing: run distribution/tests/programs/fetch-kubernetes");
@@ -30,7 +30,7 @@ class SoakIT {
         Path page = folder.resolve("soak.html");
         List<String> arguments = new ArrayList<>(List.of("soak", "--seed", Long.toString(ChaosProgram.SEED), "--page", page.toString()));
         arguments.addAll(TestEffort.LONG && machine.disks() == TestEnvironment.Disks.LOOP ? List.of("--duration", "7m", "--round", "15s", "--per-round", "2")
-                : List.of("--duration", "1s", "--round", "6s", "--events", "PARTITION,ROLLOUT,KEPT_CHOICES,TRANSPORT", "--per-round", "4"));
+                : List.of("--duration", "1s", "--round", "6s", "--events", "PARTITION,ROLLOUT,KEPT_CHOICES,TRANSPORT", "--per-round", "2"));
         List<String> lines = new ArrayList<>();
         assertEquals(0, ChaosProgram.run(arguments, folder, lines), () -> String.join("\n", lines));
         String html = Files.readString(page);

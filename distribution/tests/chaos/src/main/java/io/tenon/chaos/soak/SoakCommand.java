@@ -37,7 +37,8 @@ public final class SoakCommand implements Callable<Integer> {
     /** The authority of a run lasts 30 days. */
     private static final String MAX_DURATION = "28d";
 
-    @Option(names = "--duration", paramLabel = "TIME", defaultValue = "2h", description = "such as 30m or 7d (default: ${DEFAULT-VALUE})")
+    @Option(names = "--duration", paramLabel = "TIME", defaultValue = "2h",
+            description = "such as 30m or 7d; the run goes on until each event has occurred (default: ${DEFAULT-VALUE})")
     private String duration;
 
     @Option(names = "--page", paramLabel = "FILE", defaultValue = "soak.html",
@@ -53,7 +54,7 @@ public final class SoakCommand implements Callable<Integer> {
     @Option(names = "--round", paramLabel = "TIME", defaultValue = "50s", description = "minimum time of load in a round (default: ${DEFAULT-VALUE})")
     private String round;
 
-    @Option(names = "--per-round", paramLabel = "N", description = "events in a round, one after the other (default: ${DEFAULT-VALUE})")
+    @Option(names = "--per-round", paramLabel = "N", description = "most events in a round, either faults or maintenance (default: ${DEFAULT-VALUE})")
     private int perRound = 1;
 
     @Option(names = "--delay", paramLabel = "TIME", defaultValue = "2ms", description = "of each packet between members (default: ${DEFAULT-VALUE})")

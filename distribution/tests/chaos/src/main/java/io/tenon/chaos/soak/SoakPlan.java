@@ -9,7 +9,7 @@ import java.util.Optional;
  * The settings of a run, and the timers that follow from its duration.
  *
  * @param round       the minimum time from the start of one round to the next
- * @param perRound    the number of events in a round
+ * @param perRound    the maximum number of events in a round
  * @param delay       of each packet between members
  * @param upgradeFrom the installation with which the members begin
  */

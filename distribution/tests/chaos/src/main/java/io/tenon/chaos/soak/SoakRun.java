@@ -21,7 +21,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -153,17 +152,10 @@ final class SoakRun implements AutoCloseable {
         if (plan.upgradeFrom().isPresent()) {
             round(List.of("UPGRADE"), Promise.BALANCED_CLIENTS, load, operator::upgrade);
         }
-        List<SoakEvent> turn = new ArrayList<>();
-        Random order = new Random(plan.seed());
-        while (tasks.anomalies().isEmpty() && (events.isEmpty() || System.nanoTime() - startNanos < plan.duration().toNanos())) {
-            List<SoakEvent> chosen = new ArrayList<>();
-            while (chosen.size() < plan.perRound()) {
-                if (turn.isEmpty()) {
-                    turn.addAll(plan.events());
-                }
-                chosen.add(turn.remove(order.nextInt(turn.size())));
-            }
-            Promise promise = chosen.stream().allMatch(SoakEvent::allowsNoFailure) ? Promise.ALL_CLIENTS : Promise.NONE;
+        EventOrder order = new EventOrder(plan.events(), plan.perRound(), plan.seed());
+        while (tasks.anomalies().isEmpty() && (!order.hasCompletedATurn() || System.nanoTime() - startNanos < plan.duration().toNanos())) {
+            List<SoakEvent> chosen = order.nextRound();
+            Promise promise = chosen.getFirst().allowsNoFailure() ? Promise.ALL_CLIENTS : Promise.NONE;
             round(chosen.stream().map(SoakEvent::name).toList(), promise, load, () -> operator.run(chosen));
         }
     }
