@@ -7,6 +7,7 @@ import io.tenon.chaos.history.Operation;
 import io.tenon.chaos.history.RoundHistory;
 import io.tenon.chaos.history.WatcherHistory;
 import io.tenon.chaos.member.EtcdMethod;
+import io.tenon.chaos.member.MemberClient;
 import io.tenon.chaos.member.MemberProcess;
 import io.tenon.chaos.member.ProcessCluster;
 import io.tenon.wire.etcdserverpb.RangeRequest;
@@ -18,6 +19,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** All clients of a cluster, round by round. Its owner starts and ends rounds; between them no client writes. */
@@ -27,6 +29,7 @@ public final class ClusterLoad implements AutoCloseable {
     private final ProcessCluster cluster;
     private final LoadSettings settings;
     private final ClientFactory clientFactory;
+    private final Function<SplittableRandom, MemberClient> watchConnections;
     private final OperationLog operationLog = new OperationLog();
     private final List<RecordingWatcher> recorders = new ArrayList<>();
     private final List<RecordingWatcher> lateWatchers = new ArrayList<>();
@@ -50,7 +53,17 @@ public final class ClusterLoad implements AutoCloseable {
 
     /** As above, with other clients of keys. */
     public ClusterLoad(ProcessCluster cluster, LoadSettings settings, ClientFactory clientFactory) {
+        this(cluster, settings, clientFactory, cluster::anyClient);
+    }
+
+    /** As above, but the clients of keys and the watchers use only this connection. */
+    public ClusterLoad(ProcessCluster cluster, LoadSettings settings, MemberClient connection) {
+        this(cluster, settings, ClientFactory.fightingThrough(connection, settings), _ -> connection);
+    }
+
+    private ClusterLoad(ProcessCluster cluster, LoadSettings settings, ClientFactory clientFactory, Function<SplittableRandom, MemberClient> watchConnections) {
         this.cluster = cluster;
+        this.watchConnections = watchConnections;
         this.settings = settings;
         this.clientFactory = clientFactory;
         random = new SplittableRandom(settings.seed());
@@ -64,7 +77,7 @@ public final class ClusterLoad implements AutoCloseable {
     }
 
     private RecordingWatcher watch(String name, Optional<String> key, long first) {
-        RecordingWatcher watcher = new RecordingWatcher(name, key, first, cluster);
+        RecordingWatcher watcher = new RecordingWatcher(name, key, first, watchConnections);
         watching.add(Thread.ofVirtual().name(name).start(watcher));
         return watcher;
     }

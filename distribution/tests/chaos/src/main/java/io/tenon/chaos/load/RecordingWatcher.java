@@ -6,7 +6,7 @@ import io.tenon.chaos.history.KeyState;
 import io.tenon.chaos.history.WatcherEvent;
 import io.tenon.chaos.history.WatcherHistory;
 import io.tenon.chaos.member.EtcdMethod;
-import io.tenon.chaos.member.ProcessCluster;
+import io.tenon.chaos.member.MemberClient;
 import io.tenon.wire.etcdserverpb.WatchCreateRequest;
 import io.tenon.wire.etcdserverpb.WatchProgressRequest;
 import io.tenon.wire.etcdserverpb.WatchRequest;
@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /**
  * Watches one key or all, and continues at another member with the next revision when its stream ends, as etcd's clients do. Its thread opens
@@ -29,7 +30,7 @@ final class RecordingWatcher implements Runnable {
 
     private final String name;
     private final Optional<String> key;
-    private final ProcessCluster cluster;
+    private final Function<SplittableRandom, MemberClient> connections;
     private final SplittableRandom random;
     private List<WatcherEvent> notes = new ArrayList<>();
     private long first;
@@ -38,12 +39,15 @@ final class RecordingWatcher implements Runnable {
     private int silentLooks;
     private volatile boolean closed;
 
-    /** @param first revision to begin with */
-    RecordingWatcher(String name, Optional<String> key, long first, ProcessCluster cluster) {
+    /**
+     * @param first revision to begin with
+     * @param connections chooses the connection of each stream
+     */
+    RecordingWatcher(String name, Optional<String> key, long first, Function<SplittableRandom, MemberClient> connections) {
         this.name = name;
         this.key = key;
         this.first = first;
-        this.cluster = cluster;
+        this.connections = connections;
         next = first;
         random = new SplittableRandom(name.hashCode());
     }
@@ -82,7 +86,7 @@ final class RecordingWatcher implements Runnable {
         }
         Session opened = new Session();
         session = Optional.of(opened);
-        opened.requests = Optional.of(cluster.anyClient(random).stream(EtcdMethod.WATCH, opened));
+        opened.requests = Optional.of(connections.apply(random).stream(EtcdMethod.WATCH, opened));
         opened.requests.get().onNext(WatchRequest.newBuilder().setCreateRequest(create).build());
     }
 

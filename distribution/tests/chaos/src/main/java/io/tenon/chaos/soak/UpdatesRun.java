@@ -1,7 +1,6 @@
 package io.tenon.chaos.soak;
 
 import io.tenon.chaos.history.Anomaly;
-import io.tenon.chaos.load.ClientFactory;
 import io.tenon.chaos.load.ClusterLoad;
 import io.tenon.chaos.load.LoadSettings;
 import io.tenon.chaos.machine.PlainDisks;
@@ -57,7 +56,7 @@ final class UpdatesRun implements AutoCloseable {
     /** Runs to the end or to the first anomaly, prints the results, and returns the anomalies. */
     List<Anomaly> run() throws IOException {
         start();
-        try (ClusterLoad load = new ClusterLoad(cluster, LOAD, ClientFactory.fightingThrough(members.maintained().client(), LOAD))) {
+        try (ClusterLoad load = new ClusterLoad(cluster, LOAD, members.maintained().client())) {
             load.begin();
             updateAndMeasure(load);
             load.counts().forEach((outcome, times) -> System.out.println(times + " " + outcome));
