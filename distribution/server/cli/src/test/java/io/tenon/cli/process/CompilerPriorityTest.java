@@ -28,12 +28,16 @@ class CompilerPriorityTest {
                     String line = Files.readString(thread.resolve("stat"));
                     String name = line.substring(line.indexOf('(') + 1, line.lastIndexOf(')'));
                     if (name.matches("C[12] .*")) {
-                        nice.put(name.substring(0, 2), line.substring(line.lastIndexOf(')') + 2).split(" ")[NICE_AFTER_NAME]);
+                        nice.put(name.substring(0, 2), niceIn(line));
                     }
                 }
             }
             System.out.print(nice);
         }
+    }
+
+    private static String niceIn(String statLine) {
+        return statLine.substring(statLine.lastIndexOf(')') + 2).split(" ")[NICE_AFTER_NAME];
     }
 
     @Test
@@ -45,6 +49,6 @@ class CompilerPriorityTest {
         var process = java.start();
         String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertEquals(0, process.waitFor());
-        assertEquals("{C1=0, C2=10}", said);
+        assertEquals("{C1=" + niceIn(Files.readString(Path.of("/proc/thread-self/stat"))) + ", C2=10}", said);
     }
 }
