@@ -189,7 +189,7 @@ final class Lifecycle implements ProviderTracker.Listener {
 
     private void warnWhileWaiting() {
         if (!isReady && !isEnding()) {
-            List<Lack> lacks = status.lacks();
+            List<Lack> lacks = Stream.concat(status.lacks().stream(), providerTracker.all(Lack.class).stream()).toList();
             (lacks.isEmpty() ? List.of(new Lack("the end of its start", "clients", "it catches up with the cluster, or a start check runs")) : lacks).forEach(
                     lack -> LOG.warn("the start waits, and no client is served missing=\"{}\" reason=\"{}\"", lack.missing(),
                             lack.reason().replace('"', '\'')));
@@ -261,11 +261,9 @@ final class Lifecycle implements ProviderTracker.Listener {
     }
 
     private void bootIfWaiting() throws IOException, StartRefusedException {
-        if (state instanceof NodeState.Waiting && !isEnding()) {
-            Optional<Node.Providers> ingredients = gate.open();
-            if (ingredients.isPresent()) {
-                boot(ingredients.get());
-            }
+        Optional<Node.Providers> ingredients = state instanceof NodeState.Waiting && !isEnding() ? gate.open() : Optional.empty();
+        if (ingredients.isPresent()) {
+            boot(ingredients.get());
         }
     }
 

@@ -6,7 +6,6 @@ import io.tenon.api.config.CorruptionChecks;
 import io.tenon.api.config.DeclaredFlags;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.spi.node.StartCheck;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,6 +15,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -34,8 +34,9 @@ public final class StartChecks {
     /** The bundles that hold the start, each with its flag. An entry ends when its flag is unset, but not when its bundle is uninstalled. */
     private final Map<String, String> holding = new ConcurrentSkipListMap<>();
     private OptionalLong awaitedSinceNanos = OptionalLong.empty();
+    private Set<String> bundlesWithChecks = Set.of();
 
-    /** Whether the slot of the gate has a provider, and whether the framework or the deploy thread is still starting a bundle. */
+    /** Whether the slot of the gate has a provider, and whether the framework or the deploy thread is still starting or replacing a bundle. */
     public record Progress(BooleanSupplier hasGate, BooleanSupplier startsBundles) {
     }
 
@@ -63,14 +64,16 @@ public final class StartChecks {
     /** The checks of bundles that hold the start come last, so that a member whose data differs from its peers' changes nothing. */
     public boolean passed(long nowNanos) {
         noteHolding();
+        boolean wasStarting = progress.startsBundles.getAsBoolean();
+        Map<StartCheck, String> checks = present.get();
         // A gate without a provider looks like enabled authentication. Providers leave on this thread.
-        if (!progress.hasGate.getAsBoolean()) {
+        // An update or a restart brings a check back. It may begin or end while the checks are listed.
+        if (!progress.hasGate.getAsBoolean() || (!checks.values().containsAll(bundlesWithChecks) && (wasStarting || progress.startsBundles.getAsBoolean()))) {
             return false;
         }
-        Map<StartCheck, String> checks = present.get();
-        Set<String> late = new HashSet<>(holding.keySet());
-        declaredAsHolding().forEach(declared -> late.add(declared.bundle()));
-        Map<Boolean, List<StartCheck>> byLateness = checks.keySet().stream().collect(Collectors.partitioningBy(check -> late.contains(checks.get(check))));
+        bundlesWithChecks = Set.copyOf(checks.values());
+        Predicate<String> late = bundle -> holding.containsKey(bundle) || declaredAsHolding().stream().anyMatch(declared -> declared.bundle().equals(bundle));
+        Map<Boolean, List<StartCheck>> byLateness = checks.keySet().stream().collect(Collectors.partitioningBy(check -> late.test(checks.get(check))));
         Optional<String> missing = comparesFirst && byLateness.get(false).isEmpty()
                 ? Optional.of("the configuration requires an initial corruption check, and no bundle that makes it is deployed") : missingAmong(checks);
         if (missing.isPresent()) {

@@ -67,6 +67,22 @@ class StartChecksTest {
     }
 
     @Test
+    void checkIsAwaitedOnlyWhileItsBundleIsReplaced() {
+        StartChecks checks = checks(Map.of());
+        passedCheckOf("other").passed = false;
+        assertFalse(checks.passed(0));
+        startsBundles = true;
+        present.clear();
+        assertFalse(checks.passed(1));
+        assertFalse(checks.passed(2));
+        passedCheckOf("other");
+        assertTrue(checks.passed(3), "the update may wait for the member");
+        startsBundles = false;
+        present.clear();
+        assertTrue(checks.passed(4));
+    }
+
+    @Test
     void missingCheckIsNotAwaitedWithoutFlag() {
         StartChecks checks = checks(Map.of());
         assertTrue(checks.passed(0));

@@ -41,8 +41,9 @@ public final class TrialVersions {
         failures.remove(bundle);
     }
 
+    /** True if no version is on trial, and no update is about to begin a trial. */
     public synchronized boolean isEmpty() {
-        return failures.isEmpty();
+        return failures.isEmpty() && replaced.isEmpty();
     }
 
     /**
