@@ -157,6 +157,7 @@ final class ChangeApplier {
         }
         for (var state : valuesOf(Kind.STATE, allowed).entrySet()) {
             keeping.attempt(ChoiceSubject.state(state.getKey()), () -> setState(state.getKey(), state.getValue(), Lifetime.KEPT));
+            keeping.addReasonOfJar(state.getKey());
         }
         for (String engine : valuesOf(Kind.ENGINE, allowed).values()) {
             keeping.attempt(ChoiceSubject.ENGINE, () -> member.engine().swap(engine, () -> true));
@@ -215,6 +216,14 @@ final class ChangeApplier {
                 (refusal.getCause() instanceof IOException ? failed : refused).put(subject, refusal.getMessage());
             } catch (ChangeFailedException | IOException failure) {
                 failed.put(subject, failure.getMessage());
+            }
+        }
+
+        /** An added bundle cannot run without its jar, so the reason for the missing jar is what the operator has to correct. */
+        void addReasonOfJar(String name) {
+            String cause = refused.getOrDefault(ChoiceSubject.jar(name), failed.get(ChoiceSubject.jar(name)));
+            if (cause != null) {
+                failed.computeIfPresent(ChoiceSubject.state(name), (_, reason) -> reason + ", and its jar was not adopted: " + cause);
             }
         }
     }

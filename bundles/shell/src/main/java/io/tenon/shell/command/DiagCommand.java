@@ -6,6 +6,7 @@ import io.tenon.api.deploy.DeployedFile;
 import io.tenon.api.deploy.Deployments;
 import io.tenon.api.deploy.PlannedBundle;
 import io.tenon.api.status.BundleFaults;
+import io.tenon.api.status.Lack;
 import io.tenon.api.status.StatusBoard;
 import io.tenon.shell.text.Cell;
 import io.tenon.shell.text.Report;
@@ -16,6 +17,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.namespace.PackageNamespace;
@@ -47,6 +49,8 @@ public final class DiagCommand extends Command {
     private final Deployments deployments;
     private final BundleChoices choices;
     private final List<BundleFaults.Recorder> faults = new CopyOnWriteArrayList<>();
+    /** The reasons for which bundles keep the client ports closed. */
+    private final List<Lack> delays = new CopyOnWriteArrayList<>();
 
     @Activate
     public DiagCommand(BundleContext bundles, @Reference ServiceComponentRuntime components, @Reference(target = Slot.TARGET) StatusBoard board,
@@ -68,11 +72,21 @@ public final class DiagCommand extends Command {
         faults.remove(recorder);
     }
 
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    void bindDelay(Lack delay) {
+        delays.add(delay);
+    }
+
+    void unbindDelay(Lack delay) {
+        delays.remove(delay);
+    }
+
     @Override
     protected String run(CommandArguments arguments) {
         arguments.end();
         Table table = new Table(Column.of("missing"), Column.of("who waits"), Column.of("reason"), Column.forPrograms("name"));
-        board.lacks().forEach(lack -> table.row(Cell.of(lack.missing()), Cell.of(lack.waits()), Cell.of(lack.reason()), Cell.none()));
+        Stream.concat(board.lacks().stream(), delays.stream())
+                .forEach(lack -> table.row(Cell.of(lack.missing()), Cell.of(lack.waits()), Cell.of(lack.reason()), Cell.none()));
         deployments.files().stream().filter(file -> file.state() != DeployedFile.State.DEPLOYED)
                 .forEach(file -> table.row(Cell.of("deploy/" + file.name()), Cell.none(), Cell.of(file.text()), Cell.none()));
         BundleNames names = new BundleNames(bundles);

@@ -100,7 +100,7 @@ class FaultyJarRolloutIT {
         assertEquals(1, first.awaitExit());
         assertTrue(first.log().contains("replace the member") && !first.log().contains("ready to serve client requests"), first::log);
 
-        cluster.replace("m1", id);
+        cluster.replace("m1", id).awaitReady();
         cluster.assertEqualHashes();
         assertEquals(shipped, cluster.versions("mvcc"));
     }

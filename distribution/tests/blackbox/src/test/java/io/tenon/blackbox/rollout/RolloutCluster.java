@@ -148,6 +148,10 @@ public final class RolloutCluster implements AutoCloseable {
         return jars;
     }
 
+    Path signersFile() {
+        return signersFile;
+    }
+
     LocalAuthority authority() {
         return authority;
     }
@@ -254,8 +258,8 @@ public final class RolloutCluster implements AutoCloseable {
         });
     }
 
-    /** Removes a member with its data, and adds a new one of the same name, which serves on return. */
-    void replace(String name, long id, String... flags) throws IOException {
+    /** Removes a member with its data, and adds a new one of the same name, without waiting for it. */
+    TenonServer replace(String name, long id, String... flags) throws IOException {
         server(name).kill();
         FileTree.remove(server(name).dataDirectory());
         try (EtcdClient client = new EtcdClient(servers().stream().filter(TenonServer::isAlive).findFirst().orElseThrow())) {
@@ -264,7 +268,7 @@ public final class RolloutCluster implements AutoCloseable {
             Await.value("the addition", () -> client.call("Cluster/MemberAdd", MemberAddRequest.newBuilder().addPeerURLs(peerUrl(name)).build()),
                     reply -> reply.isOk());
         }
-        launch(name, Stream.concat(Stream.of(flags), Stream.of("--initial-cluster-state=existing")).toArray(String[]::new)).awaitReady();
+        return launch(name, Stream.concat(Stream.of(flags), Stream.of("--initial-cluster-state=existing")).toArray(String[]::new));
     }
 
     /** Runs the steps while each member gets puts and linearizable reads. None may fail, and the members must have equal hashes afterwards. */

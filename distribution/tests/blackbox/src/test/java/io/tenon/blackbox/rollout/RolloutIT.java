@@ -161,7 +161,7 @@ class RolloutIT {
     void replacedMemberAdoptsBeforeItServes() throws Exception {
         cluster.ok("m1", "set tenon-backup-url=" + Files.createDirectory(folder.resolve("backup")) + NOW);
         Await.until("a base", () -> cluster.server("m1").shell().run("backup verify").output().contains("has the hash of this member's"));
-        cluster.replace("m2", RolloutCluster.status(cluster.server("m2").endpoint()).getHeader().getMemberId(), SMALL_QUOTA);
+        cluster.replace("m2", RolloutCluster.status(cluster.server("m2").endpoint()).getHeader().getMemberId(), SMALL_QUOTA).awaitReady();
 
         TenonServer replaced = cluster.server("m2");
         String beforeServing = replaced.log().substring(0, replaced.log().indexOf("ready to serve client requests"));
@@ -179,5 +179,25 @@ class RolloutIT {
         cluster.assertEqualHashes();
         cluster.awaitReady();
         assertTrue(cluster.ok("m1", "status").startsWith("No differences; 3 of 3"));
+    }
+
+    @Test
+    @Order(8)
+    void newMemberWithoutSignersSaysWhyItsStartWaits() throws Exception {
+        String reason = "this member accepts no jar, because it has no --tenon-rollout-signers-file";
+        cluster.ok("m3", "start trouble" + NOW);
+        long id = RolloutCluster.status(cluster.server("m1").endpoint()).getHeader().getMemberId();
+        TenonServer replaced = cluster.replace("m1", id, "--tenon-rollout-signers-file=");
+
+        Await.value(RolloutCluster.TIMEOUT, "the warning of the start", replaced::log,
+                log -> log.lines().anyMatch(line -> line.contains("the start waits") && line.contains(reason)));
+        Await.value("the reason in diag", () -> replaced.shell().run("diag").ok().replaceAll("\\s+", " "),
+                diag -> diag.contains("the cluster's choices clients it cannot adopt") && diag.contains("its jar was not adopted: " + reason));
+
+        replaced.shell().run("config set tenon-rollout-signers-file " + cluster.signersFile() + " --keep").ok();
+        replaced.awaitReady();
+        // The new value restarts the bundle that holds the start.
+        String log = replaced.log();
+        assertTrue(log.substring(0, log.indexOf("ready to serve client requests")).contains(TroubleBundle.STARTED), log);
     }
 }
