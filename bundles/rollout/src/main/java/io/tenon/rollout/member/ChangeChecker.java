@@ -83,7 +83,7 @@ final class ChangeChecker {
         if (values.kept(subject).isPresent()) {
             boolean isPlain = subject.kind() == Kind.SETTING && DeclaredFlags.owner(subject.name()).isEmpty();
             step(subject.kind() == Kind.JAR ? ChangeImpact.CODE : isPlain ? ChangeImpact.SETTING : ChangeImpact.BUNDLE,
-                    "returns to its own configuration: " + subject);
+                    "drops the choice for " + subject + ", so its own configuration applies");
             values.configured().apply(subject.name()).filter(_ -> subject.kind() == Kind.SETTING).flatMap(value -> refusalOfWrites(subject.name(), value))
                     .ifPresent(problems::add);
         }

@@ -133,8 +133,11 @@ public final class MemberDifferences {
                 .anyMatch(other -> !other.getKey().equals(values.get(member)) && other.getValue() >= counts.get(values.get(member)))).toList();
     }
 
-    /** A value for people: an empty one is visible, and the digest of a jar is short. */
+    /** A value for people: an empty one is visible, and the digest of a jar is short. The installation may lack the bundle of a jar. */
     public static String shown(ChoiceSubject subject, String value) {
+        if (subject.kind() == Kind.JAR && value.equals(INSTALLED_JAR)) {
+            return "no added jar";
+        }
         return value.isEmpty() ? "''" : subject.kind() == Kind.JAR ? value.replaceFirst(" sha256:([0-9a-f]{8})[0-9a-f]*", " ($1)") : value;
     }
 }

@@ -263,7 +263,7 @@ final class MemberTrial {
     private void observe(long nowMillis) {
         step = Step.OBSERVE;
         phase = Phase.OBSERVING;
-        text = "is observed";
+        text = "runs with the change";
         observedSinceMillis = nowMillis;
         unanswered = 0;
     }

@@ -77,7 +77,7 @@ class MemberDifferencesTest {
     void missingJarAndBundleAreValues() {
         cluster.setValues(ChoiceSubject.jar("mvcc"), "-", "0.3.1 sha256:" + "ab".repeat(32), "-");
         cluster.setValues(ChoiceSubject.state("api-v2"), "running", "-", "running");
-        assertEquals(List.of("jar of mvcc: installation on m1, m3; 0.3.1 (abababab) on m2", "bundle api-v2: running on m1, m3; stopped on m2"), texts());
+        assertEquals(List.of("jar of mvcc: no added jar on m1, m3; 0.3.1 (abababab) on m2", "bundle api-v2: running on m1, m3; stopped on m2"), texts());
     }
 
     @Test
