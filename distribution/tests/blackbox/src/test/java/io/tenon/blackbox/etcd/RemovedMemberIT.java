@@ -1,24 +1,26 @@
 package io.tenon.blackbox.etcd;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.tenon.api.config.ManagedDirectory;
 import io.tenon.blackbox.Etcdctl;
 import io.tenon.blackbox.TenonServer;
 import io.tenon.servers.Await;
 import io.tenon.servers.FreePorts;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A managed member that was removed gives up its data, also if its stop is too slow for the launcher. */
+/** A managed member that was removed gives up its data and joins again, also if its stop is too slow for the launcher. */
 class RemovedMemberIT {
+    private static final Duration RESTART_TIMEOUT = Duration.ofSeconds(90);
+
     private final List<String> urls = Stream.generate(() -> "http://127.0.0.1:" + FreePorts.next()).limit(2).toList();
     @TempDir
     private Path folder;
@@ -32,12 +34,11 @@ class RemovedMemberIT {
             removed.shell().run("felix:start " + NeverStops.writeJar(folder).toUri()).ok();
             Await.until("the member is removed", () -> new Etcdctl(staying).run("member", "remove", id).exitCode() == 0);
 
-            int exitCode = removed.awaitExit();
-            assertFalse(Files.exists(removed.dataDirectory().resolve("member/wal")), "the next start would use the old id");
-            assertEquals(1, exitCode, "a service manager has to restart the process");
-            assertTrue(removed.log().contains("the stop has timed out"), removed.log());
-            removed.start();
+            removed.awaitPrinted("the stop has timed out");
+            Await.value(RESTART_TIMEOUT, "the restart in the same process", removed::log,
+                    Pattern.compile("(?s)the stop has timed out.*ready to serve client requests").asPredicate());
             assertNotEquals(id, idOf(removed));
+            assertTrue(new ManagedDirectory(removed.dataDirectory()).removedData().isPresent(), "the old data are kept");
         }
     }
 
