@@ -35,9 +35,4 @@ final class RemovedMember {
         }
         return cluster.isPresent();
     }
-
-    /** Waits for a move that has begun. */
-    static synchronized boolean isSetAside() {
-        return moved;
-    }
 }

@@ -58,8 +58,14 @@ final class StopWatchdog {
                     Thread.sleep(POLL);
                 }
                 Thread.ofPlatform().daemon().name("tenon-last-steps").start(() -> takeLastSteps(begun)).join(LAST_STEPS_TIMEOUT);
-                if (ServerMain.isRestarting()) {
-                    Thread.ofPlatform().daemon().name("tenon-restart").start(StopWatchdog::restart).join(RESTART_TIMEOUT);
+                Optional<String> version = ServerMain.nextVersion();
+                if (version.isPresent()) {
+                    // For the data this is a crash, as the halt would be.
+                    Thread.ofPlatform().daemon().name("tenon-restart").start(() -> ServerMain.restartWith(version.get())).join(RESTART_TIMEOUT);
+                } else if (ServerMain.isRestarting() && System.getProperty(Supervisor.AGAIN_PROPERTY) != null) {
+                    // The reason is a faulty bundle, which may also keep the node from stopping.
+                    Thread.ofPlatform().daemon().name("tenon-restart").start(() -> ServerMain.restart(
+                            Map.of(Supervisor.DEFER_VARIABLE, System.getProperty(Supervisor.AGAIN_PROPERTY)))).join(RESTART_TIMEOUT);
                 }
                 // Where the process does not restart itself, the exit code asks a service manager for that.
                 Signals.halt(Integer.getInteger(ServerMain.EXIT_CODE, ServerMain.isRestarting() ? 1 : 0));
@@ -67,19 +73,6 @@ final class StopWatchdog {
                 Thread.currentThread().interrupt();
             }
         });
-    }
-
-    /** For the data this is a crash, as the halt would be. Returns if the process does not restart. */
-    private static void restart() {
-        Optional<String> version = ServerMain.nextVersion();
-        if (version.isPresent()) {
-            ServerMain.restartWith(version.get());
-        } else if (RemovedMember.isSetAside()) {
-            ServerMain.restart(Map.of(Supervisor.DEFER_VARIABLE, "false"));
-        } else if (System.getProperty(Supervisor.AGAIN_PROPERTY) != null) {
-            // The reason is a faulty bundle, which may also keep the node from stopping.
-            ServerMain.restart(Map.of(Supervisor.DEFER_VARIABLE, System.getProperty(Supervisor.AGAIN_PROPERTY)));
-        }
     }
 
     private void takeLastSteps(Instant begun) {
