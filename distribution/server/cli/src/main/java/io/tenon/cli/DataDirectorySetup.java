@@ -42,7 +42,8 @@ record DataDirectorySetup(Path path) {
         }
         try {
             ChoiceStore.ofMember(member).moveTo(ChoiceStore.in(directory));
-            DurableFiles.deleteTree(member);
+            // After a stop that has timed out, the framework may still change the files of its cache.
+            DurableFiles.rename(member, directory.resolve("applicant"));
             DurableFiles.rename(directory.resolve("member"), member);
             DurableFiles.deleteTree(directory.getParent());
         } catch (IOException failure) {

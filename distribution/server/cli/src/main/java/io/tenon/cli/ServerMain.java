@@ -171,13 +171,8 @@ public final class ServerMain {
     /** Restarts the process with this version. Returns the exit code if that is impossible. */
     static int restartWith(String clusterVersion) {
         log(new LogLine(Severity.INFO, "restarting with the version of the cluster").with("cluster-version", clusterVersion));
-        return restart(Map.of(CompatChoice.CLUSTER_VERSION, clusterVersion, Supervisor.DEFER_VARIABLE, "false"));
-    }
-
-    /** Restarts the process with these additional variables. Returns the exit code if that is impossible. */
-    static int restart(Map<String, String> variables) {
         try {
-            ProcessRestart.begin(variables);
+            ProcessRestart.begin(Map.of(CompatChoice.CLUSTER_VERSION, clusterVersion, Supervisor.DEFER_VARIABLE, "false"));
         } catch (IOException refused) {
             log(new LogLine(Severity.FATAL, refused.getMessage()));
         }
@@ -218,14 +213,7 @@ public final class ServerMain {
                 exitCode = runFramework(config, cache.folder(), new Bundles(inputs.installation(), plan, bundles, lateFlags),
                         new CompatRestart(start.versionFixedBy(), restartCheck::refusal));
             }
-            if (RemovedMember.setAside(config) && !Signals.isEnding()) {
-                ProcessRestart.begin(Map.of(Supervisor.DEFER_VARIABLE, "false"));
-            } else if (System.getProperty(RECOVERED) != null && !Signals.isEnding()) {
-                DataDirectorySetup.installRecovered(Path.of(System.getProperty(RECOVERED)), config);
-                ProcessRestart.begin(Map.of(Supervisor.DEFER_VARIABLE, "false"));
-            } else if (exitCode != 0 && System.getProperty(Supervisor.AGAIN_PROPERTY) != null && !Signals.isEnding()) {
-                ProcessRestart.begin(Map.of(Supervisor.DEFER_VARIABLE, System.getProperty(Supervisor.AGAIN_PROPERTY)));
-            }
+            prepareNextStart(config, exitCode != 0);
             return exitCode;
         } catch (BadFlagException e) {
             log(new LogLine(Severity.FATAL, "discovery failed").with("error", e.getMessage()));
@@ -242,6 +230,18 @@ public final class ServerMain {
             }
         }
         return 1;
+    }
+
+    /** Moves the data of a removed or recovered member, and restarts the process if the node asked for that. {@link StopWatchdog} may call it too. */
+    static synchronized void prepareNextStart(NodeConfig config, boolean failed) throws IOException {
+        if (RemovedMember.setAside(config) && !Signals.isEnding()) {
+            ProcessRestart.begin(Map.of(Supervisor.DEFER_VARIABLE, "false"));
+        } else if (System.getProperty(RECOVERED) != null && !Signals.isEnding()) {
+            DataDirectorySetup.installRecovered(Path.of(System.getProperty(RECOVERED)), config);
+            ProcessRestart.begin(Map.of(Supervisor.DEFER_VARIABLE, "false"));
+        } else if (failed && System.getProperty(Supervisor.AGAIN_PROPERTY) != null && !Signals.isEnding()) {
+            ProcessRestart.begin(Map.of(Supervisor.DEFER_VARIABLE, System.getProperty(Supervisor.AGAIN_PROPERTY)));
+        }
     }
 
     /** Logs the mistakes in the profile and the flags. False if they end the start. */

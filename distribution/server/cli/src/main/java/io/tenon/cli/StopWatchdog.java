@@ -4,7 +4,6 @@ import io.tenon.api.config.ClientPortChoice;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.config.SocketFile;
 import io.tenon.cli.process.Signals;
-import io.tenon.runtime.host.deploy.Supervisor;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -14,8 +13,6 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -57,16 +54,8 @@ final class StopWatchdog {
                 while (!timer.isExpired(begunNanos, ServerMain.STOP_MAX)) {
                     Thread.sleep(POLL);
                 }
-                Thread.ofPlatform().daemon().name("tenon-last-steps").start(() -> takeLastSteps(begun)).join(LAST_STEPS_TIMEOUT);
-                Optional<String> version = ServerMain.nextVersion();
-                if (version.isPresent()) {
-                    // For the data this is a crash, as the halt would be.
-                    Thread.ofPlatform().daemon().name("tenon-restart").start(() -> ServerMain.restartWith(version.get())).join(RESTART_TIMEOUT);
-                } else if (ServerMain.isRestarting() && System.getProperty(Supervisor.AGAIN_PROPERTY) != null) {
-                    // The reason is a faulty bundle, which may also keep the node from stopping.
-                    Thread.ofPlatform().daemon().name("tenon-restart").start(() -> ServerMain.restart(
-                            Map.of(Supervisor.DEFER_VARIABLE, System.getProperty(Supervisor.AGAIN_PROPERTY)))).join(RESTART_TIMEOUT);
-                }
+                Duration timeout = ServerMain.isRestarting() ? RESTART_TIMEOUT : LAST_STEPS_TIMEOUT;
+                Thread.ofPlatform().daemon().name("tenon-last-steps").start(() -> takeLastSteps(begun)).join(timeout);
                 // Where the process does not restart itself, the exit code asks a service manager for that.
                 Signals.halt(Integer.getInteger(ServerMain.EXIT_CODE, ServerMain.isRestarting() ? 1 : 0));
             } catch (InterruptedException e) {
@@ -79,9 +68,11 @@ final class StopWatchdog {
         LOG.warn("the stop has timed out, so the process does not wait for it timeout={}s", ServerMain.STOP_MAX.toSeconds());
         removeSocketFiles(begun);
         try {
-            RemovedMember.setAside(config);
+            // For the data a restart is a crash, as the halt would be.
+            ServerMain.prepareNextStart(config, true);
+            ServerMain.nextVersion().ifPresent(ServerMain::restartWith);
         } catch (IOException failure) {
-            LOG.error("the next start finds the removed member again reason=\"{}\"", failure.getMessage());
+            LOG.error("cannot prepare the next start reason=\"{}\"", failure.getMessage());
         }
     }
 

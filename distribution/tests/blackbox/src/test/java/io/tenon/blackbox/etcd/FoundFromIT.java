@@ -105,6 +105,21 @@ class FoundFromIT {
     }
 
     @Test
+    void recoveredDataAreUsedAlthoughTheStopTimesOut() throws IOException {
+        Path saved = snapshot();
+        Path source = folder.resolve("source.db");
+        TenonServer member = launch(freeUrls(1), 0, "--tenon-found-from=" + source);
+        member.awaitPrinted("because the recovery from " + source + " has failed");
+        String hinder = "felix:start " + NeverStops.writeJar(folder).toUri();
+        Await.until("the bundle runs", () -> member.shell().run(hinder).exitCode() == 0);
+
+        Files.move(saved, source);
+        member.awaitPrinted("the stop has timed out");
+        member.awaitReady();
+        assertEquals("saved", value(member));
+    }
+
+    @Test
     void encryptedBackupIsSourceAndTargetAtOnce() throws IOException {
         Path backup = folder.resolve("backup");
         Path key = Files.writeString(folder.resolve("key"), "5a".repeat(32));
