@@ -81,12 +81,17 @@ public final class DiagCommand extends Command {
         delays.remove(delay);
     }
 
+    /** A bundle may have passed the message of an exception that has none. */
+    private static Cell cell(String text) {
+        return text == null ? Cell.none() : Cell.of(text);
+    }
+
     @Override
     protected String run(CommandArguments arguments) {
         arguments.end();
         Table table = new Table(Column.of("missing"), Column.of("who waits"), Column.of("reason"), Column.forPrograms("name"));
         Stream.concat(board.lacks().stream(), delays.stream())
-                .forEach(lack -> table.row(Cell.of(lack.missing()), Cell.of(lack.waits()), Cell.of(lack.reason()), Cell.none()));
+                .forEach(lack -> table.row(cell(lack.missing()), cell(lack.waits()), cell(lack.reason()), Cell.none()));
         deployments.files().stream().filter(file -> file.state() != DeployedFile.State.DEPLOYED)
                 .forEach(file -> table.row(Cell.of("deploy/" + file.name()), Cell.none(), Cell.of(file.text()), Cell.none()));
         BundleNames names = new BundleNames(bundles);

@@ -63,7 +63,8 @@ public final class StatusCommand extends Command {
     protected String run(CommandArguments arguments) {
         Report report = report(board.read());
         installed.ifPresent(version -> report.fact("release", release(version, patchRelease.flatMap(Supplier::get))));
-        delays.stream().findFirst().map(Lack::reason).ifPresent(why -> report.fact("not serving", Cell.of(why).reads(String.join("\n", wrapped(why)))));
+        delays.stream().findFirst().map(delay -> delay.reason() == null ? "it waits for " + delay.missing() : delay.reason())
+                .ifPresent(why -> report.fact("not serving", Cell.of(why).reads(String.join("\n", wrapped(why)))));
         return arguments.end().answer(report);
     }
 

@@ -54,11 +54,13 @@ import io.tenon.spi.transport.PeerTransport;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.Hashtable;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -101,6 +103,8 @@ final class Lifecycle implements ProviderTracker.Listener {
     private final AtomicBoolean stopping = new AtomicBoolean();
     /** Seats that are filled even while no member runs. */
     private final List<Seat<?>> registries;
+    /** The ids of the bundles that have ever registered a start check. Used by the lifecycle thread. */
+    private final Set<Long> bundlesWithChecks = new HashSet<>();
     /** Written only by the lifecycle thread. */
     private volatile NodeState state;
     /** True once the peer URLs have been compared, or if the start updates them itself. */
@@ -132,7 +136,8 @@ final class Lifecycle implements ProviderTracker.Listener {
         status = new StatusService(config, services, this::startLacks);
         authRequirement = new AuthRequirement(config, services.slots().service(Gate.class));
         var progress = new StartChecks.Progress(() -> services.slots().isProvided(Gate.class),
-                () -> bundles.getBundle(0).getState() == Bundle.STARTING || !trialVersions.isEmpty());
+                () -> bundles.getBundle(0).getState() == Bundle.STARTING || trialVersions.isStarting(),
+                () -> bundlesWithChecks.stream().anyMatch(trialVersions::isBeingReplaced));
         startChecks = new StartChecks(config, () -> providerTracker.withBundleNames(StartCheck.class), progress, shutdown::fail);
         readiness = new Readiness(thread, this::mayServe, services.slots().cluster()::clusterVersion, this::isEnding);
         versions = new VersionsFile(config, services.slots().cluster(), thread);
@@ -191,8 +196,8 @@ final class Lifecycle implements ProviderTracker.Listener {
         if (!isReady && !isEnding()) {
             List<Lack> lacks = Stream.concat(status.lacks().stream(), providerTracker.all(Lack.class).stream()).toList();
             (lacks.isEmpty() ? List.of(new Lack("the end of its start", "clients", "it catches up with the cluster, or a start check runs")) : lacks).forEach(
-                    lack -> LOG.warn("the start waits, and no client is served missing=\"{}\" reason=\"{}\"", lack.missing(),
-                            lack.reason().replace('"', '\'')));
+                    lack -> LOG.warn("the start waits, and no client is served missing=\"{}\" reason=\"{}\"",
+                            String.valueOf(lack.missing()).replace('"', '\''), String.valueOf(lack.reason()).replace('"', '\'')));
             thread.executeIn(WARNING_INTERVAL_NANOS, this::warnWhileWaiting);
         }
     }
@@ -232,6 +237,9 @@ final class Lifecycle implements ProviderTracker.Listener {
     }
 
     private void arrived(Object provider, Bundle bundle) throws IOException, StartRefusedException {
+        if (provider instanceof StartCheck) {
+            bundlesWithChecks.add(bundle.getBundleId());
+        }
         boolean started = state instanceof NodeState.Running;
         try {
             state.seats().arrive(provider);

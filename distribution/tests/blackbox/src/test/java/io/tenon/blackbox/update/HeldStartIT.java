@@ -55,6 +55,7 @@ class HeldStartIT {
     void startEndsIfTheJarLacksAPart(String part, String reason) throws IOException {
         ImageCopy image = ImageCopy.in(folder);
         image.leaveOut(BUNDLE);
+        image.deploy("bystander.jar", HoldingBundle.bystanderJar());
         Files.write(image.home().resolve("bundles/3-state/tenon-root-account-" + VERSION + ".jar"), ImageCopy.without(ImageCopy.jar(BUNDLE), part));
         assertStartEnds(image, "sesame", reason);
     }
@@ -62,5 +63,22 @@ class HeldStartIT {
     @Test
     void startEndsIfTheCheckFails() throws IOException {
         assertStartEnds(ImageCopy.in(folder), "two\nlines\n", "must have one line with a password");
+    }
+
+    @Test
+    void removedCheckIsNotAwaitedWhileAnotherJarIsOnTrial() throws IOException {
+        ImageCopy image = ImageCopy.withShortPoll(folder);
+        image.deploy("holder.jar", HoldingBundle.jar());
+        image.deploy("bystander.jar", HoldingBundle.bystanderJar());
+        try (TenonServer server = TenonServer.launchFrom(image.home(), folder.resolve("data"))) {
+            server.awaitPrinted("\"missing\":\"" + HoldingBundle.MISSING);
+            String diag = server.shell().run("diag").ok();
+            assertTrue(diag.contains(HoldingBundle.MISSING) && diag.contains("bystander"), diag);
+            String status = server.shell().run("status").ok();
+            assertTrue(status.contains("it waits for " + HoldingBundle.MISSING), status);
+
+            Files.delete(image.deployed("holder.jar"));
+            server.awaitReady();
+        }
     }
 }

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -34,10 +33,9 @@ public final class StartChecks {
     /** The bundles that hold the start, each with its flag. An entry ends when its flag is unset, but not when its bundle is uninstalled. */
     private final Map<String, String> holding = new ConcurrentSkipListMap<>();
     private OptionalLong awaitedSinceNanos = OptionalLong.empty();
-    private Set<String> bundlesWithChecks = Set.of();
 
-    /** Whether the slot of the gate has a provider, and whether the framework or the deploy thread is still starting or replacing a bundle. */
-    public record Progress(BooleanSupplier hasGate, BooleanSupplier startsBundles) {
+    /** Whether the gate's slot has a provider, any bundle is starting, and a bundle with a check is being updated or restarted. */
+    public record Progress(BooleanSupplier hasGate, BooleanSupplier startsBundles, BooleanSupplier replacesBundle) {
     }
 
     /** @param present the checks that are registered now, each with the name of its bundle; thread-safe */
@@ -64,14 +62,12 @@ public final class StartChecks {
     /** The checks of bundles that hold the start come last, so that a member whose data differs from its peers' changes nothing. */
     public boolean passed(long nowNanos) {
         noteHolding();
-        boolean wasStarting = progress.startsBundles.getAsBoolean();
+        boolean wasReplacing = progress.replacesBundle.getAsBoolean();
         Map<StartCheck, String> checks = present.get();
-        // A gate without a provider looks like enabled authentication. Providers leave on this thread.
-        // An update or a restart brings a check back. It may begin or end while the checks are listed.
-        if (!progress.hasGate.getAsBoolean() || (!checks.values().containsAll(bundlesWithChecks) && (wasStarting || progress.startsBundles.getAsBoolean()))) {
+        // A gate without a provider looks like enabled authentication. A replacement brings a check back, and may begin or end while the checks are listed.
+        if (!progress.hasGate.getAsBoolean() || wasReplacing || progress.replacesBundle.getAsBoolean()) {
             return false;
         }
-        bundlesWithChecks = Set.copyOf(checks.values());
         Predicate<String> late = bundle -> holding.containsKey(bundle) || declaredAsHolding().stream().anyMatch(declared -> declared.bundle().equals(bundle));
         Map<Boolean, List<StartCheck>> byLateness = checks.keySet().stream().collect(Collectors.partitioningBy(check -> late.test(checks.get(check))));
         Optional<String> missing = comparesFirst && byLateness.get(false).isEmpty()

@@ -30,6 +30,7 @@ class StartChecksTest {
     private final List<String> failures = new ArrayList<>();
     private boolean hasGate = true;
     private boolean startsBundles;
+    private boolean replacesBundle;
 
     @BeforeEach
     void declareGuard() {
@@ -43,7 +44,7 @@ class StartChecksTest {
 
     private StartChecks checks(Map<String, String> flags) {
         return new StartChecks(Flags.parse(flags), () -> present.stream().collect(Collectors.toMap(check -> check, check -> check.bundle)),
-                new StartChecks.Progress(() -> hasGate, () -> startsBundles), failures::add);
+                new StartChecks.Progress(() -> hasGate, () -> startsBundles, () -> replacesBundle), failures::add);
     }
 
     private HandCheck passedCheckOf(String bundle) {
@@ -60,7 +61,7 @@ class StartChecksTest {
         Map<String, String> flags = new HashMap<>(start.flags());
         NodeConfig live = new NodeConfig(start.name(), start.dataDirectory(), start.walDirectory(), start.urls(), start.bootstrap(), start.timing(),
                 start.limits(), start.storage(), start.compaction(), start.leases(), start.watches(), start.compat(), flags);
-        StartChecks checks = new StartChecks(live, Map::of, new StartChecks.Progress(() -> true, () -> false), failures::add);
+        StartChecks checks = new StartChecks(live, Map::of, new StartChecks.Progress(() -> true, () -> false, () -> false), failures::add);
         assertFalse(checks.passed(0));
         flags.put("guard-file", "");
         assertTrue(checks.passed(1));
@@ -71,15 +72,22 @@ class StartChecksTest {
         StartChecks checks = checks(Map.of());
         passedCheckOf("other").passed = false;
         assertFalse(checks.passed(0));
-        startsBundles = true;
+        replacesBundle = true;
         present.clear();
         assertFalse(checks.passed(1));
         assertFalse(checks.passed(2));
-        passedCheckOf("other");
-        assertTrue(checks.passed(3), "the update may wait for the member");
-        startsBundles = false;
-        present.clear();
-        assertTrue(checks.passed(4));
+        replacesBundle = false;
+        startsBundles = true;
+        assertTrue(checks.passed(3), "the start of another bundle does not bring the check back");
+    }
+
+    @Test
+    void firstLookWaitsForTheEndOfAReplacement() {
+        StartChecks checks = checks(Map.of());
+        replacesBundle = true;
+        assertFalse(checks.passed(0), "the check comes back");
+        replacesBundle = false;
+        assertTrue(checks.passed(1));
     }
 
     @Test

@@ -17,7 +17,6 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.time.Duration;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -52,8 +51,6 @@ final class BundleUpdater {
     private final BundleStarter starter;
     private final NodeHealth node;
     private final NodeFlags flags;
-    /** Bundles that have passed as far as they can without the member. They stay on trial, also when a later version is rolled back. */
-    private final Set<Bundle> provisional = new LinkedHashSet<>();
     private final Set<String> stuck = new LinkedHashSet<>();
     private Optional<String> restartReason = Optional.empty();
 
@@ -272,7 +269,7 @@ final class BundleUpdater {
 
     /** True if the bundle runs, and no self-check of it is open. */
     boolean hasPassed(Bundle bundle) {
-        return bundle.getState() == Bundle.ACTIVE && !provisional.contains(bundle) && !stuck.contains(bundle.getSymbolicName());
+        return bundle.getState() == Bundle.ACTIVE && !trialVersions.provisional.contains(bundle) && !stuck.contains(bundle.getSymbolicName());
     }
 
     /** The refusal of every change of a bundle whose start does not end. The framework would block that change. */
@@ -298,11 +295,11 @@ final class BundleUpdater {
 
     /** Checks the provisional versions again if the member exists by now. One that fails is rolled back as by {@link #startLoaded}. */
     void checkProvisional(BiConsumer<BundleJar, DeployOutcome> onOutcome) {
-        for (Bundle bundle : List.copyOf(provisional)) {
+        for (Bundle bundle : trialVersions.provisional) {
             if (bundle.getState() != Bundle.ACTIVE || fromImage(bundle).next.isShipped()) {
                 endTrial(bundle);
             } else if (!check.awaitsMember(bundle)) {
-                provisional.remove(bundle);
+                trialVersions.provisional.remove(bundle);
                 Update update = fromImage(bundle);
                 onOutcome.accept(update.next, checked(update));
             }
@@ -310,7 +307,7 @@ final class BundleUpdater {
     }
 
     private void endTrial(Bundle bundle) {
-        provisional.remove(bundle);
+        trialVersions.provisional.remove(bundle);
         trialVersions.end(bundle.getBundleId());
     }
 
@@ -341,7 +338,7 @@ final class BundleUpdater {
             return failed(update, new BundleException("it cannot be checked", gone));
         }
         if (complaint.isEmpty() && awaitsMember && !update.next.isShipped()) {
-            provisional.add(update.bundle);
+            trialVersions.provisional.add(update.bundle);
             return new DeployOutcome.Done(update.next.text() + " runs, and is checked again when the member has its identity", took(update));
         }
         return complaint.isPresent() ? failed(update, new BundleException(complaint.get())) : passed(update);
@@ -408,7 +405,7 @@ final class BundleUpdater {
             boolean complete = check.recovers(bundle, before);
             Optional<String> failure = trialVersions.failures(bundle.getBundleId()).stream().findFirst();
             if (failure.isEmpty()) {
-                if (!provisional.contains(bundle)) {
+                if (!trialVersions.provisional.contains(bundle)) {
                     trialVersions.end(bundle.getBundleId());
                 }
                 return complete ? " runs again" : " is back, but the node is incomplete";

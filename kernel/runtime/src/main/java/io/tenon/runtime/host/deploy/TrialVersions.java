@@ -5,13 +5,18 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.Supplier;
+import org.osgi.framework.Bundle;
 
 /**
  * The bundles whose current version has not passed its self-check. If the node fails to use one of them, it records the failure here and goes
  * on without the bundle, instead of stopping. Thread-safe.
  */
 public final class TrialVersions {
+    /** Bundles that have passed as far as they can without the member. They stay on trial, also when a later version is rolled back. */
+    final Set<Bundle> provisional = new CopyOnWriteArraySet<>();
     /** By the id of the bundle. Several are on trial while versions wait for the member. */
     private final Map<Long, List<String>> failures = new HashMap<>();
     private volatile OptionalLong replaced = OptionalLong.empty();
@@ -41,9 +46,9 @@ public final class TrialVersions {
         failures.remove(bundle);
     }
 
-    /** True if no version is on trial, and no update is about to begin a trial. */
-    public synchronized boolean isEmpty() {
-        return failures.isEmpty() && replaced.isEmpty();
+    /** True while a bundle is replaced, starts or is checked. A provisional version does not count, because it may wait until the member serves. */
+    public synchronized boolean isStarting() {
+        return replaced.isPresent() || !provisional.stream().map(Bundle::getBundleId).toList().containsAll(failures.keySet());
     }
 
     /**
