@@ -17,6 +17,7 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.time.Duration;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -295,7 +296,7 @@ final class BundleUpdater {
 
     /** Checks the provisional versions again if the member exists by now. One that fails is rolled back as by {@link #startLoaded}. */
     void checkProvisional(BiConsumer<BundleJar, DeployOutcome> onOutcome) {
-        for (Bundle bundle : trialVersions.provisional) {
+        for (Bundle bundle : List.copyOf(trialVersions.provisional)) {
             if (bundle.getState() != Bundle.ACTIVE || fromImage(bundle).next.isShipped()) {
                 endTrial(bundle);
             } else if (!check.awaitsMember(bundle)) {

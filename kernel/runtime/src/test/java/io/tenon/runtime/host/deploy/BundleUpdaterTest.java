@@ -139,7 +139,7 @@ class BundleUpdaterTest extends BundleUpdaterFixture {
         bundles.installBundle("reference:" + broken.toUri());
         assertTrue(bundleUpdater.load(content(jar("2.0.0", TestActivators.Broken.class)), 4).isDone());
         assertTrue(rolledBack(bundleUpdater.startLoaded(NAME, contents.ofImage(NAME))).contains("1.0.0 does not start again"));
-        assertTrue(trialVersions.isEmpty(), "the start of the node waits as long as a version is on trial");
+        assertFalse(trialVersions.isStarting(), "the start of the node waits as long as a version is on trial");
     }
 
     private void assertHangingCheckIsRolledBack(Class<? extends FlagCheck> check) throws BundleException, IOException {
@@ -239,13 +239,14 @@ class BundleUpdaterTest extends BundleUpdaterFixture {
         describeComponentThatNeedsMember();
         deployGood("2.0.0");
         assertTrue(rolledBack(deploy(content(jar("3.0.0", TestActivators.Broken.class)))).endsWith("2.0.0 runs again"));
+        assertFalse(trialVersions.isStarting(), "the start of the node would wait for a version that waits for the node");
 
         bundles.registerService(LocalMember.class, new LocalMember(1, 1), null);
         assertTrue(trialVersions.recordFailure(bundle.getBundleId(), new IllegalStateException("no such format")), "the failure would end the node");
         List<String> outcomes = new ArrayList<>();
         bundleUpdater.checkProvisional((_, outcome) -> outcomes.add(rolledBack(outcome)));
         assertEquals(List.of("org.a 2.0.0 failed: no such format; 1.0.0 runs again"), outcomes);
-        assertTrue(trialVersions.isEmpty(), "the image's version is not on trial");
+        assertFalse(trialVersions.recordFailure(bundle.getBundleId(), new IllegalStateException("later")), "the image's version is not on trial");
     }
 
     @Test
