@@ -79,18 +79,13 @@ final class S3Target implements BackupTarget {
         }
     }
 
-    /** The SDK loads the clients for credentials by the thread's class loader. */
     private static <T> T call(S3Failures failures, String action, Request<T> request) throws IOException {
-        ClassLoader before = Thread.currentThread().getContextClassLoader();
-        Thread.currentThread().setContextClassLoader(S3Target.class.getClassLoader());
         try {
-            return request.send();
+            return SdkThread.run(request::send);
         } catch (IOException explained) {
             throw failures.of(action, explained.getMessage());
         } catch (SdkException | UncheckedIOException | IllegalArgumentException | IllegalStateException failure) {
             throw failures.of(action, failure);
-        } finally {
-            Thread.currentThread().setContextClassLoader(before);
         }
     }
 
