@@ -5,7 +5,7 @@ import java.util.Optional;
 /**
  * A check that must pass before the node serves clients. Registered by the bundle that makes the check, without a slot, once the node knows
  * its identity. If the check fails, the bundle calls {@link io.tenon.api.NodeControl#fail} and the check never passes. A provider that goes
- * away is waited for only during an update or a restart of its bundle; its replacement starts over. If the bundle's flags declare {@code holds-start}, the
+ * away is waited for only while bundles are updated or start; its replacement starts over. If the bundle's flags declare {@code holds-start}, the
  * node stops without its check, ten seconds after its bundles have started. Such a bundle registers its check when it starts, and it is asked last.
  */
 public interface StartCheck {

@@ -54,13 +54,12 @@ import io.tenon.spi.transport.PeerTransport;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.Hashtable;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -103,8 +102,8 @@ final class Lifecycle implements ProviderTracker.Listener {
     private final AtomicBoolean stopping = new AtomicBoolean();
     /** Seats that are filled even while no member runs. */
     private final List<Seat<?>> registries;
-    /** The ids of the bundles that have ever registered a start check. Used by the lifecycle thread. */
-    private final Set<Long> bundlesWithChecks = new HashSet<>();
+    /** The most start checks that each bundle has had at once. Used by the lifecycle thread. */
+    private final Map<Bundle, Long> mostChecks = new HashMap<>();
     /** Written only by the lifecycle thread. */
     private volatile NodeState state;
     /** True once the peer URLs have been compared, or if the start updates them itself. */
@@ -127,7 +126,8 @@ final class Lifecycle implements ProviderTracker.Listener {
         shutdown = services.shutdown();
         thread = new LifecycleExecutor(shutdown::fail);
         providerTracker = new ProviderTracker(bundles, this);
-        startKind = StartKind.of(config, new StartKind.Host(thread, providerTracker, services.peerAddresses(), this::offer, this::bootIfWaiting));
+        startKind = StartKind.of(config, new StartKind.Host(thread, providerTracker, services.peerAddresses(),
+                applicant -> bundles.registerService(Applicant.class, applicant, new Hashtable<>())::unregister, this::bootIfWaiting));
         peerUrlsChecked = startKind.updatesPeerUrls();
         node = new Node(config, new Node.Environment(services.loopsOfMember(), new LocalEngineDirectory(DataDirectory.of(config)),
                 System::currentTimeMillis, new Random()::nextLong, startKind, services.peerAddresses(), services.databaseFiles(), shutdown::fail));
@@ -136,28 +136,19 @@ final class Lifecycle implements ProviderTracker.Listener {
         status = new StatusService(config, services, this::startLacks);
         authRequirement = new AuthRequirement(config, services.slots().service(Gate.class));
         var progress = new StartChecks.Progress(() -> services.slots().isProvided(Gate.class),
-                () -> bundles.getBundle(0).getState() == Bundle.STARTING || trialVersions.isStarting(),
-                () -> bundlesWithChecks.stream().anyMatch(trialVersions::isBeingReplaced));
+                () -> bundles.getBundle(0).getState() == Bundle.STARTING || trialVersions.isStarting(), this::expectsCheckBack);
         startChecks = new StartChecks(config, () -> providerTracker.withBundleNames(StartCheck.class), progress, shutdown::fail);
         readiness = new Readiness(thread, this::mayServe, services.slots().cluster()::clusterVersion, this::isEnding);
         versions = new VersionsFile(config, services.slots().cluster(), thread);
         var swapProviders = new EngineSwapService.Providers(() -> providerTracker.all(StorageEngine.class), services.contracts());
         engineSwaps = new EngineSwapService(thread, swapProviders, this::handOver, shutdown::restart);
-        registries = registries();
-        state = new NodeState.Waiting(new Seats(registries));
-    }
-
-    private Runnable offer(Applicant applicant) {
-        return bundles.registerService(Applicant.class, applicant, new Hashtable<>())::unregister;
-    }
-
-    private List<Seat<?>> registries() {
-        return List.of(Seat.of(ElectionOption.class, read -> { }, services.options()::remove),
+        registries = List.of(Seat.of(ElectionOption.class, read -> { }, services.options()::remove),
                 Seat.of(PeerTransport.class, services.transports()::add, services.transports()::remove),
                 services.slots().peerCallsSeat(),
                 Seat.of(DatabaseForm.class, form -> services.databaseFiles().form(Optional.of(form)),
                         gone -> services.databaseFiles().form(providerTracker.first(DatabaseForm.class))),
                 Seat.of(ClusterDiscovery.class, asked -> { }, startKind::left));
+        state = new NodeState.Waiting(new Seats(registries));
     }
 
     /** The status of the node, also before it has started. */
@@ -190,6 +181,16 @@ final class Lifecycle implements ProviderTracker.Listener {
     private boolean mayServe(long nowNanos) {
         boolean bundlesRun = startLacks().isEmpty();
         return !services.peerAddresses().isIsolated() && startChecks.passed(nowNanos) && bundlesRun;
+    }
+
+    /** A check is away while its bundle is replaced, and while a bundle restarts whose service it needs. */
+    private boolean expectsCheckBack() {
+        return mostChecks.entrySet().stream().anyMatch(most -> trialVersions.isBeingReplaced(most.getKey().getBundleId())
+                || (checksOf(most.getKey()) < most.getValue() && trialVersions.isStarting()));
+    }
+
+    private long checksOf(Bundle bundle) {
+        return providerTracker.of(bundle).stream().filter(StartCheck.class::isInstance).count();
     }
 
     private void warnWhileWaiting() {
@@ -238,7 +239,7 @@ final class Lifecycle implements ProviderTracker.Listener {
 
     private void arrived(Object provider, Bundle bundle) throws IOException, StartRefusedException {
         if (provider instanceof StartCheck) {
-            bundlesWithChecks.add(bundle.getBundleId());
+            mostChecks.merge(bundle, Math.max(1, checksOf(bundle)), Math::max);
         }
         boolean started = state instanceof NodeState.Running;
         try {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.blackbox.GatewayClient;
 import io.tenon.blackbox.TenonServer;
+import io.tenon.servers.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +18,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** A member whose flag asks for a bundle that holds the start never serves without that bundle. */
 class HeldStartIT {
     private static final String BUNDLE = "root-account";
+    private static final String BOOTED = "the node has booted";
+    private static final String UPDATED = "\"version\":\"1.0.1\",\"before\":\"1.0.0\"";
 
     @TempDir
     private Path folder;
@@ -28,7 +31,7 @@ class HeldStartIT {
     private void assertStartEnds(ImageCopy image, String password, String reason) throws IOException {
         String log = TenonServer.logOfFailedStartFrom(image.home(), folder.resolve("data"), passwordFlag(password));
         assertTrue(log.contains(reason), log);
-        assertFalse(log.contains("the node has booted"), log);
+        assertFalse(log.contains(BOOTED), log);
     }
 
     @Test
@@ -78,6 +81,35 @@ class HeldStartIT {
             assertTrue(status.contains("it waits for " + HoldingBundle.MISSING), status);
 
             Files.delete(image.deployed("holder.jar"));
+            server.awaitReady();
+        }
+    }
+
+    @Test
+    void checkIsAwaitedWhileItsSupplierIsUpdated() throws IOException {
+        ImageCopy image = ImageCopy.withShortPoll(folder);
+        image.deploy("1-supplier.jar", HoldingBundle.supplierJar());
+        image.deploy("2-dependent.jar", HoldingBundle.dependentJar());
+        assertHeldDuringUpdate(image, "1-supplier.jar", HoldingBundle.supplierJar(), "2-dependent.jar");
+    }
+
+    @Test
+    void checkIsAwaitedWhileItsBundleIsUpdated() throws IOException {
+        ImageCopy image = ImageCopy.withShortPoll(folder);
+        image.deploy("holder.jar", HoldingBundle.jar());
+        assertHeldDuringUpdate(image, "holder.jar", HoldingBundle.jar(), "holder.jar");
+    }
+
+    private void assertHeldDuringUpdate(ImageCopy image, String updated, byte[] jar, String holder) throws IOException {
+        try (TenonServer server = TenonServer.launchFrom(image.home(), folder.resolve("data"))) {
+            server.awaitPrinted(HoldingBundle.ASKED);
+            image.deploy(updated, ImageCopy.version(jar, "1.0.1"));
+            server.awaitPrinted(UPDATED);
+            String log = Await.value("the check to be asked again", server::log,
+                    text -> text.lastIndexOf(HoldingBundle.ASKED) > text.indexOf(UPDATED) || text.contains(BOOTED));
+            assertFalse(log.contains(BOOTED), log);
+
+            Files.delete(image.deployed(holder));
             server.awaitReady();
         }
     }

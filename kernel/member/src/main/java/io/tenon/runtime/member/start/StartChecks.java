@@ -34,7 +34,7 @@ public final class StartChecks {
     private final Map<String, String> holding = new ConcurrentSkipListMap<>();
     private OptionalLong awaitedSinceNanos = OptionalLong.empty();
 
-    /** Whether the gate's slot has a provider, any bundle is starting, and a bundle with a check is being updated or restarted. */
+    /** Whether the gate's slot has a provider, any bundle is starting, and an update or a restart of a bundle may bring a check back. */
     public record Progress(BooleanSupplier hasGate, BooleanSupplier startsBundles, BooleanSupplier replacesBundle) {
     }
 
