@@ -7,6 +7,8 @@ import io.tenon.servers.Await;
 import io.tenon.servers.CommandResult;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -17,6 +19,9 @@ import org.junit.jupiter.api.io.TempDir;
 class ComposeIT {
     private static final String DIAL_TIMEOUT = "--dial-timeout=15s";
     private static final String COMMAND_TIMEOUT = "--command-timeout=30s";
+    /** The Compose file gives its members this time to become healthy. */
+    private static final Duration START_PERIOD = Duration.ofMinutes(2);
+    private static final Duration REPLACEMENT_TIMEOUT = Duration.ofMinutes(1);
 
     @Test
     void membersFoundClusterAndReplaceLostVolume(@TempDir Path folder) throws IOException {
@@ -24,7 +29,8 @@ class ComposeIT {
         try (ComposeProject project = new ComposeProject(folder, Path.of("compose/compose.yaml"))) {
             project.loadImage(Packages.image());
             project.compose("up", "--detach").ok();
-            IntStream.rangeClosed(1, 3).forEach(number -> project.awaitHealthy("tenon-tenon-" + number + "-1"));
+            Instant deadline = Instant.now().plus(START_PERIOD);
+            IntStream.rangeClosed(1, 3).forEach(number -> project.awaitHealthy("tenon-tenon-" + number + "-1", deadline));
             etcdctl(project, "127.0.0.1:22379", "put", "key", "value").ok();
             assertThreeMembers(etcdctl(project, "127.0.0.1:2379", "endpoint", "status", "--cluster"));
             assertThreeMembers(project.compose("exec", "-T", "tenon-2", "etcdctl", DIAL_TIMEOUT, COMMAND_TIMEOUT, "endpoint", "status", "--cluster"));
@@ -34,7 +40,7 @@ class ComposeIT {
             project.compose("rm", "--stop", "--force", "tenon-1").ok();
             project.podman("volume", "rm", "tenon_data-1").ok();
             project.compose("up", "--detach", "tenon-1").ok();
-            project.awaitHealthy("tenon-tenon-1-1");
+            project.awaitHealthy("tenon-tenon-1-1", Instant.now().plus(REPLACEMENT_TIMEOUT));
 
             assertEquals("value", etcdctl(project, "127.0.0.1:2379", "get", "key", "--print-value-only").ok());
             assertNotEquals(before, ownRow(project));

@@ -4,6 +4,8 @@ import io.tenon.servers.CommandResult;
 import io.tenon.servers.FileTree;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -64,10 +66,11 @@ final class ComposeProject implements AutoCloseable {
         return CommandResult.of(host.inside(Stream.concat(Stream.of("podman"), Stream.of(arguments)).toList()));
     }
 
-    /** Runs the health check of a container, such as {@code PROJECT-SERVICE-1}, until it passes; fails after a minute. */
-    void awaitHealthy(String container) {
+    /** Runs the health check of a container, such as {@code PROJECT-SERVICE-1}, until it passes; fails at the deadline. */
+    void awaitHealthy(String container, Instant deadline) {
         try {
-            host.await(container + " to be healthy", host.inside(List.of("podman", "healthcheck", "run", container)));
+            host.await(Duration.between(Instant.now(), deadline), container + " to be healthy",
+                    host.inside(List.of("podman", "healthcheck", "run", container)));
         } catch (AssertionError unhealthy) {
             throw new AssertionError("the log of " + container + " ends with:\n" + podman("logs", "--tail=30", container).output(), unhealthy);
         }

@@ -79,7 +79,12 @@ final class IsolatedHost implements AutoCloseable {
 
     /** Repeats a command line until it succeeds. Fails after a minute, or at once if a program of {@link #launch} has ended. */
     void await(String what, List<String> commandLine) {
-        Await.value(what + " (the logs are in " + logs + ")", () -> {
+        await(Duration.ofMinutes(1), what, commandLine);
+    }
+
+    /** As {@link #await(String, List)}, with another time limit. */
+    void await(Duration timeout, String what, List<String> commandLine) {
+        Await.value(timeout, what + " (the logs are in " + logs + ")", () -> {
             for (ServerProcess daemon : daemons) {
                 if (!daemon.isAlive()) {
                     throw new AssertionError("a program has ended; see " + daemon.logFile() + ":\n" + daemon.log());
