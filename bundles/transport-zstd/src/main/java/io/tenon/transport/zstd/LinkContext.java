@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * What the streams to and from one member share.
@@ -21,9 +22,13 @@ record LinkContext(long member, PeerStreams streams, Duration timeout, LinkTraff
         return Long.toHexString(member);
     }
 
-    /** A thread that is not started yet. */
+    /**
+     * A thread that is not started yet. It forgets its work, because Felix can keep an ended thread in the class loader in which it has raced for a class.
+     * Through the work, that loader would keep an earlier {@code transport-http}, whose loader can keep a thread of an even earlier version of this bundle.
+     */
     Thread thread(String job, Runnable work) {
-        return Thread.ofPlatform().daemon().name("tenon-zstd-" + job + "-" + hex()).unstarted(work);
+        AtomicReference<Runnable> pending = new AtomicReference<>(work);
+        return Thread.ofPlatform().daemon().name("tenon-zstd-" + job + "-" + hex()).unstarted(() -> pending.getAndSet(null).run());
     }
 
     /** Sends one byte from the receiver of a stream to its sender. */
