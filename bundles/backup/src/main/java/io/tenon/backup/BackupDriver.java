@@ -63,6 +63,8 @@ public final class BackupDriver {
     /** Empty until the feed has begun. */
     private Optional<BackupMachine> machine = Optional.empty();
     private Optional<Long> leaderAskedNanos = Optional.empty();
+    /** A report may advance the head during an upload. Without the entries after its earlier head, that upload would record a gap. */
+    private boolean isUploading;
 
     // Owned by the thread of the upkeep.
     private Optional<CompletableFuture<BackupFile>> runningSave = Optional.empty();
@@ -86,7 +88,7 @@ public final class BackupDriver {
 
     /** Asks the machine after a new observation. Empty until the feed has begun. */
     synchronized <T> Optional<T> ask(Function<BackupMachine, Optional<T>> question) {
-        machine.flatMap(BackupMachine::head).ifPresent(head -> member.feed().release(head.index()));
+        machine.flatMap(BackupMachine::head).filter(_ -> !isUploading).ifPresent(head -> member.feed().release(head.index()));
         Optional<Backlog> backlog = member.feed().backlog();
         if (backlog.isPresent()) {
             machine = machine.or(() -> Optional.of(new BackupMachine(settings, start, backlog.get())));
@@ -123,6 +125,7 @@ public final class BackupDriver {
         Outcome outcome = execute(action.get());
         trace.accept(action.get(), outcome);
         tell(rules -> {
+            isUploading &= lane != Lane.CHANGES;
             Optional<String> loss = rules.recentLoss();
             rules.onOutcome(lane, outcome);
             rules.recentLoss().filter(text -> !loss.equals(Optional.of(text))).ifPresent(text -> LOG.error("{}; the backup continues in another one", text));
@@ -134,6 +137,7 @@ public final class BackupDriver {
 
     /** The requests so far are served by the work that begins now. */
     private Action takeRequests(Action action) {
+        isUploading |= action instanceof Action.Upload;
         if (action instanceof Action.OpenView) {
             runningSave = saves.take();
         } else if (action instanceof Action.HashState hashing && hashing.scope() instanceof Action.Scope.AllObjects) {

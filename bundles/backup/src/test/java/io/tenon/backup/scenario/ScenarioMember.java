@@ -21,6 +21,7 @@ final class ScenarioMember implements BackupMember, ChangeFeed {
     private final LongUnaryOperator wallOf;
     private final long originIndex;
     private long startIndex;
+    private Runnable beforeRead = () -> { };
 
     /** @param wallOf gives this member's clock at a true time */
     ScenarioMember(ScenarioLog log, NodeIdentity node, LongSupplier trueMillis, LongUnaryOperator wallOf) {
@@ -39,6 +40,11 @@ final class ScenarioMember implements BackupMember, ChangeFeed {
     /** The buffer has been too small for the waiting entries. */
     void overflow() {
         startIndex = log.lastIndex();
+    }
+
+    /** Stands for other threads that run between the choice of the next upload and its read of the entries. */
+    void beforeNextRead(Runnable others) {
+        beforeRead = others;
     }
 
     private Position at(long index) {
@@ -67,6 +73,9 @@ final class ScenarioMember implements BackupMember, ChangeFeed {
 
     @Override
     public Optional<List<Entry>> read(long afterIndex, long maxBytes) {
+        Runnable others = beforeRead;
+        beforeRead = () -> { };
+        others.run();
         return afterIndex < startIndex ? Optional.empty() : Optional.of(LongStream.rangeClosed(afterIndex + 1, log.lastIndex()).mapToObj(this::entry).toList());
     }
 

@@ -1,5 +1,6 @@
 package io.tenon.backup.scenario;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -112,6 +113,7 @@ final class ScenarioWorld {
             case "write" -> write(first, command.number("count", 1));
             case "compact" -> log(first).compact();
             case "overflow" -> processes.get(first).member.overflow();
+            case "overtake" -> overtake(processes.get(first), processes.get(command.words.get(2)));
             case "run" -> pass(Durations.parse(first).orElseThrow());
             case "sleep" -> nowMillis += Durations.parse(first).orElseThrow().toMillis();
             case "save" -> processes.get(first).driver.save();
@@ -140,6 +142,15 @@ final class ScenarioWorld {
     private void copyCluster(String from, String to) {
         logs.put(to.substring(0, 1), log(from).copy(to));
         disks.put(to, new HashMap<>(disks.get(from)));
+    }
+
+    private void overtake(Process paused, Process overtaken) {
+        paused.nextStepMillis.put(Lane.CHANGES, Long.MAX_VALUE);
+        overtaken.member.beforeNextRead(() -> {
+            paused.nextStepMillis.put(Lane.CHANGES, nowMillis);
+            assertDoesNotThrow(() -> step(paused));
+            overtaken.driver.probe();
+        });
     }
 
     private void write(String cluster, int count) {
