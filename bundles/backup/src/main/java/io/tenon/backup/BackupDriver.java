@@ -63,8 +63,8 @@ public final class BackupDriver {
     /** Empty until the feed has begun. */
     private Optional<BackupMachine> machine = Optional.empty();
     private Optional<Long> leaderAskedNanos = Optional.empty();
-    /** A report may advance the head during an upload. Without the entries after its earlier head, that upload would record a gap. */
-    private boolean isUploading;
+    /** From the choice of an upload until it has read its entries. If a report released them meanwhile, it would record a gap. */
+    private boolean uploadNeedsEntries;
 
     // Owned by the thread of the upkeep.
     private Optional<CompletableFuture<BackupFile>> runningSave = Optional.empty();
@@ -76,7 +76,7 @@ public final class BackupDriver {
         this.surroundings = surroundings;
         start = surroundings.clocks().now();
         current = new AtomicReference<>(start);
-        changes = new ChangesExecutor(settings, member, surroundings);
+        changes = new ChangesExecutor(settings, member, surroundings, this::onEntriesRead);
         upkeep = new UpkeepExecutor(member, surroundings, () -> isStopped);
         exchange = new ReportExchange(member.feed());
     }
@@ -88,7 +88,7 @@ public final class BackupDriver {
 
     /** Asks the machine after a new observation. Empty until the feed has begun. */
     synchronized <T> Optional<T> ask(Function<BackupMachine, Optional<T>> question) {
-        machine.flatMap(BackupMachine::head).filter(_ -> !isUploading).ifPresent(head -> member.feed().release(head.index()));
+        machine.flatMap(BackupMachine::head).filter(_ -> !uploadNeedsEntries).ifPresent(head -> member.feed().release(head.index()));
         Optional<Backlog> backlog = member.feed().backlog();
         if (backlog.isPresent()) {
             machine = machine.or(() -> Optional.of(new BackupMachine(settings, start, backlog.get())));
@@ -97,6 +97,11 @@ public final class BackupDriver {
             machine.get().lateUntil(lateRevision.get());
         }
         return machine.flatMap(question);
+    }
+
+    /** The write to the target may hang, and the buffer has to follow the peers' reports meanwhile. */
+    private synchronized void onEntriesRead() {
+        uploadNeedsEntries = false;
     }
 
     private void tell(Consumer<BackupMachine> input) {
@@ -125,7 +130,7 @@ public final class BackupDriver {
         Outcome outcome = execute(action.get());
         trace.accept(action.get(), outcome);
         tell(rules -> {
-            isUploading &= lane != Lane.CHANGES;
+            uploadNeedsEntries &= lane != Lane.CHANGES;
             Optional<String> loss = rules.recentLoss();
             rules.onOutcome(lane, outcome);
             rules.recentLoss().filter(text -> !loss.equals(Optional.of(text))).ifPresent(text -> LOG.error("{}; the backup continues in another one", text));
@@ -137,7 +142,7 @@ public final class BackupDriver {
 
     /** The requests so far are served by the work that begins now. */
     private Action takeRequests(Action action) {
-        isUploading |= action instanceof Action.Upload;
+        uploadNeedsEntries |= action instanceof Action.Upload;
         if (action instanceof Action.OpenView) {
             runningSave = saves.take();
         } else if (action instanceof Action.HashState hashing && hashing.scope() instanceof Action.Scope.AllObjects) {

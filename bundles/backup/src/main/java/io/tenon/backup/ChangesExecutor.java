@@ -44,6 +44,7 @@ final class ChangesExecutor implements AutoCloseable {
     private final BackupMember member;
     private final ChangeFeed feed;
     private final Surroundings surroundings;
+    private final Runnable onEntriesRead;
     private Optional<Origin> origin = Optional.empty();
     private Optional<TimelineClaim> claim = Optional.empty();
     /** Keeps its buffer from one file to the next. */
@@ -62,7 +63,8 @@ final class ChangesExecutor implements AutoCloseable {
     private record Writer(Timeline.Name timeline, Timeline.Space space, FileUpload upload) {
     }
 
-    ChangesExecutor(BackupSettings settings, BackupMember member, Surroundings surroundings) {
+    ChangesExecutor(BackupSettings settings, BackupMember member, Surroundings surroundings, Runnable onEntriesRead) {
+        this.onEntriesRead = onEntriesRead;
         this.settings = settings;
         this.member = member;
         this.surroundings = surroundings;
@@ -226,10 +228,12 @@ final class ChangesExecutor implements AutoCloseable {
         BackupFile head = action.head();
         Backlog before = backlog();
         Optional<List<ChangeFeed.Entry>> entries = feed.read(head.index(), settings.fileBytes());
-        if (entries.isEmpty()) {
+        Optional<BackupFile.State> end = entries.map(read -> endOf(read, head, before));
+        onEntriesRead.run();
+        if (end.isEmpty()) {
             return uploadFromStore(upload, head, before);
         }
-        return upload.changes(draft(BackupFile.Kind.CHANGES, head.index(), endOf(entries.get(), head, before)), head, entries.get(), action.lateRevision());
+        return upload.changes(draft(BackupFile.Kind.CHANGES, head.index(), end.get()), head, entries.orElseThrow(), action.lateRevision());
     }
 
     /** Without entries, the file closes a hole in which no row was written. */
