@@ -73,6 +73,10 @@ final class StoreCheckLoop implements Loop {
         cancelled = Optional.of(cancelled.orElse(why));
     }
 
+    boolean isCancelled() {
+        return cancelled.isPresent();
+    }
+
     /** False if the check still runs after this time. */
     boolean awaitEnd(long timeout, TimeUnit unit) throws InterruptedException {
         return ended.await(timeout, unit);

@@ -8,7 +8,9 @@ import io.tenon.api.maintenance.StoreScans;
 import io.tenon.api.status.NodeStatus;
 import io.tenon.api.status.StatusBoard;
 import io.tenon.api.status.StorageStatus;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -27,6 +29,8 @@ public final class StoreCheckService implements StoreChecks {
     private final StoreScans scans;
     private final LoopHost host;
     private final StatusBoard status;
+    /** A cancelled check ends in its next step, and the next check may begin before that. */
+    private final List<StoreCheckLoop> unfinished = new CopyOnWriteArrayList<>();
     /** Written under the lock. */
     private volatile Optional<StoreCheckLoop> last = Optional.empty();
 
@@ -38,14 +42,15 @@ public final class StoreCheckService implements StoreChecks {
         this.status = status;
     }
 
-    /** Ends the running check, and waits until it no longer runs code of this bundle. */
+    /** Ends all checks, and waits until they no longer run code of this bundle. */
     @Deactivate
     void deactivate() throws InterruptedException {
-        Optional<StoreCheckLoop> now = running();
-        now.ifPresent(check -> check.cancel("the bundle mvcc was stopped"));
-        // The loops of a member that has stopped take no further step.
-        if (now.isPresent() && storage().isPresent() && !now.get().awaitEnd(END_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-            LOG.warn("a check of the store does not end within {} s", END_TIMEOUT_SECONDS);
+        for (StoreCheckLoop check : unfinished) {
+            check.cancel("the bundle mvcc was stopped");
+            // The loops of a member that has stopped take no further step.
+            if (storage().isPresent() && !check.awaitEnd(END_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+                LOG.warn("a check of the store does not end within {} s", END_TIMEOUT_SECONDS);
+            }
         }
     }
 
@@ -63,11 +68,13 @@ public final class StoreCheckService implements StoreChecks {
             throw new IllegalArgumentException("a check reads at least one byte a second, not " + bytesPerSecond);
         }
         String engine = storage().orElseThrow(() -> new IllegalStateException("the node has not booted or is about to stop")).engine();
-        if (running().isPresent()) {
+        if (running().filter(check -> !check.isCancelled()).isPresent()) {
             throw new IllegalStateException("a check of the store is under way");
         }
         var check = new StoreCheckLoop(host, engine, bytesPerSecond, () -> storage().filter(now -> now.state() == StorageStatus.State.ATTACHED).isPresent());
         check.start(scans);
+        unfinished.removeIf(StoreCheckLoop::isOver);
+        unfinished.add(check);
         last = Optional.of(check);
     }
 

@@ -103,6 +103,18 @@ class StoreCheckTest {
         untilOver(Phase.SOUND);
     }
 
+    /** An operator presses Ctrl-C and enters the command again. */
+    @Test
+    void checkBeginsRightAfterACancellation() throws Exception {
+        start(new MemoryEngine());
+        checks.begin(1);
+        cluster.until("it reads", () -> progress().total() > 0);
+        assertTrue(checks.cancel());
+        checks.begin(SLOW);
+        assertThrows(IllegalStateException.class, () -> checks.begin(FAST), "one at a time");
+        untilOver(Phase.SOUND);
+    }
+
     /** The engine gives the view to read only after earlier writes. */
     @Test
     void checkCancelledBeforeReadingReleasesStore() throws Exception {

@@ -23,7 +23,7 @@ public interface StoreChecks {
      */
     void begin(long bytesPerSecond);
 
-    /** Cancels the running check. False if there is none. */
+    /** Cancels the running check; the next one may begin at once. False if there is none. */
     boolean cancel();
 
     /** The running check, or else the last one since the provider was started. */
