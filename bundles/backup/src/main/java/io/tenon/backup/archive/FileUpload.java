@@ -23,6 +23,8 @@ public final class FileUpload {
     /** The size of the records in one object, unless a single one is larger. */
     public static final int PART_BYTES = 4 << 20;
     private static final int FIRST_BYTES = 16 << 10;
+    /** Larger buffers are dropped at the end of their file, because a member keeps its upload even while another member uploads. */
+    private static final int MAX_KEPT_BYTES = 256 << 10;
     /** The largest size of a record beside its key and value. */
     private static final int FRAME_BYTES = 32;
     private static final Logger LOG = LoggerFactory.getLogger(FileUpload.class);
@@ -55,6 +57,11 @@ public final class FileUpload {
     /** The number of rows so far in the file that is being written. */
     public long rowCount() {
         return rowCount;
+    }
+
+    /** The size of the buffers that are kept for the next file. */
+    long keptBytes() {
+        return (long) records.capacity() + codec.keptBytes();
     }
 
     /** Writes a file of the kind {@code START} or {@code GAP}. */
@@ -134,7 +141,17 @@ public final class FileUpload {
     private BackupFile write(BackupFile draft, Watcher watcher, Content content) throws IOException {
         records.clear();
         rowCount = 0;
-        OpenFile file = new OpenFile(draft, watcher);
+        try {
+            return send(new OpenFile(draft, watcher), content);
+        } finally {
+            if (records.capacity() > MAX_KEPT_BYTES) {
+                records = ByteBuffer.allocate(FIRST_BYTES);
+                codec.dropBuffer();
+            }
+        }
+    }
+
+    private static BackupFile send(OpenFile file, Content content) throws IOException {
         try {
             content.writeTo(file);
             file.awaitPart();

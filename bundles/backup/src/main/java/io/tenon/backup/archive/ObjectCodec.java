@@ -58,6 +58,15 @@ final class ObjectCodec {
         return object.putInt(object.capacity() - Integer.BYTES, checksum(name, object.array())).array();
     }
 
+    /** The size of the buffer that {@link #encode} uses again. */
+    int keptBytes() {
+        return compressed.length;
+    }
+
+    void dropBuffer() {
+        compressed = new byte[0];
+    }
+
     private Cipher cipher(int mode, String name, byte[] object) throws GeneralSecurityException {
         Cipher cipher = key.orElseThrow().cipher(mode, Arrays.copyOfRange(object, HEADER_BYTES, HEADER_BYTES + SALT_BYTES));
         cipher.updateAAD(name.getBytes(StandardCharsets.UTF_8));
