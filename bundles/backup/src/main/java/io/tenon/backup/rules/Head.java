@@ -208,7 +208,15 @@ final class Head {
         hasTakenOver |= !isOwn() || !hasUploaded;
         hasUploaded = true;
         writers.add(self);
-        unchecked.add(written);
+        // A listing begins at the checked file, so it would miss an earlier one.
+        if (written.index() >= checked.index()) {
+            unchecked.add(written);
+        }
+        if (written.index() < file.index()) {
+            // A report has moved the head during the upload, and has released the entries before it.
+            inventory = inventory.withChanges(written);
+            return;
+        }
         advance(written);
         sight = new Sight.Clear(now);
     }

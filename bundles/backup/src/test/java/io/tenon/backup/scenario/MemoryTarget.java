@@ -22,6 +22,7 @@ final class MemoryTarget {
     private long usedBytes;
     private long capacityBytes = Long.MAX_VALUE / 2;
     private long reserveBytes;
+    private Runnable beforePut = () -> { };
 
     private record Stored(byte[] content, Instant modified) {
     }
@@ -39,6 +40,11 @@ final class MemoryTarget {
     void limit(long freeBytes, long reserve) {
         capacityBytes = usedBytes + freeBytes;
         reserveBytes = reserve;
+    }
+
+    /** Runs this once, while the next put hangs. */
+    void beforeNextPut(Runnable others) {
+        beforePut = others;
     }
 
     List<String> names() {
@@ -117,6 +123,9 @@ final class MemoryTarget {
     }
 
     private void store(String name, Stored object, long limitBytes) throws IOException {
+        Runnable others = beforePut;
+        beforePut = () -> { };
+        others.run();
         count("put");
         if (usedBytes + object.content.length > limitBytes) {
             throw new TargetFullException("the target is full");

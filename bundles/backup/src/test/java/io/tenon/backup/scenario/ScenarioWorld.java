@@ -114,6 +114,7 @@ final class ScenarioWorld {
             case "compact" -> log(first).compact();
             case "overflow" -> processes.get(first).member.overflow();
             case "overtake" -> overtake(processes.get(first), processes.get(command.words.get(2)));
+            case "hang" -> hang(processes.get(first), command.words.get(2));
             case "run" -> pass(Durations.parse(first).orElseThrow());
             case "sleep" -> nowMillis += Durations.parse(first).orElseThrow().toMillis();
             case "save" -> processes.get(first).driver.save();
@@ -146,11 +147,26 @@ final class ScenarioWorld {
 
     private void overtake(Process paused, Process overtaken) {
         paused.nextStepMillis.put(Lane.CHANGES, Long.MAX_VALUE);
-        overtaken.member.beforeNextRead(() -> {
-            paused.nextStepMillis.put(Lane.CHANGES, nowMillis);
-            assertDoesNotThrow(() -> step(paused));
-            overtaken.driver.probe();
+        overtaken.member.beforeNextRead(() -> uploadAndReport(paused, overtaken));
+    }
+
+    private void hang(Process paused, String name) {
+        Process overtaken = processes.get(name);
+        paused.nextStepMillis.put(Lane.CHANGES, Long.MAX_VALUE);
+        target.beforeNextPut(() -> {
+            write(name, 3);
+            log(name).compact();
+            uploadAndReport(paused, overtaken);
+            output.add(name + " buffers the changes after " + overtaken.member.backlog().orElseThrow().start().index());
+            write(name, 1);
+            overtaken.driver.stop();
         });
+    }
+
+    private void uploadAndReport(Process paused, Process overtaken) {
+        paused.nextStepMillis.put(Lane.CHANGES, nowMillis);
+        assertDoesNotThrow(() -> step(paused));
+        overtaken.driver.probe();
     }
 
     private void write(String cluster, int count) {
