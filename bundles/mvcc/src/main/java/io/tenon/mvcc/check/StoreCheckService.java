@@ -8,10 +8,9 @@ import io.tenon.api.maintenance.StoreScans;
 import io.tenon.api.status.NodeStatus;
 import io.tenon.api.status.StatusBoard;
 import io.tenon.api.status.StorageStatus;
-import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
@@ -29,8 +28,8 @@ public final class StoreCheckService implements StoreChecks {
     private final StoreScans scans;
     private final LoopHost host;
     private final StatusBoard status;
-    /** A cancelled check ends in its next step, and the next check may begin before that. */
-    private final List<StoreCheckLoop> unfinished = new CopyOnWriteArrayList<>();
+    /** The check before the last one. If it was cancelled, it ends only in its next step. Written under the lock. */
+    private volatile Optional<StoreCheckLoop> previous = Optional.empty();
     /** Written under the lock. */
     private volatile Optional<StoreCheckLoop> last = Optional.empty();
 
@@ -45,8 +44,8 @@ public final class StoreCheckService implements StoreChecks {
     /** Ends all checks, and waits until they no longer run code of this bundle. */
     @Deactivate
     void deactivate() throws InterruptedException {
-        for (StoreCheckLoop check : unfinished) {
-            check.cancel("the bundle mvcc was stopped");
+        running().ifPresent(check -> check.cancel("the bundle mvcc was stopped"));
+        for (StoreCheckLoop check : Stream.concat(previous.stream(), last.stream()).toList()) {
             // The loops of a member that has stopped take no further step.
             if (storage().isPresent() && !check.awaitEnd(END_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 LOG.warn("a check of the store does not end within {} s", END_TIMEOUT_SECONDS);
@@ -68,13 +67,13 @@ public final class StoreCheckService implements StoreChecks {
             throw new IllegalArgumentException("a check reads at least one byte a second, not " + bytesPerSecond);
         }
         String engine = storage().orElseThrow(() -> new IllegalStateException("the node has not booted or is about to stop")).engine();
-        if (running().filter(check -> !check.isCancelled()).isPresent()) {
+        // If the disk hangs, cancelled checks do not end, so only one of them is tolerated.
+        if (running().filter(check -> !check.isCancelled()).isPresent() || previous.filter(check -> !check.isOver()).isPresent()) {
             throw new IllegalStateException("a check of the store is under way");
         }
         var check = new StoreCheckLoop(host, engine, bytesPerSecond, () -> storage().filter(now -> now.state() == StorageStatus.State.ATTACHED).isPresent());
         check.start(scans);
-        unfinished.removeIf(StoreCheckLoop::isOver);
-        unfinished.add(check);
+        previous = last;
         last = Optional.of(check);
     }
 

@@ -115,6 +115,20 @@ class StoreCheckTest {
         untilOver(Phase.SOUND);
     }
 
+    /** No loop takes a step meanwhile, as when the disk hangs. */
+    @Test
+    void cancelledChecksDoNotAccumulate() throws Exception {
+        start(new MemoryEngine());
+        for (int attempt = 0; attempt < 2; attempt++) {
+            checks.begin(FAST);
+            assertTrue(checks.cancel());
+        }
+        assertThrows(IllegalStateException.class, () -> checks.begin(FAST));
+        untilOver(Phase.CANCELLED);
+        checks.begin(FAST);
+        untilOver(Phase.SOUND);
+    }
+
     /** The engine gives the view to read only after earlier writes. */
     @Test
     void checkCancelledBeforeReadingReleasesStore() throws Exception {
