@@ -204,16 +204,15 @@ final class Head {
         inventory = inventory.withChanges(next);
     }
 
-    void onUploaded(BackupFile written, Moment now) {
+    /** @param continued the head when the upload was chosen */
+    void onUploaded(BackupFile continued, BackupFile written, Moment now) {
         hasTakenOver |= !isOwn() || !hasUploaded;
         hasUploaded = true;
         writers.add(self);
-        // A listing begins at the checked file, so it would miss an earlier one.
-        if (written.index() >= checked.index()) {
-            unchecked.add(written);
-        }
+        unchecked.add(written);
         if (written.index() < file.index()) {
-            // A report has moved the head during the upload, and has released the entries before it.
+            // A report has moved the head during the upload, and has released the entries before it. The next listing still has to cover this file.
+            checked = continued.index() < checked.index() ? continued : checked;
             inventory = inventory.withChanges(written);
             return;
         }

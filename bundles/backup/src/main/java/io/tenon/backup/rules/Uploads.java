@@ -281,9 +281,9 @@ final class Uploads {
             case Action.Examine _ -> onExamined((Outcome.Examined) outcome);
             case Action.Continue _, Action.Begin _ -> onChosen(action, outcome);
             case Action.Look look -> head.ifPresent(same -> onLooked(same, look, (Outcome.Looked) outcome));
-            case Action.Upload _ -> {
+            case Action.Upload upload -> {
                 BackupFile file = ((Outcome.Uploaded) outcome).file();
-                head.ifPresent(same -> same.onUploaded(file, facts.now()));
+                head.ifPresent(same -> same.onUploaded(upload.head(), file, facts.now()));
                 facts.setShortage(facts.shortage().afterUpload(file));
                 retry.onSuccess();
             }
