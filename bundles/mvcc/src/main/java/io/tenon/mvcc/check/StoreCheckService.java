@@ -8,6 +8,7 @@ import io.tenon.api.maintenance.StoreScans;
 import io.tenon.api.status.NodeStatus;
 import io.tenon.api.status.StatusBoard;
 import io.tenon.api.status.StorageStatus;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -28,7 +29,7 @@ public final class StoreCheckService implements StoreChecks {
     private final StoreScans scans;
     private final LoopHost host;
     private final StatusBoard status;
-    /** The check before the last one. If it was cancelled, it ends only in its next step. Written under the lock. */
+    /** A cancelled check that had not ended when the last one began. Written under the lock. */
     private volatile Optional<StoreCheckLoop> previous = Optional.empty();
     /** Written under the lock. */
     private volatile Optional<StoreCheckLoop> last = Optional.empty();
@@ -45,7 +46,7 @@ public final class StoreCheckService implements StoreChecks {
     @Deactivate
     void deactivate() throws InterruptedException {
         running().ifPresent(check -> check.cancel("the bundle mvcc was stopped"));
-        for (StoreCheckLoop check : Stream.concat(previous.stream(), last.stream()).toList()) {
+        for (StoreCheckLoop check : unfinished()) {
             // The loops of a member that has stopped take no further step.
             if (storage().isPresent() && !check.awaitEnd(END_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 LOG.warn("a check of the store does not end within {} s", END_TIMEOUT_SECONDS);
@@ -55,6 +56,10 @@ public final class StoreCheckService implements StoreChecks {
 
     private Optional<StoreCheckLoop> running() {
         return last.filter(check -> !check.isOver());
+    }
+
+    private List<StoreCheckLoop> unfinished() {
+        return Stream.concat(previous.stream(), last.stream()).filter(check -> !check.isOver()).toList();
     }
 
     private Optional<StorageStatus> storage() {
@@ -67,13 +72,14 @@ public final class StoreCheckService implements StoreChecks {
             throw new IllegalArgumentException("a check reads at least one byte a second, not " + bytesPerSecond);
         }
         String engine = storage().orElseThrow(() -> new IllegalStateException("the node has not booted or is about to stop")).engine();
-        // If the disk hangs, cancelled checks do not end, so only one of them is tolerated.
-        if (running().filter(check -> !check.isCancelled()).isPresent() || previous.filter(check -> !check.isOver()).isPresent()) {
+        List<StoreCheckLoop> unfinished = unfinished();
+        // A cancelled check ends in its next step. If the disk hangs, there is no such step, so only one of them is tolerated.
+        if (unfinished.size() > 1 || !unfinished.stream().allMatch(StoreCheckLoop::isCancelled)) {
             throw new IllegalStateException("a check of the store is under way");
         }
         var check = new StoreCheckLoop(host, engine, bytesPerSecond, () -> storage().filter(now -> now.state() == StorageStatus.State.ATTACHED).isPresent());
         check.start(scans);
-        previous = last;
+        previous = unfinished.stream().findFirst();
         last = Optional.of(check);
     }
 
