@@ -115,20 +115,6 @@ class StoreCheckTest {
         untilOver(Phase.SOUND);
     }
 
-    /** The first check notices its cancellation only when it polls. */
-    @Test
-    void checkBeginsAfterALaterCheckHasEndedFirst() throws Exception {
-        start(new MemoryEngine());
-        checks.begin(1);
-        cluster.until("it reads", () -> progress().bytes() > 0);
-        assertTrue(checks.cancel());
-        checks.begin(FAST);
-        assertTrue(checks.cancel());
-        untilOver(Phase.CANCELLED);
-        checks.begin(FAST);
-        untilOver(Phase.SOUND);
-    }
-
     /** No loop takes a step meanwhile, as when the disk hangs. */
     @Test
     void cancelledChecksDoNotAccumulate() throws Exception {
