@@ -50,9 +50,11 @@ import org.eclipse.jetty.server.Handler;
 import org.osgi.annotation.bundle.Capability;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.BundleEvent;
 import org.osgi.framework.Constants;
 import org.osgi.framework.ServiceReference;
 import org.osgi.framework.ServiceRegistration;
+import org.osgi.framework.hooks.bundle.EventHook;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
@@ -94,6 +96,7 @@ public final class Listener {
     private final ServiceRegistration<MetricSource> metrics;
     private final ServiceRegistration<ClientDrain> drain;
     private final ServiceRegistration<BundleFaults.Recorder> warnings;
+    private final ServiceRegistration<EventHook> bundleEvents;
     private volatile boolean stopping;
     private volatile Optional<WarmUp> warmUp = Optional.empty();
     /** Written only by the opener thread; null before the ports exist, when no client can call. */
@@ -116,6 +119,7 @@ public final class Listener {
         this.metrics = context.registerService(MetricSource.class, this::report, new Hashtable<>());
         this.calls = context.registerService(NodeCalls.class, services, new Hashtable<>());
         this.warnings = context.registerService(BundleFaults.Recorder.class, new GateWarning(context), new Hashtable<>());
+        this.bundleEvents = context.registerService(EventHook.class, (event, _) -> beforeBundleListeners(event), new Hashtable<>());
         this.opener = Thread.ofPlatform().name("tenon-client-open").daemon().unstarted(this::open);
         this.drain = context.registerService(ClientDrain.class, keepWaiting -> endServing(open -> open.drain(keepWaiting)), new Hashtable<>());
     }
@@ -305,9 +309,22 @@ public final class Listener {
         paths(reference).forEach(path -> http.addHandler(path, source));
     }
 
+    /**
+     * Answers the open requests of an added bundle before it loses any service. Otherwise a write of its API could wait for the next version of its own check,
+     * while the update waits for that write.
+     */
+    private void beforeBundleListeners(BundleEvent event) {
+        if (event.getType() == BundleEvent.STOPPING && BundleFaults.isAdded(event.getBundle().getLocation())) {
+            handlers.keySet().stream().filter(reference -> event.getBundle().equals(reference.getBundle())).forEach(this::removeHandler);
+        }
+    }
+
+    private void removeHandler(ServiceReference<?> reference) {
+        Optional.ofNullable(handlers.remove(reference)).ifPresent(http::removeHandler);
+    }
+
     private void removePaths(ServiceReference<?> reference) {
-        Supplier<Handler> source = handlers.remove(reference);
-        http.removeHandler(source);
+        removeHandler(reference);
         context.ungetService(reference);
     }
 
@@ -320,6 +337,7 @@ public final class Listener {
     @Deactivate
     void stop() {
         drain.unregister();
+        bundleEvents.unregister();
         endServing(context.getBundle(Constants.SYSTEM_BUNDLE_ID).getState() == Bundle.STOPPING ? ClientPorts::close : ClientPorts::leave);
         // Last: handlers and services use it for calls within the process.
         calls.unregister();

@@ -18,6 +18,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -168,6 +169,16 @@ class WriteCheckAndApiIT {
             assertEquals("200 put true", rest(root, "d?do=put", "good"));
         }
         updates.get();
+    }
+
+    /** If the check went first, the write would wait for the check's next version, and the update for the write. */
+    @Test
+    void openRequestStillPassesTheCheckOfItsOwnBundle() throws Exception {
+        var answer = new FutureTask<>(() -> rest(root, "e?do=put-at-stop", "good"));
+        Thread.startVirtualThread(answer);
+        server.awaitPrinted("a request waits for the stop");
+        server.shell().run("update com.example.notes").ok();
+        assertEquals("200 put true", answer.get());
     }
 
     @Test

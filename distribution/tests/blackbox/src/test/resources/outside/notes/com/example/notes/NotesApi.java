@@ -11,12 +11,14 @@ import io.tenon.wire.etcdserverpb.RangeRequest;
 import io.tenon.wire.etcdserverpb.RequestOp;
 import io.tenon.wire.etcdserverpb.TxnRequest;
 import java.util.Optional;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.FrameworkUtil;
 
 /** A REST API with no code for security, and a check that refuses the word "bad". */
 public final class NotesApi implements HttpApi, WriteCheck {
 
     @Override
-    public Response handle(Request request, ClientKeys keys) {
+    public Response handle(Request request, ClientKeys keys) throws InterruptedException {
         ByteString key = ByteString.copyFromUtf8(request.path());
         PutRequest put = PutRequest.newBuilder().setKey(key).setValue(request.body()).build();
         return Response.text(200, switch (request.query().get("do")) {
@@ -24,10 +26,23 @@ public final class NotesApi implements HttpApi, WriteCheck {
             case "list" -> "keys " + keys.range(RangeRequest.newBuilder().setKey(key).setRangeEnd(ByteString.copyFromUtf8(request.path() + "~")).build())
                     .getKvsCount();
             case "put" -> "put " + keys.put(put).hasHeader();
+            case "put-at-stop" -> {
+                awaitStop();
+                yield "put " + keys.put(put).hasHeader();
+            }
             case "txn" -> "txn " + keys.txn(TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestPut(put)).build()).getSucceeded();
             case "delete" -> "deleted " + keys.deleteRange(DeleteRangeRequest.newBuilder().setKey(key).build()).getDeleted();
             default -> throw new IllegalStateException("planted");
         });
+    }
+
+    private static void awaitStop() throws InterruptedException {
+        System.out.println("a request waits for the stop");
+        while (FrameworkUtil.getBundle(NotesApi.class).getState() == Bundle.ACTIVE) {
+            Thread.sleep(10);
+        }
+        // The stop gets as far as it can without this request.
+        Thread.sleep(300);
     }
 
     @Override
