@@ -46,7 +46,8 @@ public final class StoreCheckService implements StoreChecks {
     @Deactivate
     void deactivate() throws InterruptedException {
         running().ifPresent(check -> check.cancel("the bundle mvcc was stopped"));
-        for (StoreCheckLoop check : unfinished()) {
+        // A check that is over may still be in its last step.
+        for (StoreCheckLoop check : Stream.concat(previous.stream(), last.stream()).toList()) {
             // The loops of a member that has stopped take no further step.
             if (storage().isPresent() && !check.awaitEnd(END_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 LOG.warn("a check of the store does not end within {} s", END_TIMEOUT_SECONDS);
