@@ -79,6 +79,10 @@ final class VersionFollower {
     }
 
     void tick(Membership membership, long self, long nowNanos) {
+        // At each tick, because a downgrade can begin and end between two rounds.
+        if (history == History.MAY_BE_AHEAD && !membership.others(self).isEmpty() && membership.others(self).stream().allMatch(this::hasOwnVersion)) {
+            history = History.WAS_IN_STEP;
+        }
         switch (phase) {
             case Starting _ -> rest(nowNanos);
             case Resting(long untilNanos) -> {
@@ -102,9 +106,6 @@ final class VersionFollower {
     }
 
     private void begin(Membership membership, long self, long nowNanos) {
-        if (!membership.others(self).isEmpty() && membership.others(self).stream().allMatch(this::hasOwnVersion)) {
-            history = History.WAS_IN_STEP;
-        }
         boolean mixed = membership.others(self).stream().flatMap(member -> services.links().version(member.id()).stream())
                 .anyMatch(peer -> peer.major() != own.major() || peer.minor() != own.minor());
         if (mixed && membership.member(self).isPresent()) {

@@ -154,6 +154,16 @@ class VersionFollowerTest {
     }
 
     @Test
+    void memberFollowsDowngradeThatEndsBeforeItsFirstRound() {
+        fixture = clusterOfThree(Compat.V3_6);
+        etcdPeers("3.6", "3.6");
+        fixture.tick(2);
+        downgradeAndEnd();
+        etcdPeers("3.5", "3.5");
+        assertEquals(List.of(Compat.V3_5), restartsAfterRound());
+    }
+
+    @Test
     void memberStartedDuringDowngradeFollowsAfterItsEnd() {
         fixture = clusterOfThree(Compat.V3_6);
         fixture.apply(new ClusterEntry.DowngradeSet(new Membership.Downgrade("3.5.0", true)));
