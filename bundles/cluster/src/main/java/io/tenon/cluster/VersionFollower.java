@@ -80,7 +80,7 @@ final class VersionFollower {
 
     void tick(Membership membership, long self, long nowNanos) {
         // At each tick, because a downgrade can begin and end between two rounds.
-        if (history == History.MAY_BE_AHEAD && !membership.others(self).isEmpty() && membership.others(self).stream().allMatch(this::hasOwnVersion)) {
+        if (history == History.MAY_BE_AHEAD && isInStep(membership, self)) {
             history = History.WAS_IN_STEP;
         }
         switch (phase) {
@@ -137,6 +137,12 @@ final class VersionFollower {
                     report(wanted, "it restarts with that version when all members have been connected for 5 s");
             case Follow(ClusterVersion _, Compat version) -> services.restart().begin(version);
         }
+    }
+
+    /** A list without this member is an old one from the log that it replays. */
+    private boolean isInStep(Membership membership, long self) {
+        List<ClusterMember> others = membership.others(self);
+        return membership.member(self).isPresent() && !others.isEmpty() && others.stream().allMatch(this::hasOwnVersion);
     }
 
     private boolean hasOwnVersion(ClusterMember member) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.tenon.api.config.Compat;
 import io.tenon.api.consensus.ConfChange.Kind;
 import io.tenon.spi.transport.PeerVersion.Program;
+import io.tenon.testkit.state.StateNode;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -21,11 +22,15 @@ class VersionFollowerTest {
     private static ClusterFixture clusterOfThree(Compat own) {
         ClusterFixture fixture = ClusterFixture.bootstrapped(own);
         for (long id : List.of(LOWER, HIGHER)) {
-            fixture.change(Kind.ADD_VOTER, id, "{\"id\":%1$s,\"peerURLs\":[\"http://m%1$s:1\"],\"name\":\"m%1$s\"}".formatted(Long.toUnsignedString(id)));
+            addVoter(fixture, id);
         }
         fixture.apply(new ClusterEntry.Version(ClusterVersion.of(own.clusterVersion())));
         fixture.proposals.leader(LOWER);
         return fixture;
+    }
+
+    private static void addVoter(ClusterFixture fixture, long id) {
+        fixture.change(Kind.ADD_VOTER, id, "{\"id\":%1$s,\"peerURLs\":[\"http://m%1$s:1\"],\"name\":\"m%1$s\"}".formatted(Long.toUnsignedString(id)));
     }
 
     private void etcdPeers(String lower, String higher) {
@@ -172,6 +177,22 @@ class VersionFollowerTest {
         downgradeAndEnd();
         etcdPeers("3.5", "3.5");
         assertEquals(List.of(Compat.V3_5), restartsAfterRound());
+    }
+
+    /** The member replays a time when the only member was the one that has been upgraded. */
+    @Test
+    void memberThatJoinsDuringAnUpgradeStays() {
+        fixture = ClusterFixture.fresh(Compat.V3_6);
+        fixture.connect(HIGHER, Program.TENON, "3.6", "3.5.0");
+        fixture.connect(LOWER, Program.ETCD, "3.5", "3.5.0");
+        for (long id : List.of(HIGHER, LOWER, StateNode.MEMBER_ID)) {
+            addVoter(fixture, id);
+            fixture.tick(1);
+        }
+        fixture.apply(new ClusterEntry.Version(ClusterVersion.of("3.5.0")));
+        fixture.proposals.leader(LOWER);
+        assertEquals(List.of(), restartsAfterRound());
+        assertEquals(Optional.empty(), fixture.machine.versionHold());
     }
 
     @Test
