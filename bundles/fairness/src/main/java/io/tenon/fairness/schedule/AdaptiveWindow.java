@@ -1,7 +1,10 @@
 package io.tenon.fairness.schedule;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -19,7 +22,8 @@ import java.util.Map;
  * <pre>
  * state      event                                                         leads to
  * measuring  PROBE_TARGETS targets pass                                    probing: the own limit is MIN_COST
- * either     a call that began after the last sample has run nearly alone  a new sample; measuring once the samples add up to the base time
+ * either     a call that began after the last sample has run nearly alone  a new sample; measuring once the samples add up to the base time,
+ *                                                                          unless that sample may show a slowdown
  * probing    a call ends that began during the probe beside MIN_COST       measuring, with the same base time
  * </pre>
  */
@@ -34,8 +38,16 @@ final class AdaptiveWindow {
     private static final int PROBE_TARGETS = 12;
     /** The base time is a moving average of about this many calls. With fewer, it misses the rare slow syncs of a disk, and jumps after each of them. */
     private static final int BASE_SAMPLES = 16;
-    /** A sample counts with at most this many base times, so an election changes the base time little. Two such samples in a row replace it. */
+    /** A sample counts with at most this many base times, so an election changes the base time little. */
     private static final int MAX_SAMPLE_RATIO = 10;
+    /** The sample of a write is long beyond this many base times and {@link #SLOW_NANOS}. Reads differ in size, so they need {@link #MAX_SAMPLE_RATIO}. */
+    private static final int SLOWDOWN_RATIO = 3;
+    /** A longer sample may be an election, so it counts for a slowdown only as far as all samples of that slowdown confirm it. */
+    private static final long MAX_UNCONFIRMED_NANOS = Duration.ofMillis(250).toNanos();
+    /** At least this many long samples show a slowdown, and replace the base time. */
+    private static final int MIN_SLOWDOWN_SAMPLES = 3;
+    /** They must also add up to this. A few short ones would miss the slowest syncs of an uneven disk. */
+    private static final long MIN_SLOWDOWN_NANOS = Duration.ofMillis(200).toNanos();
     /** The answers to one window of calls move the own limit by this part of the way to the cost that would meet the target. Slow ones count more. */
     private static final double STEP = 0.5;
     /** Throttling stops unless it can make the slowest light calls this many times faster. No window makes them faster than the slowest sample. */
@@ -52,12 +64,18 @@ final class AdaptiveWindow {
     private final Map<Lane, LightLimit> light = new EnumMap<>(Lane.class);
     /** The own limit outside of probes: {@code MIN_COST <= ownCost <= MAX_COST}. */
     private double ownCost = MIN_COST;
+    /** The own limit at the last answer from a backlog of writes; {@code MAX_COST} if there was none since the last slowdown. */
+    private double backlogCost = MAX_COST;
     /** The time of a call without a queue; 0 before the first sample, and positive afterwards. */
     private long baseNanos;
     /** The longest recent sample: {@code slowestNanos <= MAX_SAMPLE_RATIO * baseNanos}. */
     private long slowestNanos;
-    /** The last sample if it was longer than {@link #MAX_SAMPLE_RATIO} base times, and otherwise 0. */
-    private long outlierNanos;
+    /** The long samples that may be the beginning of a slowdown. */
+    private final List<Long> longSamples = new ArrayList<>();
+    /** The other samples since the first of those. A slow disk has some fast syncs, so only as many as the long ones refute the slowdown. */
+    private int shortSamples;
+    /** The time beyond which a sample is long. The long samples do not raise it. */
+    private long longFromNanos = SLOW_NANOS;
     /** The target of the call that was answered last. */
     private long targetNanos;
     /** The samples in the base time, up to {@link #BASE_SAMPLES}. */
@@ -106,18 +124,38 @@ final class AdaptiveWindow {
         long tookNanos = Math.max(1, nowNanos - call.sinceNanos);
         // Later calls delay this one too if they join its batch. The calls of one batch count as one.
         boolean alone = Math.max(call.costAhead, runningCost) < MIN_COST;
+        boolean hasSlowedDown = false;
         if (alone && call.sinceNanos - sampledNanos >= 0) {
-            addSample(lane == Lane.WRITE ? diskNanos(call, tookNanos) : tookNanos, nowNanos);
+            long sampleNanos = lane == Lane.WRITE ? diskNanos(call, tookNanos) : tookNanos;
+            addSample(sampleNanos, nowNanos);
+            hasSlowedDown = followSlowdown(sampleNanos);
         }
         targetNanos = lane.targetNanos(baseNanos, ownCost / Math.max(MIN_COST, call.cost()));
         // If a call from before the contention still runs, the probe must end all the same. A larger call that has only overfilled the window is no reason.
-        if (alone ? probeNanos > 0 && probeNanos >= baseNanos : isProbing(call.sinceNanos) && call.costAhead >= MIN_COST) {
+        if (alone ? probeNanos > 0 && probeNanos >= baseNanos && longSamples.isEmpty() : isProbing(call.sinceNanos) && call.costAhead >= MIN_COST) {
             endProbe(nowNanos);
         }
         int urgency = lane == Lane.WRITE && baseNanos > SLOW_NANOS && call.hasWaitedLong() ? URGENT_FACTOR : 1;
         // Without a window, a light call would take no longer than this call has taken since its arrival.
         double harmless = MIN_GAIN * slowestNanos / Math.max(1, nowNanos - call.arrivedNanos);
         adjustOwnCost(call, runningCost, Math.max((double) urgency * targetNanos / tookNanos, harmless));
+        if (lane == Lane.WRITE) {
+            prepareForBacklog(call, alone, hasSlowedDown, tookNanos);
+        }
+    }
+
+    /** Calls without a backlog leave a small own limit, and so does a disk that has since become much slower. */
+    private void prepareForBacklog(ScheduledCall call, boolean alone, boolean hasSlowedDown, long tookNanos) {
+        if (hasSlowedDown) {
+            backlogCost = MAX_COST;
+        } else if (call.hasWaited && !alone) {
+            backlogCost = ownCost;
+        }
+        if (hasSlowedDown || (alone && !call.hasWaited)) {
+            // The first sample of a member may have been an election.
+            long confirmedNanos = Math.min(baseNanos, Math.min(longFromNanos, MAX_SAMPLE_RATIO * tookNanos));
+            ownCost = Math.max(ownCost, Math.min(lane.initialCost(confirmedNanos), backlogCost));
+        }
     }
 
     /**
@@ -138,19 +176,35 @@ final class AdaptiveWindow {
         return Math.max(1, write.behindLightCall ? nanos - nanos / 3 : nanos);
     }
 
-    /** A probe lasts for one base time. So it takes many samples if the disk has become fast, and the base time falls within a few probes. */
+    /** A probe lasts for at least one base time. So it takes many samples if the disk has become fast, and the base time soon falls. */
     private void addSample(long tookNanos, long nowNanos) {
-        boolean isOutlier = baseNanos > 0 && tookNanos > MAX_SAMPLE_RATIO * baseNanos;
-        if (isOutlier && outlierNanos > 0) {
-            baseNanos = Math.min(outlierNanos, tookNanos);
-            samples = 1;
-        }
-        outlierNanos = isOutlier ? tookNanos : 0;
         samples = Math.min(samples + 1, BASE_SAMPLES);
         baseNanos += baseNanos == 0 ? tookNanos : (Math.min(tookNanos, MAX_SAMPLE_RATIO * baseNanos) - baseNanos) / samples;
         sampledNanos = nowNanos;
         probeNanos += tookNanos;
         slowestNanos = Math.min(Math.max(tookNanos, slowestNanos - slowestNanos / SLOWEST_SAMPLES), MAX_SAMPLE_RATIO * baseNanos);
+    }
+
+    /** Returns true if this sample and those before it have replaced the base time. A mean would need minutes to follow a disk that has become slow. */
+    private boolean followSlowdown(long sampleNanos) {
+        boolean isLong = sampleNanos > longFromNanos;
+        if (isLong) {
+            longSamples.add(sampleNanos);
+            if (longSamples.size() < MIN_SLOWDOWN_SAMPLES || longSamples.stream().mapToLong(Long::longValue).sum() < MIN_SLOWDOWN_NANOS) {
+                return false;
+            }
+            long shortestNanos = Collections.min(longSamples);
+            long maxNanos = Math.clamp(MAX_UNCONFIRMED_NANOS, shortestNanos, MAX_SAMPLE_RATIO * shortestNanos);
+            baseNanos = longSamples.stream().mapToLong(nanos -> Math.min(nanos, maxNanos)).sum() / longSamples.size();
+            slowestNanos = Math.min(Collections.max(longSamples), maxNanos);
+            samples = Math.min(longSamples.size(), BASE_SAMPLES);
+        } else if (++shortSamples < longSamples.size()) {
+            return false;
+        }
+        longSamples.clear();
+        shortSamples = 0;
+        longFromNanos = Math.max(SLOW_NANOS, (lane == Lane.WRITE ? SLOWDOWN_RATIO : MAX_SAMPLE_RATIO) * baseNanos);
+        return isLong;
     }
 
     /** A light call begins in any lane. The first one closes the light limit until its time is known. */

@@ -41,6 +41,14 @@ enum Lane {
         return Math.max(minTargetNanos, Math.round(slowdown * baseNanos));
     }
 
+    /**
+     * The window before any backlog has been measured: the work that fills the highest target. A window of a few large calls has a low target, which a
+     * wait for two syncs nearly uses up, so it would need dozens of syncs to grow.
+     */
+    double initialCost(long baseNanos) {
+        return maxSlowdown * (double) baseNanos / ScheduledCall.WORK_NANOS_PER_UNIT;
+    }
+
     String label() {
         return name().toLowerCase(Locale.ROOT);
     }

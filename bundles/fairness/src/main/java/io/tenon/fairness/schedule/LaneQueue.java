@@ -195,6 +195,7 @@ final class LaneQueue {
             run(call, Phase.IN_WINDOW);
         } else {
             call.phase = Phase.WAITING;
+            call.hasWaited = true;
             waiting.add(call);
             share.enqueue(call);
         }

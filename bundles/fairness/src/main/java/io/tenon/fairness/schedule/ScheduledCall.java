@@ -46,6 +46,8 @@ final class ScheduledCall {
     Phase phase = Phase.IDLE;
     /** When it began to wait, or to run. */
     long sinceNanos;
+    /** Whether it has been in the phase {@code WAITING}. */
+    boolean hasWaited;
     /** The cost that ran in its lane when it began, without that of the phases {@code LIGHT} and {@code EXTRA}. */
     long costAhead;
     /** Whether a call ran in its lane then whose cost is not counted: one of a light flow, or one for the least rate. */

@@ -15,6 +15,7 @@ import java.util.OptionalLong;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.DoubleSupplier;
 import java.util.function.IntFunction;
 
@@ -118,6 +119,19 @@ final class SimulatedLoad {
         new Call(sender, requests.apply(number), () -> after(NETWORK_NANOS, () -> repeat(sender, requests, number))).send();
     }
 
+    /** Sends this many calls once, one by one, and runs until all have ended. */
+    Sender runBurst(int calls, Request request) {
+        Sender sender = sender();
+        AtomicInteger open = new AtomicInteger(calls);
+        for (int i = 0; i < calls; i++) {
+            after(i * ARRIVAL_NANOS, () -> new Call(sender, request, open::decrementAndGet).send());
+        }
+        while (open.get() > 0) {
+            runNextEvent();
+        }
+        return sender;
+    }
+
     /** Sends a call at each interval. The function gets its number. */
     Sender every(Duration interval, IntFunction<Request> requests) {
         Sender sender = sender();
@@ -145,14 +159,18 @@ final class SimulatedLoad {
         }
         long endNanos = nowNanos + time.toNanos();
         while (events.element().atNanos <= endNanos) {
-            Event event = events.remove();
-            nowNanos = event.atNanos;
-            event.action.run();
-            while (!decisions.isEmpty()) {
-                decisions.remove().run();
-            }
+            runNextEvent();
         }
         nowNanos = endNanos;
+    }
+
+    private void runNextEvent() {
+        Event event = events.remove();
+        nowNanos = event.atNanos;
+        event.action.run();
+        while (!decisions.isEmpty()) {
+            decisions.remove().run();
+        }
     }
 
     private long clock() {

@@ -4,10 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.api.call.Client;
+import io.tenon.api.call.ClientCall;
 import io.tenon.fairness.schedule.SimulatedLoad.Queues;
 import io.tenon.fairness.schedule.SimulatedLoad.Request;
 import io.tenon.fairness.schedule.SimulatedLoad.Sender;
 import java.time.Duration;
+import java.util.List;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -77,6 +80,55 @@ class SlowSyncsTest {
         load.run(Duration.ofSeconds(10));
         assertEquals(0, heavy.refused);
         assertTrue(heavy.p99Millis() < 4_500, heavy.p99Millis() + " ms");
+    }
+
+    /** The member has served the same burst on a fast disk, and a quiet client has shown the contention since. */
+    private static void assertBurstNeedsFewSyncs(DoubleSupplier syncMillis, Lane quiet, int putsSinceSlowdown) {
+        SimulatedLoad load = new SimulatedLoad(Queues.FAIR, Duration.ofMillis(1));
+        load.clientsWait(Duration.ofMinutes(1));
+        Request put = new Request(SimulatedLoad.client("heavy", 1), "/pods/a", Lane.WRITE, 100_000);
+        load.every(Duration.ofMillis(500), _ -> new Request(SimulatedLoad.client("quiet", 2), "/leases/a", quiet, 256));
+        load.run(Duration.ofMillis(490));
+        load.runBurst(300, put);
+        AtomicInteger syncs = new AtomicInteger();
+        load.syncsTake(() -> {
+            syncs.incrementAndGet();
+            return syncMillis.getAsDouble();
+        });
+        for (int i = 0; i < putsSinceSlowdown; i++) {
+            // A smaller put would pass as a light call, which gives no sample.
+            load.runBurst(1, new Request(put.client(), put.key(), Lane.WRITE, 300_000));
+        }
+        load.run(Duration.ofSeconds(1));
+        syncs.set(0);
+        assertTrue(load.runBurst(300, put).delayed > 150, "the burst has met no contention");
+        assertTrue(syncs.get() <= 25, "the burst has taken " + syncs + " syncs");
+    }
+
+    static Stream<Arguments> bursts() {
+        return Stream.of(Disk.AROUND_50_MS, Disk.EVERY_THIRD_SLOW).flatMap(disk -> Stream.of(Lane.GET, Lane.WRITE).map(quiet -> Arguments.of(disk, quiet)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("bursts")
+    void burstNeedsFewSyncsAfterSlowdown(Disk disk, Lane quiet) {
+        assertBurstNeedsFewSyncs(disk.syncMillis(), quiet, 0);
+    }
+
+    @ParameterizedTest
+    @MethodSource("bursts")
+    void burstNeedsFewSyncsOnDiskThatIsKnownToBeSlow(Disk disk, Lane quiet) {
+        assertBurstNeedsFewSyncs(disk.syncMillis(), quiet, 24);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 4, 5})
+    void burstNeedsFewSyncsIfFirstOnesAreNotTheSlowest(int firstSlowSync) {
+        AtomicInteger syncs = new AtomicInteger(-firstSlowSync);
+        assertBurstNeedsFewSyncs(() -> {
+            int sync = syncs.getAndIncrement();
+            return sync >= 0 && sync % 3 == 0 ? 200 : 20;
+        }, Lane.GET, 0);
     }
 
     /** Without fair queues, the puts take 3.5 s of their deadline of 5 s. */
@@ -169,6 +221,51 @@ class SlowSyncsTest {
         load.run(Duration.ofSeconds(20));
         load.run(Duration.ofSeconds(20));
         assertTrue(quiet.p99Millis() < 500, quiet.p99Millis() + " ms");
+    }
+
+    /** Each put takes this disk 0.2 s, and each burst 6 s. */
+    @Test
+    void quietWriterIsProtectedFromRepeatedBursts() {
+        SimulatedLoad load = new SimulatedLoad(Queues.FAIR, Duration.ofMillis(2));
+        load.clientsWait(Duration.ofMinutes(1));
+        load.diskWrites(5);
+        Sender quiet = quietBeside(load, 0, 0);
+        Request put = new Request(SimulatedLoad.client("heavy", 1), "/pods/a", Lane.WRITE, 1_000_000);
+        for (int i = 0; i < 5; i++) {
+            load.run(Duration.ofSeconds(2));
+            load.runBurst(1, put);
+            load.runBurst(30, put);
+        }
+        assertTrue(quiet.p99Millis() < 1_500, quiet.p99Millis() + " ms");
+    }
+
+    /** Runs writes that take these times one after the other, and returns the end of the last one. */
+    private static long answerAlone(AdaptiveWindow window, int... millis) {
+        long nowNanos = 0;
+        for (int tookMillis : millis) {
+            ClientCall put = new ClientCall(SimulatedLoad.client("heavy", 1), ClientCall.Kind.WRITE, "", List.of(), "", 256, nowNanos, OptionalLong.empty());
+            ScheduledCall write = new ScheduledCall(put, Lane.WRITE, null);
+            write.join(new Flow().enter(write.key));
+            write.sinceNanos = nowNanos;
+            nowNanos += Duration.ofMillis(tookMillis).toNanos();
+            window.onAnswer(write, 0, nowNanos);
+        }
+        return nowNanos;
+    }
+
+    /** One write meets an election, and the next two meet slow syncs. */
+    @Test
+    void electionAmongSlowSyncsDoesNotOpenTheWindow() {
+        AdaptiveWindow window = new AdaptiveWindow(Lane.WRITE, 0);
+        answerAlone(window, 40, 40, 40, 40, 2_000, 160, 160);
+        assertTrue(window.targetNanos() <= Duration.ofSeconds(1).toNanos(), window.targetNanos() + " ns");
+    }
+
+    @Test
+    void electionDuringFirstWriteDoesNotOpenTheWindow() {
+        AdaptiveWindow window = new AdaptiveWindow(Lane.WRITE, 0);
+        long nowNanos = answerAlone(window, 2_000, 2, 2);
+        assertTrue(window.ownLimit(nowNanos) <= 1_000, "the own limit is " + window.ownLimit(nowNanos));
     }
 
     @Test
