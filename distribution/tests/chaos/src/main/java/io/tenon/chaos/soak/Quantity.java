@@ -2,6 +2,8 @@ package io.tenon.chaos.soak;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
@@ -42,6 +44,8 @@ enum Quantity {
     LATENCY("Latency, faults included, ms", Double.POSITIVE_INFINITY),
     FAILURES("Requests that failed in a round", Double.POSITIVE_INFINITY);
 
+    /** With fewer series of updates, {@link #trend} would rest on too few values. */
+    static final int MIN_TREND_VALUES = 8;
     private static final int PARTS = 4;
     /** Half of the default code cache. */
     private static final double MAX_CODE_MIB = 120;
@@ -105,6 +109,26 @@ enum Quantity {
         boolean grows = levels[2] - levels[0] > limit && Math.min(levels[1] - levels[0], levels[2] - levels[1]) > limit / 4;
         return grows ? Optional.of(String.format(Locale.ROOT, "%s: %.1f, %.1f and %.1f in the last three quarters of the run", title, levels[0], levels[1],
                 levels[2])) : Optional.empty();
+    }
+
+    /** A series of updates unloads classes that later events load again, so the level of these quantities depends on the order of the events. */
+    boolean fallsWithUpdates() {
+        return this == CLASSES || this == LOADED_CLASSES;
+    }
+
+    /**
+     * Describes growth between equal points of a cycle. The first quarter of the values is a warm-up. The slope is the median of the slopes between all pairs
+     * of the others, which ignores a single peak. As in {@link #growth}, the tolerance holds for half of the run.
+     *
+     * @param values at least {@link #MIN_TREND_VALUES}, by their minutes
+     */
+    Optional<String> trend(NavigableMap<Double, Double> values, double runMinutes) {
+        List<Map.Entry<Double, Double>> points = values.entrySet().stream().skip(values.size() / PARTS).toList();
+        double[] slopes = points.stream().flatMapToDouble(first -> values.tailMap(first.getKey(), false).entrySet().stream()
+                .mapToDouble(second -> (second.getValue() - first.getValue()) / (second.getKey() - first.getKey()))).sorted().toArray();
+        double rise = slopes[slopes.length / 2] * runMinutes / 2;
+        return rise > tolerance ? Optional.of(String.format(Locale.ROOT, "%s: %.1f more in half of the run, measured after each series of updates", title,
+                rise)) : Optional.empty();
     }
 
     /** The lower quartiles of the last three quarters of at least four values. */

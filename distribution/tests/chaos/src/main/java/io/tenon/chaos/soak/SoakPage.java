@@ -1,12 +1,17 @@
 package io.tenon.chaos.soak;
 
+import com.google.common.collect.Maps;
 import com.google.common.html.HtmlEscapers;
 import io.tenon.chaos.history.Anomaly;
 import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -19,15 +24,30 @@ final class SoakPage {
     private static final int TICKS = 4;
 
     private final Map<Quantity, Map<String, NavigableMap<Double, Double>>> series = new EnumMap<>(Quantity.class);
+    /** By line, the minutes of the values that were measured just after a series of updates. */
+    private final Map<String, Set<Double>> updatedMinutes = new HashMap<>();
 
     void add(Quantity quantity, String line, double minute, double value) {
         series.computeIfAbsent(quantity, _ -> new TreeMap<>()).computeIfAbsent(line, _ -> new TreeMap<>()).put(minute, value);
     }
 
+    /** The values of this line and minute follow a series of updates. */
+    void markUpdated(String line, double minute) {
+        updatedMinutes.computeIfAbsent(line, _ -> new HashSet<>()).add(minute);
+    }
+
     /** The quantities whose line of this name keeps growing, in a member that has had this many updates of bundles. */
     List<String> growthOf(String line, long updates) {
         return series.entrySet().stream().filter(chart -> chart.getValue().containsKey(line))
-                .flatMap(chart -> chart.getKey().growth(List.copyOf(chart.getValue().get(line).values()), updates).stream()).toList();
+                .flatMap(chart -> growthOf(chart.getKey(), line, updates).stream()).toList();
+    }
+
+    private Optional<String> growthOf(Quantity quantity, String line, long updates) {
+        NavigableMap<Double, Double> values = series.get(quantity).get(line);
+        Set<Double> updated = updatedMinutes.getOrDefault(line, Set.of());
+        return quantity.fallsWithUpdates() && updated.size() >= Quantity.MIN_TREND_VALUES
+                ? quantity.trend(new TreeMap<>(Maps.filterKeys(values, updated::contains)), values.lastKey())
+                : quantity.growth(List.copyOf(values.values()), updates);
     }
 
     String html(String verdict, List<Anomaly> anomalies, Map<String, Map<String, Long>> tables) {

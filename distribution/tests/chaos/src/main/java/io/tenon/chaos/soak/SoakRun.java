@@ -177,7 +177,7 @@ final class SoakRun implements AutoCloseable {
         checkFailures(history.operations(), promise, roundStartNanos);
         checkMembers(history.end());
         checkBackup(history.end());
-        measure(history.operations());
+        measure(names, history.operations());
         checkTimers();
         writePage("The run has not ended." + growth().stream().map(text -> " So far this grows: " + text + ".").collect(Collectors.joining()));
     }
@@ -223,8 +223,11 @@ final class SoakRun implements AutoCloseable {
         mirror.forgetBefore(first);
     }
 
-    private void measure(List<Operation> operations) throws IOException {
+    private void measure(List<String> names, List<Operation> operations) throws IOException {
         double minute = minutes();
+        if (names.getLast().equals(SoakEvent.UPDATE.name())) {
+            page.markUpdated(members.maintained().name(), minute);
+        }
         for (MemberProcess member : cluster.members()) {
             Map<Quantity, Double> measured = ResourceProbe.measure(member);
             measured.forEach((quantity, value) -> page.add(quantity, member.name(), minute, value));
