@@ -23,7 +23,7 @@ import java.util.Map;
  * state      event                                                         leads to
  * measuring  PROBE_TARGETS targets pass                                    probing: the own limit is MIN_COST
  * either     a call that began after the last sample has run nearly alone  a new sample; measuring once the samples add up to the base time,
- *                                                                          unless that sample may show a slowdown
+ *                                                                          unless long samples are pending
  * probing    a call ends that began during the probe beside MIN_COST       measuring, with the same base time
  * </pre>
  */
@@ -42,7 +42,7 @@ final class AdaptiveWindow {
     private static final int MAX_SAMPLE_RATIO = 10;
     /** The sample of a write is long beyond this many base times and {@link #SLOW_NANOS}. Reads differ in size, so they need {@link #MAX_SAMPLE_RATIO}. */
     private static final int SLOWDOWN_RATIO = 3;
-    /** A longer sample may be an election, so it counts for a slowdown only as far as all samples of that slowdown confirm it. */
+    /** A longer sample may be an election, and counts only as far as all samples of a slowdown confirm it. So does one beyond ten times the shortest. */
     private static final long MAX_UNCONFIRMED_NANOS = Duration.ofMillis(250).toNanos();
     /** At least this many long samples show a slowdown, and replace the base time. */
     private static final int MIN_SLOWDOWN_SAMPLES = 3;
@@ -74,7 +74,7 @@ final class AdaptiveWindow {
     private final List<Long> longSamples = new ArrayList<>();
     /** The other samples since the first of those. A slow disk has some fast syncs, so only as many as the long ones refute the slowdown. */
     private int shortSamples;
-    /** The time beyond which a sample is long. The long samples do not raise it. */
+    /** The time beyond which a sample is long. It does not change while long samples are pending. */
     private long longFromNanos = SLOW_NANOS;
     /** The target of the call that was answered last. */
     private long targetNanos;
