@@ -43,6 +43,7 @@ import org.slf4j.LoggerFactory;
  * state        event                                                      leads to
  * IDLE         a caller waits, or a comparison of whole keyspaces is due  CATCHING_UP; with uncertain entries ASKING
  * IDLE         there are uncertain entries, and their pause is over       ASKING
+ * IDLE         there are uncertain keys, and their pause is long          IDLE; the guard refuses their reads
  * IDLE         only the interval is over, and there is a new compaction   ASKING, for the hashes of that compaction
  * CATCHING_UP  the others have had time to apply the revision             ASKING
  * ASKING       the hashes of the compaction have arrived                  IDLE; if they differ, a comparison of whole keyspaces is due
@@ -67,6 +68,10 @@ final class ComparisonLoop implements Loop, MemberComparison {
     private static final int MOST_CALLERS = 64;
     /** The factor of the pause between comparisons after uncertain entries, which clients can cause. Reads of their keys wait for these. */
     private static final long PAUSE_FACTOR_OF_UNCERTAINTY = 100;
+    /** For reads, those pauses may be owed up to this sum, which pays for one second of hashing. So only a series of entries or a long hash causes one. */
+    private static final long MAX_OWED_PAUSE_NANOS = PAUSE_FACTOR_OF_UNCERTAINTY * Duration.ofSeconds(1).toNanos();
+    /** Reads do not wait for a comparison that begins later than this. Their clients would time out, and not learn the reason. */
+    private static final long MAX_READ_DELAY_NANOS = Duration.ofSeconds(3).toNanos();
     private static final long MIN_PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final Services services;
@@ -101,12 +106,20 @@ final class ComparisonLoop implements Loop, MemberComparison {
     private Optional<DifferenceGuard.Uncertainty> examined = Optional.empty();
     /** Whether other members have confirmed the effect of those entries; valid only while {@link #examined} is present. */
     private boolean isConfirmed;
-    /** When uncertain entries may cause the next comparison; empty for at once. */
-    private Optional<Long> uncertainDueNanos = Optional.empty();
+    /** Empty before the first comparison after uncertain entries, which begins at once. */
+    private Optional<Pauses> pauses = Optional.empty();
     /** Judged if whole keyspaces are not compared; empty if it would change nothing. */
     private Optional<CompactionHashes> compactionToJudge = Optional.empty();
 
     private enum State { IDLE, CATCHING_UP, ASKING }
+
+    /**
+     * When uncertain entries may cause the next comparison.
+     *
+     * @param owedUntilNanos the end of the pauses of all earlier ones, if these followed each other
+     */
+    private record Pauses(long withKeysNanos, long withoutKeysNanos, long owedUntilNanos) {
+    }
 
     /** Waits for a result: of a comparison whatever it costs, or of one that this member would make by itself. */
     private record Caller(Reply<ComparisonResult> reply, boolean isDemanding) {
@@ -177,7 +190,7 @@ final class ComparisonLoop implements Loop, MemberComparison {
     public long wakeAtNanos() {
         return switch (state) {
             case IDLE -> Loop.earlier(schedule.interval.isZero() ? NEVER : dueNanos.orElse(nowNanos),
-                    guard.uncertainty().isPresent() ? uncertainDueNanos.orElse(nowNanos) : NEVER);
+                    guard.uncertainty().map(this::comparisonDueNanos).orElse(NEVER));
             case CATCHING_UP -> catchUpNanos;
             case ASKING -> NEVER;
         };
@@ -206,7 +219,7 @@ final class ComparisonLoop implements Loop, MemberComparison {
             forgetDeparted();
         }
         boolean hasOthers = services.hashRequests.book().page().members().size() > 1;
-        boolean isAsked = !waiting.isEmpty() || guard.uncertainty().isPresent() && nowNanos - uncertainDueNanos.orElse(nowNanos) >= 0;
+        boolean isAsked = !waiting.isEmpty() || guard.uncertainty().filter(entries -> nowNanos - comparisonDueNanos(entries) >= 0).isPresent();
         if (state == State.IDLE && (isDue && hasOthers || isAsked)) {
             if (isAsked || nowNanos - wholeDueNanos >= 0) {
                 begin();
@@ -215,7 +228,15 @@ final class ComparisonLoop implements Loop, MemberComparison {
             }
             done++;
         }
+        if (state == State.IDLE) {
+            pauses.map(due -> due.withKeysNanos - nowNanos).filter(pauseNanos -> pauseNanos > MAX_READ_DELAY_NANOS).map(Duration::ofNanos)
+                    .ifPresent(guard::postpone);
+        }
         return done;
+    }
+
+    private long comparisonDueNanos(DifferenceGuard.Uncertainty entries) {
+        return pauses.map(due -> entries.keys().isEmpty() ? due.withoutKeysNanos : due.withKeysNanos).orElse(nowNanos);
     }
 
     /** A member that differed and was removed is no longer named, and the others are compared again. The guard waits for that comparison. */
@@ -235,6 +256,7 @@ final class ComparisonLoop implements Loop, MemberComparison {
     private void begin() {
         examined = guard.uncertainty();
         isConfirmed = false;
+        hashNanos = 0;
         if (examined.isPresent()) {
             // Readers may not see the entry yet. The others need no pause, because each is asked to catch up.
             state = State.ASKING;
@@ -397,11 +419,19 @@ final class ComparisonLoop implements Loop, MemberComparison {
             } else {
                 guard.leaveUnconfirmed();
             }
-            boolean canWait = entries.keys().isEmpty() || !isConfirmed && latest.filter(ComparisonResult::hasDifference).isPresent();
-            uncertainDueNanos = Optional.of(nowNanos + Math.clamp((canWait ? PAUSE_FACTOR_OF_DIFFERENCE : PAUSE_FACTOR_OF_UNCERTAINTY) * hashNanos,
-                    MIN_PAUSE_NANOS, LONGEST_PAUSE_NANOS));
+            boolean differs = !isConfirmed && latest.filter(ComparisonResult::hasDifference).isPresent();
+            long fullNanos = after((differs || entries.keys().isEmpty() ? PAUSE_FACTOR_OF_DIFFERENCE : PAUSE_FACTOR_OF_UNCERTAINTY) * hashNanos);
+            // An operator's comparison cancels the earlier pauses. After one hash that has timed out, they would last for more than an hour.
+            boolean isDemanded = waiting.stream().anyMatch(Caller::isDemanding);
+            long earlierNanos = isDemanded ? 0 : pauses.map(due -> Math.max(0, due.owedUntilNanos - nowNanos)).orElse(0L);
+            long owedNanos = earlierNanos + PAUSE_FACTOR_OF_UNCERTAINTY * hashNanos;
+            pauses = Optional.of(new Pauses(differs ? fullNanos : after(owedNanos - MAX_OWED_PAUSE_NANOS), fullNanos, after(owedNanos)));
         });
         examined = Optional.empty();
+    }
+
+    private long after(long pauseNanos) {
+        return nowNanos + Math.clamp(pauseNanos, MIN_PAUSE_NANOS, LONGEST_PAUSE_NANOS);
     }
 
     private void giveUp(Refusal refusal) {

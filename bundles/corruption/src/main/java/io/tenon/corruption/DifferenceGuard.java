@@ -19,6 +19,7 @@ import io.tenon.spi.state.UncertainEntryListener;
 import io.tenon.spi.transport.PeerAnswer;
 import io.tenon.spi.transport.PeerEndpoint;
 import io.tenon.spi.transport.PeerRequest;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -46,6 +47,7 @@ import org.slf4j.LoggerFactory;
  * uncertain, overdue  a comparison confirms all entries         certain; the waiting reads proceed
  * uncertain, overdue  it confirms only the earlier entries      uncertain; the reads from before the later entries proceed
  * uncertain, overdue  a comparison ends without a confirmation  overdue: reads of the keys are refused. Without keys, certain
+ * uncertain           the next comparison is postponed          overdue, if there are keys
  * </pre>
  *
  * <p>The difference of a learner is independent of these states: see {@link #differsAsLearner()}.
@@ -74,6 +76,8 @@ public final class DifferenceGuard implements CallFilter, UncertainEntryListener
     private final List<WaitingCall> waiting = new ArrayList<>();
     /** A comparison has ended without confirming the keys. While this is true, there are uncertain keys, and no call waits. */
     private boolean isOverdue;
+    /** The next comparison has a long pause before it. It has the same effect until that comparison ends. */
+    private boolean isPostponed;
     /** Counts the uncertain entries. No uncertainty and no waiting call has a higher number. */
     private long entries;
     /** Changed only by the result of a comparison, and saved as {@code Finding.DIFFERS}. */
@@ -183,6 +187,7 @@ public final class DifferenceGuard implements CallFilter, UncertainEntryListener
         List<Reply<CallPermit>> released;
         synchronized (this) {
             isOverdue = false;
+            isPostponed = false;
             released = takeWaiting(compared.number);
             uncertainty = uncertainty.filter(now -> now.number != compared.number).map(now -> new Uncertainty(now.number, now.revision,
                     now.keys.entrySet().stream().filter(key -> key.getValue() > compared.number)
@@ -202,8 +207,23 @@ public final class DifferenceGuard implements CallFilter, UncertainEntryListener
             // Without keys nothing is withheld, and the regular comparisons report a difference.
             uncertainty = uncertainty.filter(now -> !now.keys.isEmpty());
             isOverdue = uncertainty.isPresent();
+            isPostponed = false;
             refused = takeWaiting(entries);
         }
+        refused.forEach(reply -> reply.refuse(UNCONFIRMED));
+    }
+
+    /** The next comparison begins only after this pause, which is too long for a read. */
+    void postpone(Duration pause) {
+        List<Reply<CallPermit>> refused;
+        synchronized (this) {
+            if (isPostponed || !hasUncertainKeys()) {
+                return;
+            }
+            isPostponed = true;
+            refused = takeWaiting(entries);
+        }
+        LOG.warn("the keys of an entry are not served until the next comparison, which \"compare --now\" starts earlier pause-ms={}", pause.toMillis());
         refused.forEach(reply -> reply.refuse(UNCONFIRMED));
     }
 
@@ -258,7 +278,7 @@ public final class DifferenceGuard implements CallFilter, UncertainEntryListener
         boolean isConfirmed;
         synchronized (this) {
             isConfirmed = uncertainty.isEmpty();
-            if (!isConfirmed && !isOverdue && waiting.size() < MAX_WAITING_CALLS
+            if (!isConfirmed && !isOverdue && !isPostponed && waiting.size() < MAX_WAITING_CALLS
                     && waiting.stream().mapToLong(WaitingCall::sizeBytes).sum() + call.requestBytes() <= MAX_WAITING_BYTES) {
                 waiting.add(new WaitingCall(entries, call.requestBytes(), reply));
                 return;

@@ -472,6 +472,90 @@ class ComparisonLoopTest implements PeerCalls, PeerBook {
     }
 
     @Test
+    void readsDoNotWaitForThePauseAfterOneSlowComparison() {
+        hashTime = Duration.ofMillis(400);
+        assertEquals(CallPermit.NONE, readAfterUncertainEntry(7).answer());
+        assertEquals(CallPermit.NONE, readAfterUncertainEntry(7).answer());
+    }
+
+    @Test
+    void readsDoNotWaitForThePauseAfterAnEntryWithoutKeys() {
+        hashTime = Duration.ofMillis(50);
+        guard.onUncertainEntry(7, List.of());
+        settle(loop);
+        assertEquals(Optional.empty(), guard.uncertainty());
+        assertEquals(CallPermit.NONE, readAfterUncertainEntry(7).answer());
+    }
+
+    @Test
+    void readsAreRefusedUntilADistantComparison() {
+        hashTime = Duration.ofMillis(1_500);
+        assertEquals(CallPermit.NONE, readAfterUncertainEntry(7).answer());
+        assertEquals(DifferenceGuard.UNCONFIRMED, readAfterUncertainEntry(7).refusal());
+        assertEquals(DifferenceGuard.UNCONFIRMED, DifferenceGuardTest.read(guard, "k", "").refusal());
+        assertEquals(CallPermit.NONE, DifferenceGuardTest.read(guard, "other", "").answer());
+        nowNanos = loop.wakeAtNanos();
+        settle(loop);
+        assertEquals(CallPermit.NONE, DifferenceGuardTest.read(guard, "k", "").answer());
+    }
+
+    @Test
+    void readsWaitForAShortPause() {
+        assertEquals(CallPermit.NONE, readAfterUncertainEntry(7).answer());
+        guard.onUncertainEntry(7, List.of(DifferenceGuardTest.put("k")));
+        RecordedReply<CallPermit> read = DifferenceGuardTest.read(guard, "k", "");
+        loop.step(nowNanos);
+        assertFalse(read.done());
+        nowNanos = loop.wakeAtNanos();
+        settle(loop);
+        assertEquals(CallPermit.NONE, read.answer());
+    }
+
+    @Test
+    void demandedComparisonCancelsThePauseAfterAHashThatTimedOut() {
+        hanging.add(3L);
+        assertEquals(CallPermit.NONE, readAfterUncertainEntry(7).answer());
+        hanging.clear();
+        assertEquals(DifferenceGuard.UNCONFIRMED, readAfterUncertainEntry(7).refusal());
+        loop.compareNow(new RecordedReply<>());
+        settle(loop);
+        assertEquals(CallPermit.NONE, readAfterUncertainEntry(7).answer());
+    }
+
+    @Test
+    void comparisonWithoutAHashCausesNoLongPause() {
+        hashTime = Duration.ofMillis(900);
+        assertEquals(CallPermit.NONE, readAfterUncertainEntry(7).answer());
+        silent.add(1L);
+        assertEquals(DifferenceGuard.UNCONFIRMED, readAfterUncertainEntry(7).refusal());
+        silent.clear();
+        nowNanos += Duration.ofSeconds(2).toNanos();
+        settle(loop);
+        assertEquals(Optional.empty(), guard.uncertainty());
+    }
+
+    @Test
+    void entriesWithoutKeysTakeAThousandthOfTheTime() {
+        hashTime = Duration.ofMillis(50);
+        guard.onUncertainEntry(7, List.of());
+        settle(loop);
+        guard.onUncertainEntry(7, List.of());
+        assertEquals(Duration.ofSeconds(50), Duration.ofNanos(loop.wakeAtNanos() - nowNanos));
+    }
+
+    @Test
+    void repeatedEntriesTakeOnePercentOfTheTimeAndOneSecond() {
+        hashTime = Duration.ofMillis(200);
+        long startNanos = nowNanos;
+        while (nowNanos - startNanos < Duration.ofSeconds(1_000).toNanos()) {
+            guard.onUncertainEntry(7, List.of(DifferenceGuardTest.put("k")));
+            nowNanos += Duration.ofSeconds(2).toNanos();
+            settle(loop);
+        }
+        assertEquals(11_000 / 200, found.size(), 1);
+    }
+
+    @Test
     void entryThatOnlyTheOthersHaveAppliedIsNotConfirmed() {
         revisions.putAll(Map.of(2L, 9L, 3L, 9L));
         assertEquals(DifferenceGuard.UNCONFIRMED, readAfterUncertainEntry(8).refusal());
