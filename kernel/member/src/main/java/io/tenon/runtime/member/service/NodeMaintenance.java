@@ -136,15 +136,16 @@ public final class NodeMaintenance implements Maintenance, LocalHealth, StoreSca
     public void alarm(AlarmRequest request, CallContext context, Reply<AlarmResponse> reply) {
         if (request.getAction() == AlarmRequest.AlarmAction.UNRECOGNIZED) {
             reply.refuse(Refusal.of(StatusCode.INVALID_ARGUMENT, "etcdserver: unknown alarm action " + request.getActionValue()));
-            return;
-        }
-        if (request.getAction() == AlarmRequest.AlarmAction.ACTIVATE && request.getAlarm() == AlarmType.UNRECOGNIZED) {
+        } else if (request.getAction() == AlarmRequest.AlarmAction.ACTIVATE && request.getAlarm() == AlarmType.UNRECOGNIZED) {
             // Once logged, it would crash every etcd.
             reply.refuse(Refusal.of(StatusCode.INVALID_ARGUMENT, "etcdserver: unknown alarm type " + request.getAlarmValue()));
-            return;
+        } else {
+            // In the log, an unknown type would crash etcd in a downgrade. Disarming the type NONE has the same result: it matches no alarm.
+            AlarmRequest logged = request.getAlarm() != AlarmType.UNRECOGNIZED ? request
+                    : AlarmRequest.newBuilder().setAction(AlarmRequest.AlarmAction.DEACTIVATE).build();
+            withNode(reply, parts -> parts.pipeline().propose(context.entry().setAlarm(logged).build(),
+                    reply.step(answer -> reply.accept((AlarmResponse) answer))));
         }
-        withNode(reply, parts -> parts.pipeline().propose(context.entry().setAlarm(request).build(),
-                reply.step(answer -> reply.accept((AlarmResponse) answer))));
     }
 
     @Override
