@@ -47,6 +47,7 @@ import org.osgi.framework.launch.Framework;
 import org.osgi.framework.startlevel.BundleStartLevel;
 import org.osgi.framework.startlevel.FrameworkStartLevel;
 import org.osgi.framework.wiring.BundleRevision;
+import org.osgi.framework.wiring.FrameworkWiring;
 
 /**
  * The framework with the image's bundles. Levels 1 to 4 are the node and must all start; level 5 are tools, which start after the
@@ -188,11 +189,7 @@ record FrameworkLauncher(Framework framework, ClassPathConnector connector, Stop
         serving.thenRun(watchdog::served);
         BundleContext context = framework.getBundleContext();
         // Listens to all services: by default the framework hides a service whose class is not that of the class path.
-        context.addServiceListener((AllServiceListener) event -> {
-            if (event.getType() == ServiceEvent.REGISTERED) {
-                serving.complete(null);
-            }
-        }, "(" + Constants.OBJECTCLASS + "=" + SERVING + ")");
+        context.addServiceListener((AllServiceListener) _ -> serving.complete(null), "(" + Constants.OBJECTCLASS + "=" + SERVING + ")");
         if (context.getAllServiceReferences(SERVING, null) != null) {
             serving.complete(null);
         }
@@ -203,7 +200,16 @@ record FrameworkLauncher(Framework framework, ClassPathConnector connector, Stop
     void startToolsAfter(CompletableFuture<Void> serving) {
         serving.thenRunAsync(() -> { }, CompletableFuture.delayedExecutor(TOOLS_PAUSE.toMillis(), TimeUnit.MILLISECONDS))
                 .completeOnTimeout(null, TOOLS_WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS)
-                .thenRunAsync(this::startTools);
+                .thenRunAsync(this::resolveTools).handle((_, _) -> null).thenRun(this::startTools);
+    }
+
+    /**
+     * Felix aborts a start that has to resolve its bundle while another thread resolves it, as each reader of the bundle's entries does. This fails if a
+     * bundle is removed or the framework stops meanwhile. That needs no report: each start then resolves its bundle, and reports what is missing.
+     */
+    private void resolveTools() {
+        framework.adapt(FrameworkWiring.class).resolveBundles(List.of(framework.getBundleContext().getBundles()).stream()
+                .filter(bundle -> !isOfNode(bundle) && bundle.adapt(BundleStartLevel.class).isPersistentlyStarted()).toList());
     }
 
     /** Not while the framework stops: it would take up the new level after that, and start all bundles again. */

@@ -1,5 +1,6 @@
 package io.tenon.blackbox.update;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.tenon.blackbox.EtcdClient;
@@ -16,6 +17,7 @@ class StandardBundlesIT {
     /** Each may use the packages of those before it. */
     private static final List<String> NAMES = List.of("log", "metatype", "eventadmin");
     private static final String WORKS = "the standard services work";
+    private static final String TOOL_STARTS = "a tool starts beside ";
 
     @TempDir
     private Path folder;
@@ -47,6 +49,18 @@ class StandardBundlesIT {
                 remove(server, image.deployed(name + ".jar"), "org.apache.felix." + name);
             }
             assertUnharmed(server);
+        }
+    }
+
+    /** MetaType reads the entries of all bundles, which resolves them. Felix then aborts the start of a tool that waits to be resolved at that moment. */
+    @Test
+    void toolsAreResolvedBeforeTheyStart() throws Exception {
+        ImageCopy image = ImageCopy.withShortPoll(folder);
+        image.deploy("observer.jar", OutsideBundle.build(folder, "tool-observer"));
+        try (TenonServer server = TenonServer.startFrom(image.home(), folder.resolve("a.etcd"))) {
+            server.shell().run("status").ok();
+            server.awaitPrinted(TOOL_STARTS);
+            assertEquals(List.of(), server.log().lines().filter(line -> line.contains(TOOL_STARTS) && !line.contains(TOOL_STARTS + "0 ")).toList());
         }
     }
 
