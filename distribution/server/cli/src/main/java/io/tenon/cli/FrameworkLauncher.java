@@ -47,7 +47,6 @@ import org.osgi.framework.launch.Framework;
 import org.osgi.framework.startlevel.BundleStartLevel;
 import org.osgi.framework.startlevel.FrameworkStartLevel;
 import org.osgi.framework.wiring.BundleRevision;
-import org.osgi.framework.wiring.FrameworkWiring;
 
 /**
  * The framework with the image's bundles. Levels 1 to 4 are the node and must all start; level 5 are tools, which start after the
@@ -208,8 +207,9 @@ record FrameworkLauncher(Framework framework, ClassPathConnector connector, Stop
      * bundle is removed or the framework stops meanwhile. That needs no report: each start then resolves its bundle, and reports what is missing.
      */
     private void resolveTools() {
-        framework.adapt(FrameworkWiring.class).resolveBundles(List.of(framework.getBundleContext().getBundles()).stream()
-                .filter(bundle -> !isOfNode(bundle) && bundle.adapt(BundleStartLevel.class).isPersistentlyStarted()).toList());
+        // A search resolves a bundle. FrameworkWiring would call the listeners of plugins under the global lock, which could deadlock.
+        List.of(framework.getBundleContext().getBundles()).stream().filter(bundle -> bundle.getBundleId() > 0 && !isOfNode(bundle))
+                .filter(tool -> tool.adapt(BundleStartLevel.class).isPersistentlyStarted()).forEach(tool -> tool.findEntries("/", "META-INF", false));
     }
 
     /** Not while the framework stops: it would take up the new level after that, and start all bundles again. */

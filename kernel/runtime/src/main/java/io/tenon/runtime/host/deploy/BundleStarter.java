@@ -43,6 +43,8 @@ record BundleStarter(Duration limit, DeployClock clock) {
 
     private void start(Bundle bundle, Duration timeout) throws BundleException {
         FutureTask<Void> start = new FutureTask<>(() -> {
+            // A search resolves the bundle. Felix aborts a start that has to resolve it while another thread does so, such as a reader of its entries.
+            bundle.findEntries("/", "META-INF", false);
             bundle.start(Bundle.START_TRANSIENT);
             return null;
         });
