@@ -1,9 +1,11 @@
 package io.tenon.packages;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.tenon.harness.AwaitStart;
 import io.tenon.harness.ManyProcessors;
 import io.tenon.harness.OperatorShell;
 import io.tenon.harness.ServerKind;
-import io.tenon.servers.Await;
 import io.tenon.servers.CommandResult;
 import io.tenon.servers.FileTree;
 import io.tenon.servers.FreePorts;
@@ -11,6 +13,7 @@ import io.tenon.servers.ServerProcess;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -35,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class ChartProcessesIT extends ChartStory {
     private static final int MAX_PODS = 5;
+    private static final String READY = "200 ok";
 
     private final int peerPort = FreePorts.next();
     private final int metricsPort = FreePorts.next();
@@ -113,16 +117,31 @@ class ChartProcessesIT extends ChartStory {
 
     private void awaitReady(int pod) {
         URI probe = URI.create("http://" + address(pod) + ":" + metricsPort + readinessPath);
-        Await.value("pod " + pod + " is ready", () -> isReady(probe) ? "" : "its log:\n" + pods.get(pod).log(), String::isEmpty);
+        ServerProcess process = pods.get(pod);
+        AwaitStart.value("pod " + pod + " is ready", () -> {
+            assertTrue(process.isAlive(), () -> "pod " + pod + " has ended" + endOfLog(process));
+            String answer = ask(probe);
+            return answer.equals(READY) ? answer : answer + endOfLog(process);
+        }, READY::equals);
         ready.add(pod);
     }
 
-    private static boolean isReady(URI probe) {
-        try (InputStream answer = probe.toURL().openStream()) {
-            return new String(answer.readAllBytes(), StandardCharsets.UTF_8).strip().equals("ok");
+    /** The answer of the probe, or why there is none. */
+    private static String ask(URI probe) {
+        try {
+            HttpURLConnection connection = (HttpURLConnection) probe.toURL().openConnection();
+            int status = connection.getResponseCode();
+            try (InputStream body = status == HttpURLConnection.HTTP_OK ? connection.getInputStream() : connection.getErrorStream()) {
+                return status + (body == null ? "" : " " + new String(body.readAllBytes(), StandardCharsets.UTF_8).strip());
+            }
         } catch (IOException notYet) {
-            return false;
+            return notYet.toString();
         }
+    }
+
+    /** The reports of a run keep only the beginning of a failure, so the newest line comes first. */
+    private static String endOfLog(ServerProcess process) {
+        return "; its log, from the end:\n" + String.join("\n", process.log().lines().toList().reversed());
     }
 
     private void stop(int pod) {

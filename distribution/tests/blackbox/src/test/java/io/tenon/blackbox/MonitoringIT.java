@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.tenon.harness.AwaitStart;
 import io.tenon.servers.Await;
 import io.tenon.servers.FreePorts;
 import io.tenon.wire.etcdserverpb.AlarmRequest.AlarmAction;
@@ -102,7 +103,7 @@ class MonitoringIT {
 
             first.kill();
             first.launch();
-            Await.until("an answer to the liveness probe", () -> status(METRICS, "/livez") == 200);
+            AwaitStart.until("an answer to the liveness probe", () -> status(METRICS, "/livez") == 200);
             assertLocalPathsSucceed(METRICS);
             assertEquals(503, status(METRICS, "/readyz"));
             assertEquals(503, status(METRICS, "/health"));

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
+import io.tenon.harness.AwaitStart;
 import io.tenon.servers.Await;
 import io.tenon.servers.CommandResult;
 import io.tenon.servers.FreePorts;
@@ -142,7 +143,7 @@ class WarmUpIT {
         for (int starts = 1; true; starts++) {
             hadSlowWrite.set(false);
             member.launch();
-            String log = Await.value("the start", member::log, text -> text.contains(BEGINS) || text.contains("ready to serve client requests"));
+            String log = AwaitStart.value("the start", member::log, text -> text.contains(BEGINS) || text.contains("ready to serve client requests"));
             try {
                 assertTrue(log.contains(BEGINS), log);
                 checks.execute();
@@ -237,7 +238,7 @@ class WarmUpIT {
         others.forEach(EtcdServer::close);
         others.clear();
         member.launch();
-        Await.until("the member runs", () -> probe("/livez").startsWith("200"));
+        AwaitStart.until("the member runs", () -> probe("/livez").startsWith("200"));
         Await.until("threads wait for the compiler", this::waitsForTheCompiler);
     }
 

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.blackbox.TenonServer;
-import io.tenon.servers.Await;
+import io.tenon.harness.AwaitStart;
 import io.tenon.servers.FileTree;
 import io.tenon.servers.FreePorts;
 import java.io.IOException;
@@ -39,7 +39,7 @@ class FoundingIT {
     }
 
     private static void awaitRefusal(TenonServer server, String text) {
-        Await.until("a refusal or a founding", () -> server.log().contains(text) || server.log().contains(FOUNDS));
+        AwaitStart.until("a refusal or a founding", () -> server.log().contains(text) || server.log().contains(FOUNDS));
         assertFalse(server.log().contains(FOUNDS), server::log);
     }
 

@@ -9,6 +9,7 @@ import io.tenon.blackbox.Etcdctl;
 import io.tenon.blackbox.InitialCluster;
 import io.tenon.blackbox.TenonServer;
 import io.tenon.blackbox.TenonUtil;
+import io.tenon.harness.AwaitStart;
 import io.tenon.servers.Await;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -83,7 +84,7 @@ class ScheduledSnapshotsIT {
         String peer = cluster.urls().get("m1");
         try (var server = TenonServer.launch(folder.resolve("node.etcd"), "--name=m1", "--initial-cluster=" + cluster.members(), "--listen-peer-urls=" + peer,
                 "--initial-advertise-peer-urls=" + peer, "--tenon-snapshot-every=1s", "--tenon-snapshot-keep=1", "--tenon-snapshot-dir=" + saved)) {
-            Await.until("the bundle", () -> server.shell().run("bundles").out().lines().anyMatch(line -> line.matches(".* backup .* active .*")));
+            AwaitStart.until("the bundle", () -> server.shell().run("bundles").out().lines().anyMatch(line -> line.matches(".* backup .* active .*")));
             server.shell().runProgram("status").ok();
             server.stop();
         }

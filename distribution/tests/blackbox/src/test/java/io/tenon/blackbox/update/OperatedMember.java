@@ -27,7 +27,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -86,7 +85,7 @@ final class OperatedMember implements AutoCloseable {
     void start(List<String> flags, Set<GuardedWrite> forbidden) {
         forbidding(forbidden, () -> {
             process.launch(flags);
-            process.awaitReady(Duration.ofMinutes(1));
+            process.awaitReady();
             awaitShell();
         });
     }
