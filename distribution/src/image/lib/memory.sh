@@ -125,7 +125,7 @@ convert_heap() {
     esac
 }
 
-# Sets young_options. From a heap of 256 MiB on, a busy node may use a quarter of it for new objects, up to 512 MiB, and then pauses less often (ADR 75).
+# Sets young_options. From a heap of 256 MiB on, a busy node may use a quarter of it for new objects, up to 512 MiB, and then pauses less often (ADR 30).
 # An operator's own options for the collector or its sizes turn this off. So does an unusual size, which the JVM explains better.
 # $1: the file of options
 choose_young() {

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 /**
  * Checks the permissions of a transaction that writes. The versions of etcd differ in two ways: up to 3.6 only the member whose client waits checks the
  * outermost ranges, and 3.7 judges some ranges without keys in another way ({@link PermissionTree}). A transaction is logged only if all versions permit it.
- * One that a member of etcd has logged is applied as the other members apply it (ADR 79). Used on the apply loop.
+ * One that a member of etcd has logged is applied as the other members apply it (ADR 21). Used on the apply loop.
  */
 record TxnPermissions(AuthData authData, Ports ports) {
     static final Refusal DIFFERS_BY_VERSION = Refusal.of(Refusals.PERMISSION_DENIED.code(), Refusals.PERMISSION_DENIED.text()

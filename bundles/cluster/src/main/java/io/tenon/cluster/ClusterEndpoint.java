@@ -35,7 +35,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 
 /**
- * Answers other members' questions about the cluster, as etcd does. Only a learner withholds from etcd what could fail its start or its join (ADR 79).
+ * Answers other members' questions about the cluster, as etcd does. Only a learner withholds from etcd what could fail its start or its join (ADR 21).
  * Thread-safe.
  */
 @Component(service = PeerEndpoint.class)

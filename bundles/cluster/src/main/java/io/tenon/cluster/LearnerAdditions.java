@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds out whether the members of etcd have accepted a second learner. Each member applies the addition with its own {@code --max-learners}, and the log
- * does not tell their limit. So this member asks them for their list, and applies the entry as they did (ADR 79). Owned by the apply loop.
+ * does not tell their limit. So this member asks them for their list, and applies the entry as they did (ADR 21). Owned by the apply loop.
  *
  * <pre>
  * state   event                                               leads to

@@ -24,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides by which rule the other members apply an entry whose effect depends on the version of their program (ADR 79). A member of etcd may have had another
+ * Decides by which rule the other members apply an entry whose effect depends on the version of their program (ADR 21). A member of etcd may have had another
  * version when it applied the entry, so such a decision is reported as uncertain. Owned by the apply loop, unless a method says otherwise.
  */
 final class PeerRules {

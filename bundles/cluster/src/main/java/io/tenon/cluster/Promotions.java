@@ -206,7 +206,7 @@ final class Promotions {
             askLearner(membership.get().member(id).filter(member -> isTenon && member.learner()).map(MemberUrls::callable).orElse(List.of()));
         }
 
-        /** A learner of Tenon objects while its data differ (ADR 79). Any other answer is no objection: an older one does not know the question. */
+        /** A learner of Tenon objects while its data differ (ADR 21). Any other answer is no objection: an older one does not know the question. */
         private void askLearner(List<URI> urls) {
             if (urls.isEmpty()) {
                 services.reconfiguration().progress(Reply.of(progress -> bring(() -> leads(progress)), refusal -> bring(this::forward)));

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 
 /**
  * Asks voters whether they run, before a change of members is proposed again. The strict check trusts connections, and the connection to a member that hangs or
- * is cut off stays open for seconds. A change is lost because its leader has failed, so at that moment the strict check is most likely to be wrong (ADR 54).
+ * is cut off stays open for seconds. A change is lost because its leader has failed, so at that moment the strict check is most likely to be wrong (ADR 46).
  * Thread-safe.
  *
  * @param timeout of each call

@@ -37,7 +37,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps this member from serving data that may be wrong (ADR 79). Reads of the keys of an uncertain entry wait until a comparison has confirmed them. A learner
+ * Keeps this member from serving data that may be wrong (ADR 21). Reads of the keys of an uncertain entry wait until a comparison has confirmed them. A learner
  * that differs objects to its promotion; a leader of etcd does not ask, and the member then serves no keys. Thread-safe.
  *
  * <pre>

@@ -24,7 +24,7 @@ import org.osgi.service.component.annotations.Reference;
 
 /**
  * Tells other members this one's HashKV. As in etcd the method is GET, and the revision is in its body. A learner does not tell it to a check that can raise an
- * alarm or fail a start, and such a check skips a member that answers with an error (ADR 79). Thread-safe.
+ * alarm or fail a start, and such a check skips a member that answers with an error (ADR 21). Thread-safe.
  */
 @Component(service = PeerEndpoint.class, immediate = true)
 public final class HashEndpoint implements PeerEndpoint {

@@ -23,7 +23,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Ends the undo of a span: compares the store with the state at its start, and reports each key that differs (ADR 85). It does not know the plan, so no
+ * Ends the undo of a span: compares the store with the state at its start, and reports each key that differs (ADR 67). It does not know the plan, so no
  * rule that skips a key can hide a difference. Used once, by one thread; blocks.
  */
 record FinalComparison(Installations installations, KeyReader now, UndoneLines listener) {

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The installations of an application in one store, such as the clusters of Kubernetes with their values of {@code --etcd-prefix} (ADR 85). Thread-safe.
+ * The installations of an application in one store, such as the clusters of Kubernetes with their values of {@code --etcd-prefix} (ADR 67). Thread-safe.
  *
  * @param interpreter empty while its bundle does not run
  * @param prefixes    below which its {@link KeyInterpreter#installationKey} was seen. The keys below its own prefix are objects even without that

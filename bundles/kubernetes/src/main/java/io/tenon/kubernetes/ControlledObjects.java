@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Recognizes the writes and deletions that are the routine work of controllers, which is not undone (ADR 66). Used once, by one thread. */
+/** Recognizes the writes and deletions that are the routine work of controllers, which is not undone (ADR 50). Used once, by one thread. */
 final class ControlledObjects {
     /** These describe the world outside of the store, which does not go back. */
     private static final Set<String> MAINTAINED = Set.of(ObjectKey.IP_ADDRESSES, "ranges", "volumeattachments", "csinodes", "csistoragecapacities",

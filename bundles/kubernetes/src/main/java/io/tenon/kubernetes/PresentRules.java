@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Compares an object with the one that its key has now, which then stays or is updated (ADR 66). The same comparison decides again if the key changes before it
+ * Compares an object with the one that its key has now, which then stays or is updated (ADR 50). The same comparison decides again if the key changes before it
  * is written. Used once, by one thread.
  */
 final class PresentRules {

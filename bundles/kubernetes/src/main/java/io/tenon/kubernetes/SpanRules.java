@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** Finds out whether a span has done anything to an object that is undone, and chooses the version that comes back (ADR 66). Used once, by one thread. */
+/** Finds out whether a span has done anything to an object that is undone, and chooses the version that comes back (ADR 50). Used once, by one thread. */
 final class SpanRules {
     private static final int MAX_NAMED_OBJECTS = 20;
 

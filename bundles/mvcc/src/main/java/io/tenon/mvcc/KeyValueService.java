@@ -368,7 +368,7 @@ abstract class KeyValueService implements KeyValues {
 
     /**
      * A signed token may name a later auth revision than the store's. A transaction that writes and reads is not logged with it, because a change of
-     * permissions before the entry would make only some members refuse it (ADR 79). With the store's revision all members would, so it is proposed with that.
+     * permissions before the entry would make only some members refuse it (ADR 21). With the store's revision all members would, so it is proposed with that.
      * The refused attempt had no effect. Called on the apply loop.
      */
     private void lowerAuthRevision(TxnRequest request, CallContext context, Reply<TxnResponse> reply, Runnable elsewhere) {

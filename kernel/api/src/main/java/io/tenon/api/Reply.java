@@ -17,7 +17,7 @@ public interface Reply<T> {
 
     /**
      * False once the caller has given up: it has cancelled the call, its deadline has passed, or its connection has closed. No attempt to carry the request out
-     * begins after that (ADR 54). The reply is still answered, often with {@link Refusals#REQUEST_CANCELED}. Thread-safe, and as cheap as reading a field.
+     * begins after that (ADR 46). The reply is still answered, often with {@link Refusals#REQUEST_CANCELED}. Thread-safe, and as cheap as reading a field.
      */
     default boolean isWanted() {
         return true;

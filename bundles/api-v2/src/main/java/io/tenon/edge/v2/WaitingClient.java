@@ -9,7 +9,7 @@ import java.util.function.BooleanSupplier;
 import org.eclipse.jetty.server.Request;
 
 /**
- * Tells whether the client of a write still waits, so that the write is not proposed again after it has left (ADR 54). Some clients close their output behind
+ * Tells whether the client of a write still waits, so that the write is not proposed again after it has left (ADR 46). Some clients close their output behind
  * the request and still read the answer, which looks the same as leaving. So the connection is watched only after a delay: their first attempt is made, and
  * they get every answer. Thread-safe.
  */

@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Removes the timelines that no cluster uses any more. An idle cluster uploads nothing, so the age of its files says nothing. Instead a timeline first gets a
- * notice, which its members delete if there are any (ADR 64). Used by one thread; blocks.
+ * notice, which its members delete if there are any (ADR 51). Used by one thread; blocks.
  */
 public final class TimelineExpiry {
     private static final String NOTICE = ".expires-";

@@ -15,7 +15,7 @@ import java.util.function.UnaryOperator;
 
 /**
  * Chooses the files that retention removes. No single wall clock can make a file look old: neither this member's now, nor that of the member which has named
- * the file (ADR 64).
+ * the file (ADR 51).
  *
  * @param listed when the inventory was complete
  */

@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Gives the present version of an object the spec of a wanted one, as an update through kube-apiserver would (ADR 66). The spec is the labels, the annotations
+ * Gives the present version of an object the spec of a wanted one, as an update through kube-apiserver would (ADR 50). The spec is the labels, the annotations
  * and all fields beside the metadata, apart from those that kube-apiserver and the controllers maintain. Immutable.
  */
 public final class ObjectUpdate {

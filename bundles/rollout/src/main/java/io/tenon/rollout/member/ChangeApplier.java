@@ -27,7 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Changes this member through its plan of bundles (ADR 87): for a trial until the next start, and as a kept choice once the cluster has accepted it. Removals
+ * Changes this member through its plan of bundles (ADR 17): for a trial until the next start, and as a kept choice once the cluster has accepted it. Removals
  * come first, in the reverse order of the kinds, and then the new values. The methods block. Used by one thread.
  */
 final class ChangeApplier {

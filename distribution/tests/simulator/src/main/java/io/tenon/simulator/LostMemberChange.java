@@ -20,7 +20,7 @@ import java.util.function.BooleanSupplier;
 /**
  * The end of a maintenance run: the leader fails or hands over, and an operator adds or removes a voter at a follower. No attempt may be made that the
  * strict check refuses, and no later attempt may leave the running members without a quorum. The check computes both from the faults that it has caused. After
- * a mere transfer the change has to succeed. Source: ADR 54.
+ * a mere transfer the change has to succeed. Source: ADR 46.
  */
 final class LostMemberChange implements Invariant {
     private static final long MILLISECOND = 1_000_000;

@@ -13,20 +13,15 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The index of {@code docs/adr} is complete, and every cited number leads to a record, also after that record was merged into another one. */
+/** The index of {@code docs/adr} is complete, and every cited number leads to a record. */
 class DecisionRecordsTest {
     private static final String INDEX = "README.md";
     private static final Pattern RECORD_LINK = Pattern.compile("\\]\\((\\d{4}-[^)#]+)");
-    /** A row of the index's table: the merged number, and the record that has its content. */
-    private static final Pattern MERGED_ROW = Pattern.compile("(?m)^\\| (\\d+) \\| (\\d+) \\|");
-    private static final Pattern INCLUDES = Pattern.compile("(?m)^This record includes .*");
     /** A line may end before the number, also within a comment. */
     private static final Pattern CITATION = Pattern.compile("(?:ADR[\\s*/#]+|adr/)(\\d{1,4})\\b");
     /** Outputs of builds, and the data of a server that was started in the root. */
@@ -40,23 +35,13 @@ class DecisionRecordsTest {
     }
 
     @Test
-    void recordsNameTheNumbersThatTheIndexGivesThem() throws IOException {
-        List<Map.Entry<Integer, Integer>> named = new ArrayList<>();
-        for (Path record : records()) {
-            INCLUDES.matcher(Files.readString(record)).results().flatMap(line -> citations(line.group()).stream())
-                    .forEach(merged -> named.add(Map.entry(merged, number(record))));
-        }
-        assertEquals(mergedNumbers().entrySet(), Set.copyOf(named));
-    }
-
-    @Test
     void noNumberIsUsedTwice() throws IOException {
         Set<Integer> seen = new HashSet<>();
         assertEquals(List.of(), knownNumbers().stream().filter(number -> !seen.add(number)).toList());
     }
 
     @Test
-    void citedNumbersAreRecordsOrMerged() throws IOException {
+    void citedNumbersAreRecords() throws IOException {
         Path root = SourceTree.here().root();
         List<Integer> known = knownNumbers();
         List<String> unknown = new ArrayList<>();
@@ -81,11 +66,7 @@ class DecisionRecordsTest {
     }
 
     private static List<Integer> knownNumbers() throws IOException {
-        return Stream.concat(records().stream().map(DecisionRecordsTest::number), mergedNumbers().keySet().stream()).toList();
-    }
-
-    private static Map<Integer, Integer> mergedNumbers() throws IOException {
-        return MERGED_ROW.matcher(index()).results().collect(Collectors.toMap(row -> Integer.valueOf(row.group(1)), row -> Integer.valueOf(row.group(2))));
+        return records().stream().map(DecisionRecordsTest::number).toList();
     }
 
     private static int number(Path record) {

@@ -8,7 +8,7 @@ import java.util.Set;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * The plan of a node's bundles, and the operator's choices in it (ADR 87). Provided by the kernel as a slot. Thread-safe.
+ * The plan of a node's bundles, and the operator's choices in it (ADR 17). Provided by the kernel as a slot. Thread-safe.
  *
  * <p>Queries return at once. Changes run one at a time, together with those of {@link Deployments}, and block until they are over: never call them from a
  * loop. A change that is not done leaves the choices as they were. A bundle is named by its symbolic name.

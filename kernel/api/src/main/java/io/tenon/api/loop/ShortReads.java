@@ -4,7 +4,7 @@ import java.util.function.Supplier;
 
 /**
  * Decides where reads of a few rows run. From the system's cache they take less time than a hand-off to another thread, so loops run them. From a disk they
- * would delay everything else on the loop, so they run on threads of their own, many at a time (ADR 75). Thread-safe.
+ * would delay everything else on the loop, so they run on threads of their own, many at a time (ADR 30). Thread-safe.
  */
 public interface ShortReads {
 

@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 
 /**
  * What a caller has checked before it proposed a request, and what applying the entry does not check. A proposal that was lost in a change of leader, or had to
- * wait for one, is proposed again only if this still holds (ADR 54).
+ * wait for one, is proposed again only if this still holds (ADR 46).
  */
 @FunctionalInterface
 public interface Precondition {

@@ -25,7 +25,7 @@ public interface KeyInterpreter {
 
     /**
      * The key, without the {@link #prefix}, of an object that each installation of the application has. If it exists below another prefix, the keys there
-     * are an installation of their own, and reach this interpreter as if they had its prefix (ADR 85).
+     * are an installation of their own, and reach this interpreter as if they had its prefix (ADR 67).
      */
     default Optional<ByteString> installationKey() {
         return Optional.empty();

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The objects that were written or deleted in a span of revisions, whose deletions and changes an operator wants undone (ADR 66).
+ * The objects that were written or deleted in a span of revisions, whose deletions and changes an operator wants undone (ADR 50).
  *
  * @param firstRevision the first one of the span
  * @param keys          each key once

@@ -53,7 +53,7 @@ public interface MembershipPort {
         return Compat.V3_5;
     }
 
-    /** Whether the other members apply a transaction by this rule. Ask only if its effect depends on that (ADR 79). May throw {@link #UNDECIDED}. */
+    /** Whether the other members apply a transaction by this rule. Ask only if its effect depends on that (ADR 21). May throw {@link #UNDECIDED}. */
     default boolean peersFollow(PeerRule rule, ApplyContext context, InternalRaftRequest request) {
         return rule == PeerRule.CHECKS_PERMISSIONS_OF_RANGES || release().atLeast(Compat.V3_7);
     }

@@ -4,7 +4,7 @@ import io.tenon.api.call.KeyAccess;
 import java.util.List;
 import org.osgi.annotation.versioning.ConsumerType;
 
-/** A service that learns of each entry whose effect on other members is not certain (ADR 79). Called on any thread; returns at once. */
+/** A service that learns of each entry whose effect on other members is not certain (ADR 21). Called on any thread; returns at once. */
 @ConsumerType
 public interface UncertainEntryListener {
 

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The jar of each bundle, whether it runs, and why. A start and a live change both carry out such a plan (ADR 87). All maps have symbolic names as keys.
+ * The jar of each bundle, whether it runs, and why. A start and a live change both carry out such a plan (ADR 17). All maps have symbolic names as keys.
  *
  * @param bundles   those of the installation first, in their order
  * @param warnings  conflicts and outdated jars

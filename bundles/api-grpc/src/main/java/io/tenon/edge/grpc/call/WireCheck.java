@@ -12,7 +12,7 @@ import java.util.Map;
 
 /**
  * Compares an encoded request with its type, at any depth. Java's parser keeps a field of another wire type as an unknown one, and would write it into the
- * log, where members of etcd read it in different ways or end (ADR 79). Reads only the heads of fields, and strings if asked to. Immutable.
+ * log, where members of etcd read it in different ways or end (ADR 21). Reads only the heads of fields, and strings if asked to. Immutable.
  */
 final class WireCheck {
     /** By field number; null for a number that the type does not have. */

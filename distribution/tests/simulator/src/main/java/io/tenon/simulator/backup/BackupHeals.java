@@ -10,7 +10,7 @@ import java.util.function.LongConsumer;
 
 /**
  * Within 30 s after the faults end, plus the time to upload a base, new writes are recoverable, and the status says so. Damage ends as a fault when a
- * verification is asked for, because nothing else reads the objects. Source: ADR 64.
+ * verification is asked for, because nothing else reads the objects. Source: ADR 51.
  */
 final class BackupHeals {
     private static final String NAME = "BackupHeals";

@@ -9,7 +9,7 @@ import java.util.OptionalLong;
 
 /**
  * Once the target lists an encrypted timeline, no member uploads rows in plain text unless its flag allows that. A member that was already running then cannot
- * know of that timeline at once: it has until a peer with the key has been reachable for some seconds, or until its next listing. Source: ADR 64.
+ * know of that timeline at once: it has until a peer with the key has been reachable for some seconds, or until its next listing. Source: ADR 51.
  */
 final class NoPlainText {
     /** The place of the byte that names the cipher of an object; 0 is none. */

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 
 /**
  * A recovery gives the true state or is refused. It is refused only if the revision depends on an object that is damaged or absent, and then names the nearest
- * revisions that do not. All states of a timeline are those of one history. Source: ADR 64.
+ * revisions that do not. All states of a timeline are those of one history. Source: ADR 51.
  */
 final class RecoveriesAreTrue {
     static final String MIXED = "HistoriesNeverMix";

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /**
  * No deletion takes a revision out of the backup that was the present one within the last {@code --tenon-backup-keep} of true time, by the flag of the member
- * that deletes. The member may rely on an object that it has read intact, whatever has happened to that since. Source: ADR 64.
+ * that deletes. The member may rely on an object that it has read intact, whatever has happened to that since. Source: ADR 51.
  */
 final class RetentionIsSafe {
     private static final String NAME = "RetentionIsSafe";

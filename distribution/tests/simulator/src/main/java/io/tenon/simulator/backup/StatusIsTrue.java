@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 
 /**
  * Every point that the status of a member calls recoverable recovers to the true state of that member's history, and every other point is a named gap, is
- * younger than the lag, or lies before the first range. Source: ADR 64.
+ * younger than the lag, or lies before the first range. Source: ADR 51.
  *
  * <p>A status cannot show what its member cannot know yet. There are two such cases, and in both the recovery must still refuse the point:
  * <ul>

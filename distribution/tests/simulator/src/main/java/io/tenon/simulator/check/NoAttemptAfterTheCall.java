@@ -12,7 +12,7 @@ import java.util.Map;
 
 /**
  * No member logs or forwards a request after its client has given up, or has got a refusal. Such a write could overwrite a later, acknowledged one; that is
- * linearizable, so no other check objects. It follows puts, transactions and grants, whose values or ids are unique. Source: ADR 54.
+ * linearizable, so no other check objects. It follows puts, transactions and grants, whose values or ids are unique. Source: ADR 46.
  */
 public final class NoAttemptAfterTheCall implements Invariant {
     private final EventSchedule schedule;

@@ -46,7 +46,7 @@ public record PeerCompatibility(long self, PeerBook book, LongFunction<Optional<
 
     /**
      * The last entry of an append that the member must not get. The log has entries that etcd cannot apply from before its upgrade or its addition, and from
-     * other members. A new member of Tenon could not know how former members of etcd have applied the log from its beginning (ADR 79).
+     * other members. A new member of Tenon could not know how former members of etcd have applied the log from its beginning (ADR 21).
      */
     static Optional<Entry> lastInapplicable(PeerVersion member, Message append) {
         if (member.appliesAllEntries()) {

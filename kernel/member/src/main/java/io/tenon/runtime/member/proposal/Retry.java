@@ -10,7 +10,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A proposal that is certainly not in the log, and the two rules for its next attempt: its caller still waits, and its precondition still holds (ADR 54).
+ * A proposal that is certainly not in the log, and the two rules for its next attempt: its caller still waits, and its precondition still holds (ADR 46).
  * Requests and changes of members share them.
  */
 abstract class Retry implements Proposal {

@@ -25,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The time after a swap to an added engine in which the member can return to its previous store (ADR 88). The member saves no Raft snapshot meanwhile, so
+ * The time after a swap to an added engine in which the member can return to its previous store (ADR 15). The member saves no Raft snapshot meanwhile, so
  * that store and the log are those of a member that crashed at the switch. Thread-safe.
  */
 public final class EngineTrial {
