@@ -79,10 +79,10 @@ final class StateSelection {
         in.stored().of(Kind.STATE).forEach(this::applyKept);
         applyEssential();
         applyTemporary(Set.of(RUNNING));
-        // A profile lists its bundles, except for Tenon's libraries. Every other reason to run a bundle brings all that it needs.
+        // A profile lists its bundles, except for libraries: an import brings its exporter. Every other reason to run a bundle brings all that it needs.
         jars.keySet().stream().filter(name -> !verdicts.get(name).equals(byProfile) || !jars.get(name).isShipped()).toList()
                 .forEach(name -> bringNeeds(name, _ -> true));
-        jars.keySet().forEach(name -> bringNeeds(name, needed -> label(needed).startsWith("lib-")));
+        jars.keySet().forEach(name -> bringNeeds(name, need -> need.startsWith(BundleManifest.PACKAGE)));
         applyTemporary(Set.of(STOPPED, ABSENT));
 
         if (errors.isEmpty() && !unnamed.isEmpty()) {
@@ -215,7 +215,7 @@ final class StateSelection {
                 continue;
             }
             offering.stream().filter(one -> unlessWaiting(one, byProfile).equals(byProfile)).min(Comparator.comparing(this::state)).ifPresent(needed -> {
-                if (state(needed) == STOPPED || mayBring.test(needed)) {
+                if (state(needed) == STOPPED || mayBring.test(need)) {
                     require(needed, "needed by " + label(name));
                     bringNeeds(needed, mayBring);
                 } else {

@@ -93,7 +93,7 @@ class ProfilesTest {
     @Test
     void missingBundleIsNamedWithItsDependent() {
         String text = refusal(NODE + "[mine]\n@node\nedge", "mine");
-        assertEquals("profile mine is incomplete (" + temp.resolve("conf/profiles.conf") + "): lib is missing: edge needs the package org.lib from it; "
+        assertEquals("profile mine is incomplete (" + temp.resolve("conf/profiles.conf") + "): "
                 + "org.apache.felix.scr is missing: edge needs the extender osgi.component from it; "
                 + "door is missing: edge needs the service org.Door from it", text);
     }
@@ -120,12 +120,12 @@ class ProfilesTest {
     @Test
     void requiredLibrariesAreAdded() throws IOException {
         part("tenon-lib-one-0.1.0.jar", Map.of("Export-Package", "org.one", "Import-Package", "org.two"));
-        part("tenon-lib-two-0.1.0.jar", Map.of("Export-Package", "org.two"));
+        part("third-party-2.0.jar", Map.of("Export-Package", "org.two"));
         part("tenon-lib-three-0.1.0.jar", Map.of("Export-Package", "org.three"));
         part("tenon-new-0.1.0.jar", Map.of("Import-Package", "org.one"));
         Set<String> chosen = chosen(NODE + "[old]\n@node\nnew", "old");
-        assertEquals(Set.of("lib-one", "lib-two", "new"), chosen.stream().filter(name -> name.startsWith("lib-") || name.equals("new"))
-                .collect(Collectors.toSet()));
+        Set<String> node = chosen(NODE, "node");
+        assertEquals(Set.of("lib-one", "third-party", "new"), chosen.stream().filter(name -> !node.contains(name)).collect(Collectors.toSet()));
     }
 
     @Test
