@@ -9,7 +9,6 @@ import io.tenon.api.consensus.LogMark;
 import io.tenon.api.swap.SwapPhase;
 import io.tenon.api.swap.SwapPlan;
 import io.tenon.api.swap.SwapRefusedException;
-import io.tenon.mvcc.check.EngineCheckService;
 import io.tenon.runtime.member.storage.ImportBatch;
 import io.tenon.runtime.member.swap.SwapRunner;
 import io.tenon.servers.Await;
@@ -77,7 +76,7 @@ class AddedEngineSwapTest {
         AtomicLong clockNanos = new AtomicLong();
         stepNanos.set(0);
         try {
-            swaps.beginTrial(engine, PLAN, new EngineCheckService(), () -> clockNanos.addAndGet(stepNanos.get()));
+            swaps.beginTrial(engine, PLAN, () -> clockNanos.addAndGet(stepNanos.get()));
         } catch (SwapRefusedException refused) {
             return refused.getMessage();
         }
@@ -254,7 +253,7 @@ class AddedEngineSwapTest {
             release.join();
             throw new IllegalStateException("opened too late");
         });
-        assertThrows(SwapRefusedException.class, () -> swaps.beginTrial(engine, PLAN, new EngineCheckService(), System::nanoTime));
+        assertThrows(SwapRefusedException.class, () -> swaps.beginTrial(engine, PLAN, System::nanoTime));
         assertTrue(cancelled.join());
         assertOldEngineServes();
     }
@@ -268,7 +267,7 @@ class AddedEngineSwapTest {
                 hangs.complete(null);
                 release.join();
             }
-        }), PLAN, new EngineCheckService(), System::nanoTime);
+        }), PLAN, System::nanoTime);
         assertTrue(cluster.await(cancelled));
         assertEquals(SwapPhase.CANCELLED, swaps.progress().orElseThrow().phase());
         assertOldEngineServes();

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.tenon.api.disk.DurableFiles;
 import io.tenon.api.swap.SwapPlan;
 import io.tenon.api.swap.SwapRefusedException;
-import io.tenon.mvcc.check.EngineCheckService;
 import io.tenon.runtime.member.bootstrap.StartRefusedException;
 import io.tenon.runtime.member.storage.Manifest;
 import io.tenon.runtime.member.swap.EngineTrial;
@@ -73,7 +72,7 @@ class EngineTrialTest {
     }
 
     private void tryEngine(StorageEngine engine) throws SwapRefusedException {
-        swaps.beginTrial(engine, plan(engine), new EngineCheckService(), () -> 0);
+        swaps.beginTrial(engine, plan(engine), () -> 0);
         cluster.until("the swap is over", () -> !swaps.progress().orElseThrow().phase().isUnderWay());
         cluster.fill("first", 3);
     }
@@ -160,7 +159,7 @@ class EngineTrialTest {
             next.write(engines);
             CrashingDirectory.copy(member.data, folder.resolve("after"));
         };
-        swaps.beginTrial(new MemoryEngine(), plan(new MemoryEngine()), new EngineCheckService(), () -> 0);
+        swaps.beginTrial(new MemoryEngine(), plan(new MemoryEngine()), () -> 0);
         cluster.until("the switch", () -> Files.exists(folder.resolve("after")));
         cluster.kill(member.name);
         startOn(folder.resolve(moment));

@@ -99,7 +99,7 @@ public final class Kernel {
         // The host of an embedded server wraps the loops of the member, to delay its log and to control the time of its elections.
         Optional<UnaryOperator<LoopHost>> wrapper = offeredByHost(bundles, UnaryOperator.class, "tenon.embedded.loops");
         lifecycle = new Lifecycle(bundles, config, new Lifecycle.Services(threads, shutdown, slots, proposals, maintenance, options, transports, peerAddresses,
-                databaseFiles, wrapper.orElse(UnaryOperator.identity()).apply(threads), proxies), trialVersions);
+                databaseFiles, wrapper.orElse(UnaryOperator.identity()).apply(threads)), trialVersions);
         StatusService status = lifecycle.status();
         // Delays the launcher's time limit for a stop. An embedded server has none.
         Optional<Consumer<Duration>> postponeExit = offeredByHost(bundles, Consumer.class, "tenon.stop.postpone");

@@ -7,7 +7,6 @@ import io.tenon.api.cluster.NodeIdentity;
 import io.tenon.api.config.ElectionChoice;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.consensus.Consensus;
-import io.tenon.api.contract.Contracts;
 import io.tenon.api.loop.LoopHost;
 import io.tenon.api.metrics.MetricSource;
 import io.tenon.api.status.Lack;
@@ -113,8 +112,7 @@ final class Lifecycle implements ProviderTracker.Listener {
 
     /** The kernel's own services that the lifecycle fills. */
     record Services(LoopThreads threads, NodeShutdown shutdown, Slots slots, ProposalService proposals, NodeMaintenance maintenance, ElectionOptions options,
-                    Transports transports, PeerAddresses peerAddresses, EtcdDatabaseFiles databaseFiles, LoopHost loopsOfMember,
-                    Contracts contracts) {
+                    Transports transports, PeerAddresses peerAddresses, EtcdDatabaseFiles databaseFiles, LoopHost loopsOfMember) {
     }
 
     /** @param trialVersions bundles on trial; a failure to use one of them does not end the node */
@@ -140,8 +138,7 @@ final class Lifecycle implements ProviderTracker.Listener {
         startChecks = new StartChecks(config, () -> providerTracker.withBundleNames(StartCheck.class), progress, shutdown::fail);
         readiness = new Readiness(thread, this::mayServe, services.slots().cluster()::clusterVersion, this::isEnding);
         versions = new VersionsFile(config, services.slots().cluster(), thread);
-        var swapProviders = new EngineSwapService.Providers(() -> providerTracker.all(StorageEngine.class), services.contracts());
-        engineSwaps = new EngineSwapService(thread, swapProviders, this::handOver, shutdown::restart);
+        engineSwaps = new EngineSwapService(thread, () -> providerTracker.all(StorageEngine.class), this::handOver, shutdown::restart);
         registries = List.of(Seat.of(ElectionOption.class, read -> { }, services.options()::remove),
                 Seat.of(PeerTransport.class, services.transports()::add, services.transports()::remove),
                 services.slots().peerCallsSeat(),

@@ -95,9 +95,9 @@ public final class EngineGenerations {
         return present().open(directory.folder(manifest), options);
     }
 
-    /** The node's options, for a store of any engine. */
-    public EngineOptions options() {
-        return options;
+    /** Opens a store of any engine with the node's options. */
+    public EngineSession open(StorageEngine with, Path folder) throws EngineException {
+        return with.open(folder, options);
     }
 
     /** As {@link #open(Manifest)}, for the generation that MANIFEST names. */
@@ -177,7 +177,7 @@ public final class EngineGenerations {
      */
     public void revert(StorageEngine with, long snapshotIndex) throws IOException {
         Manifest store = directory.manifest().flatMap(this::existingPrevious).orElseThrow(() -> new IOException("no previous store is kept")).store();
-        try (EngineSession session = with.open(directory.folder(store), options); EngineView view = session.view()) {
+        try (EngineSession session = open(with, directory.folder(store)); EngineView view = session.view()) {
             if (view.applied().index() < snapshotIndex) {
                 throw new IOException("the previous store ends at entry " + view.applied().index() + ", but the log has a snapshot at " + snapshotIndex
                         + NO_WAY_BACK);

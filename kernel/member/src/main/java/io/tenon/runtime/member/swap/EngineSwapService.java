@@ -1,6 +1,5 @@
 package io.tenon.runtime.member.swap;
 
-import io.tenon.api.contract.Contracts;
 import io.tenon.api.swap.EngineSwaps;
 import io.tenon.api.swap.PreviousStore;
 import io.tenon.api.swap.SwapCheck;
@@ -10,7 +9,6 @@ import io.tenon.api.swap.SwapRefusedException;
 import io.tenon.runtime.member.LifecycleExecutor;
 import io.tenon.runtime.member.NodeParts;
 import io.tenon.runtime.member.seat.Seats;
-import io.tenon.spi.storage.EngineCheck;
 import io.tenon.spi.storage.StorageEngine;
 import java.util.List;
 import java.util.Optional;
@@ -29,22 +27,18 @@ public final class EngineSwapService implements EngineSwaps {
     private static final String STOPPING = "the node stops";
 
     private final LifecycleExecutor thread;
-    private final Providers providers;
+    private final Supplier<List<StorageEngine>> deployed;
     private final Runnable handOver;
     private final Runnable restart;
     private volatile Optional<SwapRunner> runner = Optional.empty();
-
-    /** @param contracts has the slot of the {@link EngineCheck} */
-    public record Providers(Supplier<List<StorageEngine>> engines, Contracts contracts) {
-    }
 
     /**
      * @param handOver hands over leadership if this member leads; blocks for a moment, on the lifecycle thread
      * @param restart  begins an orderly restart of the process
      */
-    public EngineSwapService(LifecycleExecutor thread, Providers providers, Runnable handOver, Runnable restart) {
+    public EngineSwapService(LifecycleExecutor thread, Supplier<List<StorageEngine>> deployed, Runnable handOver, Runnable restart) {
         this.thread = thread;
-        this.providers = providers;
+        this.deployed = deployed;
         this.handOver = handOver;
         this.restart = restart;
     }
@@ -85,7 +79,7 @@ public final class EngineSwapService implements EngineSwaps {
 
     @Override
     public List<String> engines() {
-        return providers.engines.get().stream().map(StorageEngine::id).distinct().sorted().toList();
+        return deployed.get().stream().map(StorageEngine::id).distinct().sorted().toList();
     }
 
     @Override
@@ -95,8 +89,6 @@ public final class EngineSwapService implements EngineSwaps {
 
     @Override
     public SwapProgress begin(SwapPlan plan) throws SwapRefusedException {
-        // This may activate the provider, whose bundle may be waiting for the lifecycle thread.
-        EngineCheck probe = providers.contracts.slot(EngineCheck.class);
         return inTurn(() -> {
             SwapRunner now = runner();
             StorageEngine target = target(plan);
@@ -105,7 +97,7 @@ public final class EngineSwapService implements EngineSwaps {
                 handOver.run();
             }
             boolean isShipped = target.getClass().getPackageName().equals("io.tenon.storage." + plan.engine());
-            return isShipped ? now.begin(target, plan) : now.beginTrial(target, plan, probe, System::nanoTime);
+            return isShipped ? now.begin(target, plan) : now.beginTrial(target, plan, System::nanoTime);
         });
     }
 
@@ -151,7 +143,7 @@ public final class EngineSwapService implements EngineSwaps {
     }
 
     private StorageEngine target(SwapPlan plan) throws SwapRefusedException {
-        return providers.engines.get().stream().filter(engine -> engine.id().equals(plan.engine())).findFirst()
+        return deployed.get().stream().filter(engine -> engine.id().equals(plan.engine())).findFirst()
                 .orElseThrow(() -> new SwapRefusedException("no engine " + plan.engine() + " is deployed; there are " + String.join(", ", engines())));
     }
 

@@ -8,7 +8,6 @@ import io.tenon.api.swap.SwapRefusedException;
 import io.tenon.runtime.member.NodeParts;
 import io.tenon.runtime.member.storage.Manifest;
 import io.tenon.runtime.member.storage.RowCursor;
-import io.tenon.spi.storage.EngineCheck;
 import io.tenon.spi.storage.EngineSize;
 import io.tenon.spi.storage.EngineView;
 import io.tenon.spi.storage.StorageEngine;
@@ -109,20 +108,20 @@ public final class SwapRunner {
      *
      * @param clockNanos measures these limits
      */
-    public SwapProgress beginTrial(StorageEngine target, SwapPlan plan, EngineCheck probe, LongSupplier clockNanos) throws SwapRefusedException {
-        return open(target, plan, Optional.of(new SwapTarget.Safeguards(new EngineGuard(plan.engine(), clockNanos), probe)));
+    public SwapProgress beginTrial(StorageEngine target, SwapPlan plan, LongSupplier clockNanos) throws SwapRefusedException {
+        return open(target, plan, Optional.of(new EngineGuard(plan.engine(), clockNanos)));
     }
 
-    private synchronized SwapProgress open(StorageEngine target, SwapPlan plan, Optional<SwapTarget.Safeguards> safeguards) throws SwapRefusedException {
+    private synchronized SwapProgress open(StorageEngine target, SwapPlan plan, Optional<EngineGuard> guard) throws SwapRefusedException {
         if (!node.generations().lock().take(() -> end("a snapshot from the leader arrives"))) {
             throw new SwapRefusedException("another swap is under way, or a snapshot from the leader is being received");
         }
         Optional<EngineSwap> swap = Optional.empty();
-        opening = safeguards.map(SwapTarget.Safeguards::guard);
+        opening = guard;
         try {
             Manifest before = node.generations().directory().manifest().orElseThrow();
             long spoolBytes = maxSpoolBytes(node.storage().size().uncompressed().inUseBytes(), freeBytes());
-            swap = Optional.of(new EngineSwap(trial, plan, new SwapTarget(node.generations(), target, safeguards, spoolBytes), before));
+            swap = Optional.of(new EngineSwap(trial, plan, new SwapTarget(node.generations(), target, guard, spoolBytes), before));
         } catch (IOException | RuntimeException failure) {
             throw new SwapRefusedException("engine " + target.id() + " cannot open an empty store: " + failure.getMessage());
         } finally {

@@ -7,7 +7,6 @@ import io.tenon.runtime.member.storage.Manifest;
 import io.tenon.runtime.member.storage.RowCursor;
 import io.tenon.runtime.member.storage.Spool;
 import io.tenon.spi.storage.Bucket;
-import io.tenon.spi.storage.EngineCheck;
 import io.tenon.spi.storage.EngineCorruptException;
 import io.tenon.spi.storage.EngineException;
 import io.tenon.spi.storage.EngineSession;
@@ -32,23 +31,19 @@ final class SwapTarget {
 
     private final EngineGenerations generations;
     private final StorageEngine engine;
-    /** Present for an added engine. */
-    private final Optional<Safeguards> safeguards;
+    /** Present for an added engine. All calls before the switch then go through it. */
+    private final Optional<EngineGuard> guard;
     private final Manifest spoolPlace;
     private final Spool spool;
     private EngineGenerations.Opened opened;
     private ImportBatch batch = new ImportBatch();
 
-    /** @param guard all calls before the switch go through it */
-    record Safeguards(EngineGuard guard, EngineCheck check) {
-    }
-
     /** Makes both folders, or none if that fails. */
-    SwapTarget(EngineGenerations generations, StorageEngine engine, Optional<Safeguards> safeguards, long maxSpoolBytes) throws IOException {
+    SwapTarget(EngineGenerations generations, StorageEngine engine, Optional<EngineGuard> guard, long maxSpoolBytes) throws IOException {
         this.generations = generations;
         this.engine = engine;
-        this.safeguards = safeguards;
-        opened = generations.begin(guard().map(calls -> calls.guarded(StorageEngine.class, engine)).orElse(engine));
+        this.guard = guard;
+        opened = generations.begin(guard.map(calls -> calls.guarded(StorageEngine.class, engine)).orElse(engine));
         spoolPlace = new Manifest(SPOOL, 0, opened.manifest().generation());
         try {
             generations.directory().create(generations.directory().folder(spoolPlace));
@@ -62,12 +57,12 @@ final class SwapTarget {
 
     /** Thread-safe. */
     Optional<EngineGuard> guard() {
-        return safeguards.map(Safeguards::guard);
+        return guard;
     }
 
     /** The scratch store is removed with the spool. */
     void probe() throws IOException {
-        safeguards.orElseThrow().check().run(opened.by(), generations.options(), generations.directory().folder(spoolPlace), RowCursor::checkAll);
+        new EngineProbe().run(generations, opened.by(), generations.directory().folder(spoolPlace));
     }
 
     /** Names the store in MANIFEST, as {@link EngineGenerations#serveFrom}. Its calls are no longer guarded afterwards. */
@@ -124,7 +119,7 @@ final class SwapTarget {
         session().commit(batch, mark);
         session().flush();
         session().close();
-        opened = new EngineGenerations.Opened(manifest(), opened.by().open(generations.directory().folder(manifest()), generations.options()), opened.by());
+        opened = new EngineGenerations.Opened(manifest(), generations.open(opened.by(), generations.directory().folder(manifest())), opened.by());
     }
 
     /** Commits what was written to the serving engine since the copy, as far as the spool has it. @return bytes */

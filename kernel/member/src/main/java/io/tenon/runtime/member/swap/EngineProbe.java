@@ -1,13 +1,14 @@
-package io.tenon.mvcc.check;
+package io.tenon.runtime.member.swap;
 
 import io.tenon.api.consensus.LogMark;
 import io.tenon.api.disk.DurableFiles;
+import io.tenon.runtime.member.storage.EngineGenerations;
+import io.tenon.runtime.member.storage.ImportBatch;
+import io.tenon.runtime.member.storage.RowCursor;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineException;
-import io.tenon.spi.storage.EngineOptions;
 import io.tenon.spi.storage.EngineSession;
 import io.tenon.spi.storage.EngineView;
-import io.tenon.spi.storage.SealedBatch;
 import io.tenon.spi.storage.StorageEngine;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,7 +19,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -34,41 +34,16 @@ final class EngineProbe {
     private static final long MAX_COPY_BYTES = 64L << 20;
 
     private final TreeMap<String, String> rows = new TreeMap<>();
-    private final Consumer<EngineView> checkStored;
     private LogMark mark = LogMark.ZERO;
-
-    /** Gives the same value to some keys, or deletes them if it is absent. */
-    private record Batch(List<String> keys, Optional<String> value) implements SealedBatch {
-
-        @Override
-        public int operations() {
-            return keys.size();
-        }
-
-        @Override
-        public long sizeBytes() {
-            return keys.stream().mapToLong(key -> (key.length() + value.orElse("").length()) / 2).sum();
-        }
-
-        @Override
-        public void replay(Visitor visitor) {
-            keys.stream().map(HEX::parseHex)
-                    .forEach(key -> value.ifPresentOrElse(text -> visitor.put(BUCKET, key, HEX.parseHex(text)), () -> visitor.delete(BUCKET, key)));
-        }
-    }
-
-    EngineProbe(Consumer<EngineView> checkStored) {
-        this.checkStored = checkStored;
-    }
 
     /**
      * @param scratch an existing folder
      * @throws EngineException the message names the mistake
      */
-    void run(StorageEngine engine, EngineOptions options, Path scratch) throws IOException {
+    void run(EngineGenerations generations, StorageEngine engine, Path scratch) throws IOException {
         Path store = Files.createDirectory(scratch.resolve("probe"));
         Path flushed = scratch.resolve("flushed");
-        try (EngineSession session = engine.open(store, options)) {
+        try (EngineSession session = generations.open(engine, store)) {
             commit(session, KEYS, Optional.of("00ff"));
             check(session, "it does not return its rows in the order of unsigned bytes");
             try (EngineView older = session.view()) {
@@ -85,11 +60,11 @@ final class EngineProbe {
             session.size();
             session.reclaim(1);
         }
-        try (EngineSession session = engine.open(store, options)) {
+        try (EngineSession session = generations.open(engine, store)) {
             check(session, "it has other rows after it was closed and opened again");
         }
         if (Files.exists(flushed)) {
-            try (EngineSession session = engine.open(flushed, options)) {
+            try (EngineSession session = generations.open(engine, flushed)) {
                 check(session, "its files lack rows after a flush, so a crash would lose them");
             }
         }
@@ -112,11 +87,13 @@ final class EngineProbe {
 
     /** An absent value deletes the rows. */
     private void commit(EngineSession session, List<String> keys, Optional<String> value) throws EngineException {
+        ImportBatch batch = new ImportBatch();
         for (String key : keys) {
+            batch.change(BUCKET, HEX.parseHex(key), value.map(HEX::parseHex));
             value.ifPresentOrElse(text -> rows.put(key, text), () -> rows.remove(key));
         }
         mark = new LogMark(1, mark.index() + 1);
-        session.commit(new Batch(keys, value), mark);
+        session.commit(batch, mark);
     }
 
     private void check(EngineSession session, String mistake) throws EngineException {
@@ -124,7 +101,7 @@ final class EngineProbe {
             compare(view, rows, mistake);
             require(List.of(mark, mark), List.of(session.applied(), view.applied()), "it does not keep the position in the log");
             require(rows.subMap("6100", "ff").toString(), scan(view, HEX.parseHex("6100"), HEX.parseHex("ff")), "a scan does not keep its bounds");
-            checkStored.accept(view);
+            RowCursor.checkAll(view);
         }
     }
 
