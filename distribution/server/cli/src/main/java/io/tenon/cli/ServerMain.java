@@ -19,6 +19,7 @@ import io.tenon.cli.log.LogLine;
 import io.tenon.cli.log.LogLine.Severity;
 import io.tenon.cli.log.LoggingSetup;
 import io.tenon.cli.process.CompilerPriority;
+import io.tenon.cli.process.HeapHeadroom;
 import io.tenon.cli.process.Libc;
 import io.tenon.cli.process.ProcessRestart;
 import io.tenon.cli.process.Signals;
@@ -183,6 +184,7 @@ public final class ServerMain {
     private static int run(StartupAction.Start start, List<String> arguments, InstalledFlags bundles, Optional<Plan.Inputs> read) {
         // On a thread of its own, because the first call of a C function takes some milliseconds.
         Thread.ofPlatform().daemon().name("tenon-priority").start(ServerMain::lowerCompiler);
+        HeapHeadroom.start();
         NodeConfig config = start.config();
         var directory = new DataDirectorySetup(config.dataDirectory());
         try {

@@ -1,4 +1,4 @@
-package io.tenon.mvcc;
+package io.tenon.cli.process;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
 import com.sun.management.ThreadMXBean;
@@ -11,9 +11,12 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps room for a large young generation while the node is busy, and gives it back when the node is idle. G1 takes the young generation from the free part of
- * the heap, which it sizes by two ratios after each marking. Fixed ratios would be too low for a small store or too high for a large one (ADR 75).
+ * the heap, which it sizes by two ratios after each marking. Fixed ratios would be too low for a small store or too high for a large one (ADR 30).
+ *
+ * <p>The ratios belong to the whole JVM, so only the process of a server changes them. Embedded members leave the JVM that they share with their host
+ * alone. Owned by the thread {@code tenon-heap}.
  */
-final class HeapHeadroom implements AutoCloseable {
+public final class HeapHeadroom {
 
     private static final Logger LOG = LoggerFactory.getLogger(HeapHeadroom.class);
     private static final Duration INTERVAL = Duration.ofSeconds(5);
@@ -67,19 +70,25 @@ final class HeapHeadroom implements AutoCloseable {
         this.allocatedBytes = allocatedBytes;
     }
 
-    /** Adjusts the heap until the calling thread is interrupted, and then restores the configured values. */
-    static void run(long youngBytes) {
+    /** Starts a thread for the life of the process, if {@code bin/tenon} has chosen a size. */
+    public static void start() {
+        long youngBytes = Long.getLong("tenon.young.mib", 0) << 20;
+        if (youngBytes > 0) {
+            Thread.ofPlatform().daemon().name("tenon-heap").start(() -> run(youngBytes));
+        }
+    }
+
+    private static void run(long youngBytes) {
         try {
             // The start is no sign of load.
             Thread.sleep(INTERVAL);
             MemoryPoolMXBean old = ManagementFactory.getMemoryPoolMXBeans().stream()
                     .filter(pool -> pool.getName().equals("G1 Old Gen")).findAny().orElseThrow();
             var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-            try (var headroom = new HeapHeadroom(youngBytes, () -> old.getUsage().getUsed(), threads.getTotalThreadAllocatedBytes())) {
-                while (true) {
-                    Thread.sleep(INTERVAL);
-                    headroom.adjust(threads.getTotalThreadAllocatedBytes());
-                }
+            var headroom = new HeapHeadroom(youngBytes, () -> old.getUsage().getUsed(), threads.getTotalThreadAllocatedBytes());
+            while (true) {
+                Thread.sleep(INTERVAL);
+                headroom.adjust(threads.getTotalThreadAllocatedBytes());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -102,20 +111,10 @@ final class HeapHeadroom implements AutoCloseable {
         if (quietIntervals == IDLE_INTERVALS) {
             (tight ? TIGHT : configured).apply();
         }
-        usePeriodicInterval(tight ? USUAL_INTERVAL_MILLIS : TIGHT_INTERVAL_MILLIS, tight ? TIGHT_INTERVAL_MILLIS : USUAL_INTERVAL_MILLIS);
-    }
-
-    /** The next version of the bundle takes the values that it finds for the configured ones. */
-    @Override
-    public void close() {
-        configured.apply();
-        usePeriodicInterval(TIGHT_INTERVAL_MILLIS, USUAL_INTERVAL_MILLIS);
-    }
-
-    private void usePeriodicInterval(long fromMillis, long toMillis) {
+        long from = tight ? USUAL_INTERVAL_MILLIS : TIGHT_INTERVAL_MILLIS;
         // An operator's own interval stays.
-        if (configuredIntervalMillis == USUAL_INTERVAL_MILLIS && intervalMillis() == fromMillis) {
-            Ratios.jvm().setVMOption(PERIODIC_INTERVAL, Long.toString(toMillis));
+        if (configuredIntervalMillis == USUAL_INTERVAL_MILLIS && intervalMillis() == from) {
+            Ratios.jvm().setVMOption(PERIODIC_INTERVAL, Long.toString(tight ? TIGHT_INTERVAL_MILLIS : USUAL_INTERVAL_MILLIS));
         }
     }
 

@@ -1,9 +1,9 @@
-package io.tenon.mvcc;
+package io.tenon.cli.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
-import io.tenon.mvcc.HeapHeadroom.Ratios;
+import io.tenon.cli.process.HeapHeadroom.Ratios;
 import java.lang.management.ManagementFactory;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
@@ -66,17 +66,6 @@ class HeapHeadroomTest {
         headroom.adjust(100 << 20);
 
         assertEquals(new Ratios(88, 88), Ratios.current());
-        assertEquals("120000", JVM.getVMOption(INTERVAL).getValue());
-    }
-
-    @Test
-    void nextVersionFindsTheConfiguredValues() {
-        oldMiB = 20;
-        LongStream.range(1, 23).forEach(headroom::adjust);
-
-        headroom.close();
-
-        assertEquals(CONFIGURED, Ratios.current());
         assertEquals("120000", JVM.getVMOption(INTERVAL).getValue());
     }
 
