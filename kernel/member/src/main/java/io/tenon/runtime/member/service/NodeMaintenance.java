@@ -7,6 +7,7 @@ import io.tenon.api.Reply;
 import io.tenon.api.StatusCode;
 import io.tenon.api.cluster.Cluster;
 import io.tenon.api.config.Compat;
+import io.tenon.api.config.DefragmentChoice;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.consensus.Consensus;
 import io.tenon.api.consensus.ConsensusStatus;
@@ -70,6 +71,11 @@ public final class NodeMaintenance implements Maintenance, LocalHealth, StoreSca
         parts.applyLoop().onTick(made::tick);
         transfers = Optional.of(made);
         node = Optional.of(parts);
+        long minFreeBytes = DefragmentChoice.of(config.flags()).bytesAtStart();
+        if (minFreeBytes > 0) {
+            var atStart = new StartupDefragment(() -> Optional.of(parts.storage().size()).filter(_ -> isComplete(parts)), this::defragment, minFreeBytes);
+            parts.applyLoop().onTick(_ -> atStart.tick());
+        }
     }
 
     /** The node no longer takes calls. */
@@ -187,10 +193,14 @@ public final class NodeMaintenance implements Maintenance, LocalHealth, StoreSca
         }
     }
 
+    private static boolean isComplete(NodeParts parts) {
+        return parts.storage().attached() && parts.machines().complete();
+    }
+
     /** Runs work on the apply loop while state and engine are in place. */
     private static void withEngine(NodeParts parts, Reply<?> reply, Runnable work) {
         onApplyLoop(parts, reply, () -> {
-            if (!parts.storage().attached() || !parts.machines().complete()) {
+            if (!isComplete(parts)) {
                 reply.refuse(NO_ENGINE);
             } else if (!parts.storage().takesCalls()) {
                 reply.refuse(Refusals.TOO_MANY_REQUESTS);
@@ -218,6 +228,10 @@ public final class NodeMaintenance implements Maintenance, LocalHealth, StoreSca
 
     @Override
     public void defragment(CallContext context, Reply<DefragmentResponse> reply) {
+        defragment(reply);
+    }
+
+    private void defragment(Reply<DefragmentResponse> reply) {
         withNode(reply, parts -> withEngine(parts, reply, () -> {
             LOG.info("starting defragment");
             parts.storage().defragment(parts.applyLoop().applied(), parts.host().nowNanos(),
