@@ -109,11 +109,7 @@ record DataComparator(Contracts contracts, Proposals proposals, StoreChecks chec
         }
         try {
             awaitCheck(timeout);
-            Optional<StoreCheck> last = checks.progress();
-            if (last.isEmpty()) {
-                return Optional.of(new DataComparison(Kind.UNKNOWN, "the check of the store has ended early: the bundle mvcc was replaced"));
-            }
-            StoreCheck check = last.get();
+            StoreCheck check = checks.progress().orElseThrow();
             return switch (check.phase()) {
                 case SOUND -> Optional.empty();
                 case DAMAGED -> Optional.of(new DataComparison(Kind.DIFFERS, "the store of the engine " + check.engine() + " is damaged: " + check.text()));

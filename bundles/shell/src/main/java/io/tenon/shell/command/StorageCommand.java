@@ -296,7 +296,7 @@ public final class StorageCommand extends Command {
         private String follow(CommandArguments arguments) throws InterruptedException {
             int shown = -1;
             while (true) {
-                StoreCheck now = checks.progress().orElseThrow(() -> new IllegalStateException("not verified: the bundle mvcc was replaced; try again"));
+                StoreCheck now = checks.progress().orElseThrow();
                 if (now.phase() != Phase.READING) {
                     return outcome(now, arguments);
                 }

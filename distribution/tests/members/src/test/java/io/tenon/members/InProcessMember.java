@@ -14,15 +14,12 @@ import io.tenon.api.kv.RangeResult;
 import io.tenon.api.loop.WorkerPool;
 import io.tenon.api.maintenance.Maintenance;
 import io.tenon.api.maintenance.StoreChecks;
-import io.tenon.api.status.NodeStatus;
-import io.tenon.api.status.StorageStatus;
 import io.tenon.api.status.StorageStatus.State;
 import io.tenon.auth.AuthMachine;
 import io.tenon.cluster.ClusterEndpoint;
 import io.tenon.cluster.ClusterMachine;
 import io.tenon.cluster.EtcdDatabase;
 import io.tenon.mvcc.Mvcc;
-import io.tenon.mvcc.check.StoreCheckService;
 import io.tenon.raft.driver.RaftProvider;
 import io.tenon.runtime.host.slot.Slots;
 import io.tenon.runtime.member.Node;
@@ -40,7 +37,7 @@ import io.tenon.runtime.member.service.ProposalService;
 import io.tenon.runtime.member.snapshot.EtcdDatabaseFiles;
 import io.tenon.runtime.member.storage.BucketHash;
 import io.tenon.runtime.member.storage.StorageCoordinator;
-import io.tenon.runtime.member.verify.StoreVerification;
+import io.tenon.runtime.member.verify.StoreCheckService;
 import io.tenon.simulator.member.Interception;
 import io.tenon.simulator.member.StateMachineFactory;
 import io.tenon.spi.consensus.ConsensusProvider;
@@ -221,13 +218,8 @@ final class InProcessMember implements DeployedProviders {
         parts.messageRouter().transports(List.of(transport));
     }
 
-    /** The service of the bundle {@code mvcc}, with the parts of the status that it reads. */
     StoreChecks storeChecks() {
-        return new StoreCheckService(reply -> StoreVerification.open(parts, reply), host, () -> {
-            var storage = new StorageStatus(parts.generations().engineId(), parts.storage().attached() ? State.ATTACHED : State.DETACHED, 0, 0);
-            var running = new NodeStatus.Running(parts.identity(), Optional.empty(), 0, 0, storage);
-            return new NodeStatus(name, "", Optional.empty(), Optional.of(running).filter(_ -> !hasStopped), List.of(), List.of());
-        });
+        return new StoreCheckService(() -> Optional.of(parts).filter(_ -> !hasStopped));
     }
 
     long id() {

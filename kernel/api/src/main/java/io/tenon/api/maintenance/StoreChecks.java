@@ -1,16 +1,13 @@
 package io.tenon.api.maintenance;
 
-import io.tenon.api.contract.Contract;
 import java.util.Optional;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
  * Reads the whole store of a running node and compares it with what the node has in memory. One check at a time, beside the apply loop and in
- * bounded steps. Damage is only reported: the node continues to serve. Provided by {@code mvcc}, and called through the kernel's slot. An update of that
- * bundle ends a running check. Thread-safe.
+ * bounded steps. Damage is only reported: the node continues to serve. Provided by the kernel as a slot. Thread-safe.
  */
 @ProviderType
-@Contract(absent = "the store cannot be checked: the bundle mvcc does not run, or is older than the kernel")
 public interface StoreChecks {
     /** A third of the throughput of a slow disk. */
     long DEFAULT_BYTES_PER_SECOND = 64L << 20;
@@ -26,6 +23,6 @@ public interface StoreChecks {
     /** Cancels the running check; the next one may begin at once. False if there is none. */
     boolean cancel();
 
-    /** The running check, or else the last one since the provider was started. */
+    /** The running check, or else the last one since the node was started. */
     Optional<StoreCheck> progress();
 }

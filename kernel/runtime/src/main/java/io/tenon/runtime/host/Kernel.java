@@ -15,7 +15,7 @@ import io.tenon.api.loop.LoopHost;
 import io.tenon.api.loop.WorkerPool;
 import io.tenon.api.maintenance.LocalHealth;
 import io.tenon.api.maintenance.Maintenance;
-import io.tenon.api.maintenance.StoreScans;
+import io.tenon.api.maintenance.StoreChecks;
 import io.tenon.api.metrics.MetricSource;
 import io.tenon.api.proposal.Proposals;
 import io.tenon.api.proposal.SlowRequests;
@@ -40,6 +40,7 @@ import io.tenon.runtime.member.service.ChangeFeedService;
 import io.tenon.runtime.member.service.NodeMaintenance;
 import io.tenon.runtime.member.service.ProposalService;
 import io.tenon.runtime.member.snapshot.EtcdDatabaseFiles;
+import io.tenon.runtime.member.verify.StoreCheckService;
 import io.tenon.spi.call.CallFilter;
 import io.tenon.spi.call.FilterChain;
 import io.tenon.spi.transport.PeerBook;
@@ -142,7 +143,7 @@ public final class Kernel {
         register(bundles, Maintenance.class, maintenance);
         register(bundles, LocalHealth.class, maintenance);
         register(bundles, EngineSwaps.class, lifecycle.engineSwaps());
-        register(bundles, StoreScans.class, maintenance);
+        register(bundles, StoreChecks.class, new StoreCheckService(lifecycle.status()::parts));
         register(bundles, NodeControl.class, shutdown);
     }
 

@@ -16,13 +16,11 @@ import io.tenon.api.loop.WorkerPool;
 import io.tenon.api.maintenance.DatabaseSnapshot;
 import io.tenon.api.maintenance.LocalHealth;
 import io.tenon.api.maintenance.Maintenance;
-import io.tenon.api.maintenance.StoreScans;
 import io.tenon.runtime.member.NodeParts;
 import io.tenon.runtime.member.leader.MoveLeaderCalls;
 import io.tenon.runtime.member.snapshot.ClientSnapshots;
 import io.tenon.runtime.member.storage.BucketHash;
 import io.tenon.runtime.member.storage.StorageCoordinator;
-import io.tenon.runtime.member.verify.StoreVerification;
 import io.tenon.spi.state.KeyspacePort;
 import io.tenon.spi.state.Rows;
 import io.tenon.spi.storage.EngineException;
@@ -43,7 +41,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** etcd's Maintenance service for this node. */
-public final class NodeMaintenance implements Maintenance, LocalHealth, StoreScans {
+public final class NodeMaintenance implements Maintenance, LocalHealth {
     private static final Logger LOG = LoggerFactory.getLogger(NodeMaintenance.class);
     /** What etcd shows without a quota. */
     private static final long NO_QUOTA = -1;
@@ -219,11 +217,6 @@ public final class NodeMaintenance implements Maintenance, LocalHealth, StoreSca
             parts.storage().times().hashes().record(parts.host().nowNanos() - startNanos);
             rows.release();
         }
-    }
-
-    @Override
-    public void open(Reply<Scan> reply) {
-        withNode(reply, parts -> StoreVerification.open(parts, reply));
     }
 
     @Override
