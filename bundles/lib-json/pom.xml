@@ -17,7 +17,6 @@
   <properties>
     <bundle.name>io.tenon.lib.json</bundle.name>
     <bundle.category>Libraries</bundle.category>
-    <bundle.folder>5-tools</bundle.folder>
   </properties>
 
   <dependencies>

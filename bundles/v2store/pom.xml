@@ -18,4 +18,8 @@
     <bundle.name>io.tenon.v2store</bundle.name>
     <bundle.category>Replicated state</bundle.category>
   </properties>
+
+  <dependencies>
+    <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><scope>provided</scope></dependency>
+  </dependencies>
 </project>

@@ -1,6 +1,6 @@
 package io.tenon.cluster;
 
-import io.tenon.api.cluster.JsonReader;
+import io.tenon.api.cluster.JsonFields;
 import io.tenon.api.cluster.MemberIds;
 import io.tenon.api.cluster.MemberJson;
 import io.tenon.wire.etcdserverpb.InternalRaftRequest;
@@ -65,7 +65,7 @@ sealed interface ClusterEntry {
     private static Optional<ClusterEntry> attributes(String path, String json) {
         String[] parts = path.split("/");
         try {
-            JsonReader.Fields fields = JsonReader.object(json);
+            JsonFields fields = JsonFields.parse(AttributesJson.normalize(json));
             return Optional.of(new MemberAttributes(MemberIds.parseHex(parts[parts.length - 2]), fields.text("name"), fields.texts("clientURLs")));
         } catch (IllegalArgumentException | IndexOutOfBoundsException unreadable) {
             return Optional.empty();

@@ -2,7 +2,7 @@ package io.tenon.cluster;
 
 import io.tenon.api.cluster.ClusterMember;
 import io.tenon.api.cluster.ConfStateJson;
-import io.tenon.api.cluster.JsonReader;
+import io.tenon.api.cluster.JsonFields;
 import io.tenon.api.cluster.MemberIds;
 import io.tenon.api.cluster.MemberJson;
 import io.tenon.api.consensus.ConfState;
@@ -82,7 +82,7 @@ record ClusterRow(Bucket bucket, byte[] key, byte[] value) {
     }
 
     private static Membership.Downgrade downgrade(String json) {
-        JsonReader.Fields fields = JsonReader.object(json);
+        JsonFields fields = JsonFields.parse(json);
         return new Membership.Downgrade(fields.text("target-version"), fields.flag("enabled"));
     }
 }

@@ -3,7 +3,7 @@ package io.tenon.cluster;
 import io.tenon.api.RefusedException;
 import io.tenon.api.Reply;
 import io.tenon.api.cluster.ClusterMember;
-import io.tenon.api.cluster.JsonReader;
+import io.tenon.api.cluster.JsonFields;
 import io.tenon.api.cluster.MemberJson;
 import io.tenon.wire.etcdserverpb.Member;
 import java.util.List;
@@ -36,7 +36,7 @@ final class MemberMessages {
 
     /** @throws IllegalArgumentException the text is no list of members */
     static List<ClusterMember> ofJson(String text) {
-        return JsonReader.object("{\"members\":" + text + "}").objects("members").stream().map(fields -> new ClusterMember(fields.unsigned("id"),
+        return JsonFields.parse("{\"members\":" + text + "}").objects("members").stream().map(fields -> new ClusterMember(fields.unsigned("id"),
                 fields.texts("peerURLs"), fields.flag("isLearner"), fields.text("name"), fields.texts("clientURLs"))).toList();
     }
 

@@ -1,7 +1,7 @@
 package io.tenon.cluster;
 
 import io.tenon.api.cluster.ClusterMember;
-import io.tenon.api.cluster.JsonReader;
+import io.tenon.api.cluster.JsonFields;
 import io.tenon.api.cluster.MemberIds;
 import io.tenon.api.cluster.MemberJson;
 import io.tenon.api.consensus.ConfChange;
@@ -31,7 +31,7 @@ final class MembershipReplay implements MemberReplay {
         if (path.startsWith(REMOVED_PATH)) {
             membership = membership.withRemoved(MemberIds.parseHex(path.substring(REMOVED_PATH.length())));
         } else if (path.startsWith(ClusterEntry.MEMBERS_PATH) && path.endsWith(RAFT_ATTRIBUTES)) {
-            JsonReader.Fields fields = JsonReader.object(value);
+            JsonFields fields = JsonFields.parse(value);
             long id = MemberIds.parseHex(path.substring(ClusterEntry.MEMBERS_PATH.length(), path.length() - RAFT_ATTRIBUTES.length()));
             membership = membership.with(new ClusterMember(id, fields.texts("peerURLs"), fields.flag("isLearner"), "", List.of()));
         }

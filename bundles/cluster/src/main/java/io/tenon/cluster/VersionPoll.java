@@ -2,7 +2,7 @@ package io.tenon.cluster;
 
 import io.tenon.api.Reply;
 import io.tenon.api.cluster.ClusterMember;
-import io.tenon.api.cluster.JsonReader;
+import io.tenon.api.cluster.JsonFields;
 import io.tenon.api.cluster.MemberIds;
 import io.tenon.spi.transport.PeerAnswer;
 import io.tenon.spi.transport.PeerCalls;
@@ -96,7 +96,7 @@ final class VersionPoll {
             return Optional.empty();
         }
         try {
-            JsonReader.Fields fields = JsonReader.object(answer.body().toStringUtf8());
+            JsonFields fields = JsonFields.parse(answer.body().toStringUtf8());
             return Optional.of(new Answer(member, ClusterVersion.of(fields.text("etcdserver")).ofCluster(), ClusterVersion.read(fields.text("etcdcluster")),
                     answer.header(FOLLOWS_HEADER).equals("true")));
         } catch (IllegalArgumentException unreadable) {

@@ -3,7 +3,7 @@ package io.tenon.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.tenon.api.cluster.ClusterMember;
-import io.tenon.api.cluster.JsonReader;
+import io.tenon.api.cluster.JsonFields;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -23,7 +23,7 @@ class V2StoreJsonTest {
     @Test
     void removedMembersAreFilesWithoutValue() {
         String text = V2StoreJson.write(Membership.NONE.withRemoved(0x48db18de8b4e0930L), 0, new TreeMap<>());
-        JsonReader.Fields node = JsonReader.object(text).object("Root").orElseThrow();
+        JsonFields node = JsonFields.parse(text).object("Root").orElseThrow();
         for (String name : List.of("0", "removed_members", "48db18de8b4e0930")) {
             node = node.object("Children").orElseThrow().object(name).orElseThrow();
         }
@@ -38,7 +38,7 @@ class V2StoreJsonTest {
         for (long id = 1; id <= 1500; id++) {
             many = many.withRemoved(id);
         }
-        JsonReader.Fields history = JsonReader.object(V2StoreJson.write(many, 0, new TreeMap<>())).object("WatcherHub").orElseThrow()
+        JsonFields history = JsonFields.parse(V2StoreJson.write(many, 0, new TreeMap<>())).object("WatcherHub").orElseThrow()
                 .object("EventHistory").orElseThrow();
         assertEquals(501, history.unsigned("StartIndex"));
         assertEquals(1500, history.unsigned("LastIndex"));
@@ -48,12 +48,12 @@ class V2StoreJsonTest {
     @Test
     void v2KeysAreIncluded() {
         String text = V2StoreJson.write(THREE, 40, new TreeMap<>(Map.of("1", "{\"Path\":\"/1\"}", "2", "{\"Path\":\"/2\"}")));
-        JsonReader.Fields store = JsonReader.object(text);
-        JsonReader.Fields children = store.object("Root").orElseThrow().object("Children").orElseThrow();
+        JsonFields store = JsonFields.parse(text);
+        JsonFields children = store.object("Root").orElseThrow().object("Children").orElseThrow();
         assertEquals(List.of("0", "1", "2"), children.names());
         assertEquals("/1", children.object("1").orElseThrow().text("Path"));
         assertEquals(40, store.unsigned("CurrentIndex"));
-        JsonReader.Fields history = store.object("WatcherHub").orElseThrow().object("EventHistory").orElseThrow();
+        JsonFields history = store.object("WatcherHub").orElseThrow().object("EventHistory").orElseThrow();
         assertEquals(41, history.unsigned("StartIndex"), "what was before is gone");
         assertEquals(40, history.unsigned("LastIndex"));
         assertEquals(0, history.object("Queue").orElseThrow().unsigned("Size"));

@@ -1,7 +1,7 @@
 package io.tenon.corruption;
 
 import com.google.protobuf.ByteString;
-import io.tenon.api.cluster.JsonReader;
+import io.tenon.api.cluster.JsonFields;
 import io.tenon.wire.etcdserverpb.HashKVResponse;
 
 /**
@@ -40,7 +40,7 @@ record HashAnswer(long revision, long hash, long compactRevision) {
     static HashAnswer read(String json) {
         // Only the revision of "never compacted" is negative, and the reader supports no negative numbers.
         boolean never = json.contains("\"compact_revision\":-1");
-        JsonReader.Fields fields = JsonReader.object(never ? json.replace("\"compact_revision\":-1", "\"never\":1") : json);
+        JsonFields fields = JsonFields.parse(never ? json.replace("\"compact_revision\":-1", "\"never\":1") : json);
         long revision = fields.object("header").map(header -> header.unsigned("revision")).orElse(0L);
         return new HashAnswer(revision, fields.unsigned("hash"), never ? -1 : fields.unsigned("compact_revision"));
     }

@@ -6,7 +6,7 @@ import io.tenon.api.Refusals;
 import io.tenon.api.Reply;
 import io.tenon.api.Slot;
 import io.tenon.api.cluster.Cluster;
-import io.tenon.api.cluster.JsonReader;
+import io.tenon.api.cluster.JsonFields;
 import io.tenon.api.cluster.MemberIds;
 import io.tenon.api.kv.KeyValues;
 import io.tenon.spi.transport.LocalMember;
@@ -108,7 +108,7 @@ public final class HashEndpoint implements PeerEndpoint {
 
     private void hash(PeerRequest request, Reply<PeerAnswer> reply) {
         try {
-            long revision = JsonReader.object(request.body().toStringUtf8()).unsigned("revision");
+            long revision = JsonFields.parse(request.body().toStringUtf8()).unsigned("revision");
             keys.hashKv(HashKVRequest.newBuilder().setRevision(revision).build(), PEER, new Answer(reply));
         } catch (IllegalArgumentException unreadable) {
             reply.accept(PeerAnswer.text(BAD_REQUEST, "error unmarshalling request"));

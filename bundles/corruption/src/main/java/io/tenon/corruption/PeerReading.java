@@ -1,7 +1,7 @@
 package io.tenon.corruption;
 
 import io.tenon.api.cluster.ClusterMember;
-import io.tenon.api.cluster.JsonReader;
+import io.tenon.api.cluster.JsonFields;
 import io.tenon.api.comparison.ComparedMember.Verdict;
 import io.tenon.spi.transport.PeerAnswer;
 import java.util.List;
@@ -54,7 +54,7 @@ record PeerReading(ClusterMember member, String program, Optional<HashAnswer> ha
         if (!program.isEmpty() || answer.status() != OK) {
             return this;
         }
-        return new PeerReading(member, "etcd " + JsonReader.object(answer.body().toStringUtf8()).text("etcdserver"), hash, otherwise, memberList, auth);
+        return new PeerReading(member, "etcd " + JsonFields.parse(answer.body().toStringUtf8()).text("etcdserver"), hash, otherwise, memberList, auth);
     }
 
     /** With the answer of {@code /members}. */
@@ -62,7 +62,7 @@ record PeerReading(ClusterMember member, String program, Optional<HashAnswer> ha
         if (answer.status() != OK) {
             return this;
         }
-        List<ClusterMember> members = JsonReader.object("{\"members\":" + answer.body().toStringUtf8() + "}").objects("members").stream()
+        List<ClusterMember> members = JsonFields.parse("{\"members\":" + answer.body().toStringUtf8() + "}").objects("members").stream()
                 .map(fields -> new ClusterMember(fields.unsigned("id"), fields.texts("peerURLs"), fields.flag("isLearner"), "", List.of())).toList();
         return new PeerReading(member, program, hash, otherwise, listOf(members), auth);
     }

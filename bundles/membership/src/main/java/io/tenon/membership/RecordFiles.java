@@ -1,6 +1,6 @@
 package io.tenon.membership;
 
-import io.tenon.api.cluster.JsonReader;
+import io.tenon.api.cluster.JsonFields;
 import io.tenon.api.cluster.MemberJson;
 import io.tenon.api.config.SmallTextFile;
 import io.tenon.api.disk.DurableFiles;
@@ -75,14 +75,14 @@ final class RecordFiles implements DiskRecords {
         });
     }
 
-    private static <T> Optional<T> read(Path file, Function<JsonReader.Fields, T> reader) {
+    private static <T> Optional<T> read(Path file, Function<JsonFields, T> reader) {
         try {
             String text = SmallTextFile.read(file);
             String json = text.lines().findFirst().orElse("");
             if (!text.equals(withChecksum(json))) {
                 throw new IOException("its checksum is wrong");
             }
-            JsonReader.Fields fields = JsonReader.object(json);
+            JsonFields fields = JsonFields.parse(json);
             if (fields.unsigned("format") != FORMAT) {
                 throw new IOException("it has format " + fields.unsigned("format") + ", and this version reads " + FORMAT);
             }

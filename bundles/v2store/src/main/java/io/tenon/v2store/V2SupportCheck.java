@@ -6,7 +6,7 @@ import io.tenon.api.Refusals;
 import io.tenon.api.Reply;
 import io.tenon.api.Slot;
 import io.tenon.api.StatusCode;
-import io.tenon.api.cluster.JsonReader;
+import io.tenon.api.cluster.JsonFields;
 import io.tenon.api.cluster.MemberIds;
 import io.tenon.api.config.Compat;
 import io.tenon.api.loop.LoopHost;
@@ -169,7 +169,7 @@ public final class V2SupportCheck implements V2Support, PeerEndpoint {
             return;
         }
         try {
-            List<Long> others = JsonReader.object(answer.body().toStringUtf8()).texts(MEMBERS).stream().map(MemberIds::parseHex).toList();
+            List<Long> others = JsonFields.parse(answer.body().toStringUtf8()).texts(MEMBERS).stream().map(MemberIds::parseHex).toList();
             synchronized (this) {
                 others.stream().filter(member -> !told.containsKey(member) || told.get(member).support == Support.UNKNOWN)
                         .forEach(member -> told.put(member, new LastAnswer(Support.YES, nanoClock.getAsLong() - GOOD_NANOS)));

@@ -5,7 +5,7 @@ import io.tenon.api.Slot;
 import io.tenon.api.StatusCode;
 import io.tenon.api.call.CallOutcome;
 import io.tenon.api.call.ClientCalls;
-import io.tenon.api.cluster.JsonReader;
+import io.tenon.api.cluster.JsonFields;
 import io.tenon.api.v2.V2Tree;
 import io.tenon.edge.v2.auth.Accounts;
 import io.tenon.edge.v2.auth.AuthRecords;
@@ -195,13 +195,13 @@ public final class AuthHandler extends Handler.Abstract {
         return Answer.of(Accounts.json(user, roles));
     }
 
-    private CompletableFuture<Answer> withBody(Request request, Function<JsonReader.Fields, CompletableFuture<Answer>> then) {
+    private CompletableFuture<Answer> withBody(Request request, Function<JsonFields, CompletableFuture<Answer>> then) {
         return bodies.json(request).exceptionally(unread -> {
             throw AuthRefusedException.badRequest("the body cannot be read: " + unread.getMessage());
         }).thenCompose(body -> {
-            JsonReader.Fields fields;
+            JsonFields fields;
             try {
-                fields = JsonReader.object(body);
+                fields = JsonFields.parse(body);
             } catch (IllegalArgumentException noJson) {
                 throw AuthRefusedException.badRequest("Invalid JSON in request body.");
             }

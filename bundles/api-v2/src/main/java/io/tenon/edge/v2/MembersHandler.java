@@ -7,7 +7,7 @@ import io.tenon.api.Slot;
 import io.tenon.api.call.CallOutcome;
 import io.tenon.api.call.ClientCalls;
 import io.tenon.api.cluster.Cluster;
-import io.tenon.api.cluster.JsonReader;
+import io.tenon.api.cluster.JsonFields;
 import io.tenon.api.cluster.MemberIds;
 import io.tenon.api.cluster.MemberJson;
 import io.tenon.api.config.UrlAddress;
@@ -160,7 +160,7 @@ public final class MembersHandler extends Handler.Abstract {
             }
             List<String> urls;
             try {
-                urls = JsonReader.object(body).texts("peerURLs").stream().map(String::strip).sorted().toList();
+                urls = JsonFields.parse(body).texts("peerURLs").stream().map(String::strip).sorted().toList();
             } catch (IllegalArgumentException noJson) {
                 exchange.error(HttpStatus.BAD_REQUEST_400, noJson.getMessage());
                 return;

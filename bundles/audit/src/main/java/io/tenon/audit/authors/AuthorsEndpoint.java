@@ -2,7 +2,7 @@ package io.tenon.audit.authors;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.Reply;
-import io.tenon.api.cluster.JsonReader;
+import io.tenon.api.cluster.JsonFields;
 import io.tenon.api.cluster.MemberIds;
 import io.tenon.api.history.ChangeAuthors;
 import io.tenon.spi.transport.LocalMember;
@@ -74,7 +74,7 @@ final class AuthorsEndpoint implements PeerEndpoint {
     private PeerAnswer answer(ByteString body, long deadlineNanos) {
         SortedSet<Long> revisions;
         try {
-            JsonReader.Fields question = JsonReader.object(body.toStringUtf8());
+            JsonFields question = JsonFields.parse(body.toStringUtf8());
             if (MemberIds.parseHex(question.text("cluster")) != self.clusterId()) {
                 return PeerAnswer.text(OTHER_CLUSTER, "cluster ID mismatch");
             }

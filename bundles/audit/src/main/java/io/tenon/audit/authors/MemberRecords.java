@@ -1,6 +1,6 @@
 package io.tenon.audit.authors;
 
-import io.tenon.api.cluster.JsonReader;
+import io.tenon.api.cluster.JsonFields;
 import io.tenon.api.cluster.MemberIds;
 import io.tenon.api.history.ChangeAuthors.Author;
 import io.tenon.api.text.JsonStrings;
@@ -107,12 +107,12 @@ final class MemberRecords {
     /** Reads the answer of a member, and takes only the revisions that it was asked for. An answer of another member, or a malformed one, is a gap. */
     static MemberRecords parse(String json, long memberId, Set<Long> asked) {
         try {
-            JsonReader.Fields answer = JsonReader.object(json);
+            JsonFields answer = JsonFields.parse(json);
             if (MemberIds.parseHex(answer.text("member")) != memberId) {
                 return lacking(Gap.NO_ANSWER);
             }
             MemberRecords records = new MemberRecords();
-            for (JsonReader.Fields entry : answer.objects("authors")) {
+            for (JsonFields entry : answer.objects("authors")) {
                 Author author = new Author(entry.text("client"), entry.text("address"));
                 entry.unsignedNumbers("revisions").stream().filter(asked::contains).forEach(revision -> records.add(revision, author));
             }

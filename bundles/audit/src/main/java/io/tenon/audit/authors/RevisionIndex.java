@@ -3,7 +3,7 @@ package io.tenon.audit.authors;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.tenon.api.cluster.JsonReader;
+import io.tenon.api.cluster.JsonFields;
 import io.tenon.api.cluster.MemberIds;
 import io.tenon.api.history.ChangeAuthors.Author;
 import io.tenon.audit.authors.MemberRecords.Gap;
@@ -190,7 +190,7 @@ final class RevisionIndex {
             scan(again, read(file, block.from, block.to), (revision, from, to) -> {
                 if (revisions.contains(revision)) {
                     try {
-                        JsonReader.Fields line = JsonReader.object(new String(buffer, from, to - from, UTF_8));
+                        JsonFields line = JsonFields.parse(new String(buffer, from, to - from, UTF_8));
                         found.add(revision, new Author(line.text("client"), line.text("address")));
                     } catch (IllegalArgumentException torn) {
                         found.gaps().add(Gap.UNREADABLE);
@@ -244,7 +244,7 @@ final class RevisionIndex {
 
         private void noteEvent(Block block, String text) {
             try {
-                JsonReader.Fields line = JsonReader.object(text);
+                JsonFields line = JsonFields.parse(text);
                 if (line.has("cluster")) {
                     block.endsOwn = line.text("cluster").equals(MemberIds.hex(clusterId)) && (!line.has("format") || line.unsigned("format") == FORMAT);
                 }

@@ -3,7 +3,7 @@ package io.tenon.membership.rules;
 import com.google.protobuf.ByteString;
 import io.tenon.api.Reply;
 import io.tenon.api.cluster.ClusterMember;
-import io.tenon.api.cluster.JsonReader;
+import io.tenon.api.cluster.JsonFields;
 import io.tenon.api.cluster.MemberIds;
 import io.tenon.api.cluster.NodeIdentity;
 import io.tenon.api.config.PeersChoice;
@@ -92,7 +92,7 @@ final class ClientApiAdmission {
 
         private boolean isOfCluster(PeerAnswer answer) {
             try {
-                return answer.body().size() <= MAX_ANSWER_BYTES && JsonReader.object(answer.body().toStringUtf8()).object("header")
+                return answer.body().size() <= MAX_ANSWER_BYTES && JsonFields.parse(answer.body().toStringUtf8()).object("header")
                         .filter(header -> header.text("cluster_id").equals(Long.toUnsignedString(view.clusterId()))).isPresent();
             } catch (IllegalArgumentException unreadable) {
                 return false;

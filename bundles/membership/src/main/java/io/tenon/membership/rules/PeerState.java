@@ -2,7 +2,7 @@ package io.tenon.membership.rules;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.cluster.ClusterMember;
-import io.tenon.api.cluster.JsonReader;
+import io.tenon.api.cluster.JsonFields;
 import io.tenon.api.cluster.MemberIds;
 import io.tenon.api.cluster.MemberJson;
 import io.tenon.api.config.UrlAddress;
@@ -157,7 +157,7 @@ sealed interface PeerState {
 
     /** @throws IllegalArgumentException the answer is not one of {@link #write} */
     static Managed read(PeerAnswer answer) {
-        JsonReader.Fields fields = JsonReader.object(answer.body().toStringUtf8());
+        JsonFields fields = JsonFields.parse(answer.body().toStringUtf8());
         Peer peer = new Peer(fields.unsigned("id"), fields.text("name"), fields.texts("peerURLs"), fields.text("token"),
                 new PeerList(fields.texts("list"), fields.text("listProblem")), fields.unsigned("incarnation"));
         if (peer.id() == 0 || peer.urls().isEmpty() || peer.urls().stream().anyMatch(url -> UrlAddress.complaint(url).isPresent())) {
@@ -176,10 +176,10 @@ sealed interface PeerState {
     /** @throws IllegalArgumentException the answer is not one to {@code GET /members} */
     static Unmanaged readMembers(PeerAnswer answer) {
         return new Unmanaged(MemberIds.parseHex(answer.header("X-Etcd-Cluster-ID")),
-                members(JsonReader.object("{\"members\":" + answer.body().toStringUtf8() + "}")));
+                members(JsonFields.parse("{\"members\":" + answer.body().toStringUtf8() + "}")));
     }
 
-    private static Optional<LogEnd> logEnd(JsonReader.Fields fields) {
+    private static Optional<LogEnd> logEnd(JsonFields fields) {
         return fields.has("lastTerm") ? Optional.of(new LogEnd(fields.unsigned("lastTerm"), fields.unsigned("lastIndex"))) : Optional.empty();
     }
 
@@ -193,7 +193,7 @@ sealed interface PeerState {
                 : Stream.of(StopPhase.values()).filter(phase -> phase.name().equalsIgnoreCase(text)).findFirst().orElse(StopPhase.LEAVING);
     }
 
-    private static List<ClusterMember> members(JsonReader.Fields fields) {
+    private static List<ClusterMember> members(JsonFields fields) {
         return fields.objects("members").stream().map(member -> new ClusterMember(member.unsigned("id"), member.texts("peerURLs"), member.flag("isLearner"),
                 member.text("name"), member.texts("clientURLs"))).toList();
     }

@@ -55,7 +55,7 @@ class PatchReleaseTest {
         bundle(top.resolve("bundles/2-runtime/tenon-runtime" + suffix), "runtime", version);
         bundle(top.resolve("bundles/3-state/tenon-watch" + suffix), "watch", version, "Import-Package: io.tenon.api;version=\"[0.1,1)\"");
         bundle(top.resolve("bundles/3-state/tenon-lease" + suffix), "lease", version);
-        bundle(top.resolve("bundles/5-tools/tenon-lib-json" + suffix), "lib-json", version);
+        bundle(top.resolve("bundles/1-libraries/tenon-lib-json" + suffix), "lib-json", version);
         bundle(top.resolve("bundles/5-tools/tenon-rollout" + suffix), "rollout", version);
         put(bundle(top.resolve("lib/tenon-cli" + suffix), "cli", version), "io/tenon/cli/build.properties", "version=" + version + "\ngit.sha=" + version);
         write(top.resolve("lib/shared-jars"), "bundles/3-state/tenon-watch" + suffix + "\n");
@@ -98,8 +98,8 @@ class PatchReleaseTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"bundles/1-libraries/tenon-api-1.2.4.jar", "bundles/2-runtime/tenon-runtime-1.2.4.jar", "bundles/5-tools/tenon-lib-json-1.2.4.jar",
-            "bundles/5-tools/tenon-rollout-1.2.4.jar", "lib/tenon-cli-1.2.4.jar"})
+    @ValueSource(strings = {"bundles/1-libraries/tenon-api-1.2.4.jar", "bundles/2-runtime/tenon-runtime-1.2.4.jar",
+            "bundles/1-libraries/tenon-lib-json-1.2.4.jar", "bundles/5-tools/tenon-rollout-1.2.4.jar", "lib/tenon-cli-1.2.4.jar"})
     void changedKernelOrLibraryNeedsARestart(String path) throws Exception {
         put(release.resolve(path), CODE, "fixed");
         assertEquals(List.of(path), PatchRelease.read(release, store).needsRestart());

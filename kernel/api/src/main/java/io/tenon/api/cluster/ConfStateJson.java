@@ -21,7 +21,7 @@ public final class ConfStateJson {
 
     /** @throws IllegalArgumentException the text is no configuration */
     public static ConfState read(String text) {
-        JsonReader.Fields fields = JsonReader.object(text);
+        JsonFields fields = JsonFields.parse(text);
         return new ConfState(fields.unsignedNumbers("voters"), fields.unsignedNumbers("learners"),
                 fields.unsignedNumbers("voters_outgoing"), fields.unsignedNumbers("learners_next"), fields.flag("auto_leave"));
     }

@@ -49,7 +49,7 @@ public final class MemberJson {
      * @throws IllegalArgumentException the text is no member
      */
     public static Context read(String text) {
-        JsonReader.Fields fields = JsonReader.object(text);
+        JsonFields fields = JsonFields.parse(text);
         ClusterMember member = new ClusterMember(fields.unsigned("id"), fields.texts("peerURLs"), fields.flag("isLearner"),
                 fields.text("name"), fields.texts("clientURLs"));
         return new Context(member, fields.flag("isPromote"));

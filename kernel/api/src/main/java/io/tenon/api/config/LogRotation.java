@@ -1,7 +1,6 @@
 package io.tenon.api.config;
 
-import io.tenon.api.cluster.JsonReader;
-import io.tenon.api.cluster.JsonReader.Fields;
+import io.tenon.api.cluster.JsonFields;
 import java.time.Duration;
 
 /**
@@ -22,7 +21,7 @@ public record LogRotation(long maxBytes, Duration maxAge, long maxBackups, boole
 
     static LogRotation parse(String json) {
         try {
-            Fields fields = JsonReader.object(json);
+            JsonFields fields = JsonFields.parse(json);
             long megabytes = fields.unsigned("maxsize");
             return new LogRotation(Math.min(megabytes == 0 ? DEFAULT_MEGABYTES : megabytes, MOST_MEGABYTES) << 20,
                     Duration.ofDays(Math.min(fields.unsigned("maxage"), MOST_DAYS)), fields.unsigned("maxbackups"), fields.flag("localtime"),

@@ -63,7 +63,7 @@ class MemberJsonTest {
         String odd = "a\"b\\c<d>&\n\t\u0001\u2028é😀";
         String text = MemberJson.writeAttributes(odd, List.of());
         assertEquals("{\"name\":\"a\\\"b\\\\c\\u003cd\\u003e\\u0026\\n\\t\\u0001\\u2028é😀\"}", text);
-        assertEquals(odd, JsonReader.object(text).text("name"));
+        assertEquals(odd, JsonFields.parse(text).text("name"));
     }
 
     @Test

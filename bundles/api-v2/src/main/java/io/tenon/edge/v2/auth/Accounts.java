@@ -1,6 +1,6 @@
 package io.tenon.edge.v2.auth;
 
-import io.tenon.api.cluster.JsonReader;
+import io.tenon.api.cluster.JsonFields;
 import io.tenon.api.text.JsonStrings;
 import io.tenon.edge.v2.auth.V2Role.NameList;
 import java.util.ArrayList;
@@ -71,7 +71,7 @@ public final class Accounts {
     }
 
     /** @param fields of the request; permissions to grant and to revoke are in separate fields */
-    public CompletableFuture<Changed> putRole(String name, JsonReader.Fields fields) {
+    public CompletableFuture<Changed> putRole(String name, JsonFields fields) {
         checkRole(name);
         boolean changes = fields.has("grant") || fields.has("revoke");
         if (!changes) {
@@ -118,7 +118,7 @@ public final class Accounts {
         return AuthRefusedException.of(HttpStatus.NOT_FOUND_404, "User " + name + " does not exist" + end);
     }
 
-    public CompletableFuture<Changed> putUser(String name, JsonReader.Fields fields) {
+    public CompletableFuture<Changed> putUser(String name, JsonFields fields) {
         NameList granted = NameList.read(fields, "grant");
         NameList revoked = NameList.read(fields, "revoke");
         NameList roles = NameList.read(fields, "roles");

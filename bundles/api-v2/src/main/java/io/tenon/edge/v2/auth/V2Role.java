@@ -1,6 +1,6 @@
 package io.tenon.edge.v2.auth;
 
-import io.tenon.api.cluster.JsonReader;
+import io.tenon.api.cluster.JsonFields;
 import io.tenon.api.text.JsonStrings;
 import java.util.List;
 import java.util.Optional;
@@ -24,12 +24,12 @@ public record V2Role(String name, NameList read, NameList write) {
 
     /** @throws IllegalArgumentException if the text is not a role */
     static V2Role read(String json) {
-        return read(JsonReader.object(json), "permissions");
+        return read(JsonFields.parse(json), "permissions");
     }
 
     /** @param permissions name of the field with the permissions */
-    static V2Role read(JsonReader.Fields fields, String permissions) {
-        Optional<JsonReader.Fields> keys = fields.object(permissions).flatMap(given -> given.object("kv"));
+    static V2Role read(JsonFields fields, String permissions) {
+        Optional<JsonFields> keys = fields.object(permissions).flatMap(given -> given.object("kv"));
         return new V2Role(fields.text("role"), keys.map(given -> NameList.read(given, "read")).orElse(NameList.NULL),
                 keys.map(given -> NameList.read(given, "write")).orElse(NameList.NULL));
     }
@@ -75,7 +75,7 @@ public record V2Role(String name, NameList read, NameList write) {
         }
 
         /** Reads a field of an object; an absent one counts as null. */
-        static NameList read(JsonReader.Fields fields, String name) {
+        static NameList read(JsonFields fields, String name) {
             return fields.has(name) ? of(fields.texts(name)) : NULL;
         }
 

@@ -1,6 +1,6 @@
 package io.tenon.edge.v2.auth;
 
-import io.tenon.api.cluster.JsonReader;
+import io.tenon.api.cluster.JsonFields;
 import io.tenon.api.text.JsonStrings;
 import io.tenon.edge.v2.auth.V2Role.NameList;
 import java.util.List;
@@ -16,7 +16,7 @@ public record V2User(String name, String hash, NameList roles) {
 
     /** @throws IllegalArgumentException if the text is not a user */
     static V2User read(String json) {
-        JsonReader.Fields fields = JsonReader.object(json);
+        JsonFields fields = JsonFields.parse(json);
         return new V2User(fields.text("user"), fields.text("password"), NameList.read(fields, "roles"));
     }
 

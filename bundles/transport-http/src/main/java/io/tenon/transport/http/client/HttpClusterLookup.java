@@ -1,6 +1,6 @@
 package io.tenon.transport.http.client;
 
-import io.tenon.api.cluster.JsonReader;
+import io.tenon.api.cluster.JsonFields;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.config.UrlAddress;
 import io.tenon.spi.transport.ClusterLookup;
@@ -96,7 +96,7 @@ public final class HttpClusterLookup implements ClusterLookup {
                 if (!isVoter(base)) {
                     throw new IOException("not a voter");
                 }
-                String version = JsonReader.object(get(base, "/version")).text("etcdcluster");
+                String version = JsonFields.parse(get(base, "/version")).text("etcdcluster");
                 if (PeerVersion.read(PeerVersion.Program.ETCD, version).isEmpty()) {
                     throw new IOException("the cluster's version is " + version);
                 }
@@ -108,7 +108,7 @@ public final class HttpClusterLookup implements ClusterLookup {
         }
 
         private boolean isVoter(URI base) throws IOException {
-            List<String> voters = JsonReader.object("{\"members\":" + get(base, "/members") + "}").objects("members").stream()
+            List<String> voters = JsonFields.parse("{\"members\":" + get(base, "/members") + "}").objects("members").stream()
                     .filter(member -> !member.flag("isLearner")).flatMap(member -> member.texts("peerURLs").stream()).toList();
             return voters.contains(base.toString()) || voters.stream().map(url -> resolved(URI.create(UrlAddress.withBareIpv4(url))))
                     .anyMatch(resolved(base)::equals);

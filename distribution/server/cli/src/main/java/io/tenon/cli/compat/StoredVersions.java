@@ -1,6 +1,6 @@
 package io.tenon.cli.compat;
 
-import io.tenon.api.cluster.JsonReader;
+import io.tenon.api.cluster.JsonFields;
 import io.tenon.api.config.DataVersions;
 import io.tenon.api.config.DatabasePlaceholder;
 import io.tenon.bolt.BoltFile;
@@ -43,7 +43,7 @@ public final class StoredVersions {
                 // A restore has left the version to the new cluster, so the storage version is no lower limit.
                 return DataVersions.NONE;
             }
-            Optional<JsonReader.Fields> downgrade = text(database, "cluster", "downgrade").map(JsonReader::object).filter(job -> job.flag("enabled"));
+            Optional<JsonFields> downgrade = text(database, "cluster", "downgrade").map(JsonFields::parse).filter(job -> job.flag("enabled"));
             return new DataVersions(Optional.empty(), cluster.isPresent() ? cluster : text(database, "meta", "storageVersion"),
                     downgrade.map(job -> job.text("target-version")));
         } catch (IllegalArgumentException unreadable) {

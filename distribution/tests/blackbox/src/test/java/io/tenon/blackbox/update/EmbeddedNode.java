@@ -14,7 +14,6 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.felix.framework.FrameworkFactory;
 import org.osgi.framework.Bundle;
@@ -104,14 +103,8 @@ public final class EmbeddedNode implements AutoCloseable {
         }
     }
 
-    /** The image's jars of a start level. The library for JSON lies among the tools, but the node's bundle rollout needs it too. */
+    /** The image's jars of a start level. */
     public static List<Path> jarsOf(int level) throws IOException {
-        Predicate<Path> isJson = jar -> jar.getFileName().toString().startsWith("tenon-lib-json");
-        return Stream.concat(jarsInFolder(level).stream().filter(isJson.negate()),
-                jarsInFolder(NODE_LEVEL + 1).stream().filter(jar -> level == 1 && isJson.test(jar))).toList();
-    }
-
-    private static List<Path> jarsInFolder(int level) throws IOException {
         try (Stream<Path> folders = Files.list(ServerKind.image().resolve("bundles"))) {
             Path folder = folders.filter(one -> one.getFileName().toString().startsWith(level + "-")).findFirst().orElseThrow();
             try (Stream<Path> files = Files.list(folder)) {

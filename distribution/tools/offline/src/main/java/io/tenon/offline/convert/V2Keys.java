@@ -1,6 +1,6 @@
 package io.tenon.offline.convert;
 
-import io.tenon.api.cluster.JsonReader;
+import io.tenon.api.cluster.JsonFields;
 import io.tenon.offline.remote.ConnectionOptions;
 import io.tenon.offline.remote.Endpoint;
 import io.tenon.spi.command.CommandException;
@@ -63,7 +63,7 @@ final class V2Keys {
         if (answer.status() == NOT_FOUND && !answer.body().startsWith("{")) {
             throw new CommandException(endpoint + " does not serve the v2 API: start it with --enable-v2, or in the shell with \"start api-v2\"");
         }
-        JsonReader.Fields fields = JsonReader.object(answer.body());
+        JsonFields fields = JsonFields.parse(answer.body());
         if (answer.status() != OK) {
             throw new CommandException(endpoint + ": " + fields.text("message") + ": " + fields.text("cause"));
         }
@@ -92,7 +92,7 @@ final class V2Keys {
         }
     }
 
-    private static void collect(JsonReader.Fields node, List<Key> keys) {
+    private static void collect(JsonFields node, List<Key> keys) {
         Duration left = node.has("expiration") ? Duration.between(Instant.now(), Instant.parse(node.text("expiration"))) : Duration.ZERO;
         if (!node.flag("dir") && !left.isNegative()) {
             keys.add(new Key(node.text("key"), node.text("value"), left.plusMillis(999).toSeconds()));

@@ -1,7 +1,6 @@
 package io.tenon.offline.rescue;
 
-import io.tenon.api.cluster.JsonReader;
-import io.tenon.api.cluster.JsonReader.Fields;
+import io.tenon.api.cluster.JsonFields;
 import io.tenon.api.consensus.Entry;
 import io.tenon.api.consensus.EntryType;
 import io.tenon.api.consensus.Snapshot;
@@ -81,11 +80,11 @@ public final class CheckCommand extends CommandGroup {
 
         /** Whether the message of a snapshot has such keys. */
         static boolean isIn(Snapshot snapshot) {
-            return !snapshot.data().isEmpty() && isInSnapshot(JsonReader.object(snapshot.data().toStringUtf8()));
+            return !snapshot.data().isEmpty() && isInSnapshot(JsonFields.parse(snapshot.data().toStringUtf8()));
         }
 
-        private static boolean isInSnapshot(Fields message) {
-            Optional<Fields> keys = message.object("Root").flatMap(root -> root.object("Children")).flatMap(children -> children.object(KEYS.substring(1)));
+        private static boolean isInSnapshot(JsonFields message) {
+            Optional<JsonFields> keys = message.object("Root").flatMap(root -> root.object("Children")).flatMap(children -> children.object(KEYS.substring(1)));
             return keys.flatMap(directory -> directory.object("Children")).filter(children -> !children.names().isEmpty()).isPresent();
         }
 

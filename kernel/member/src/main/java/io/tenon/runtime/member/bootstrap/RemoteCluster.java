@@ -1,7 +1,7 @@
 package io.tenon.runtime.member.bootstrap;
 
 import io.tenon.api.cluster.ClusterMember;
-import io.tenon.api.cluster.JsonReader;
+import io.tenon.api.cluster.JsonFields;
 import io.tenon.api.cluster.MemberIds;
 import java.net.URI;
 import java.util.List;
@@ -21,7 +21,7 @@ record RemoteCluster(URI source, long clusterId, List<ClusterMember> members) {
 
     private static Optional<RemoteCluster> read(BlockingPeerCalls.Response response) {
         try {
-            JsonReader.Fields list = JsonReader.object("{\"members\":" + response.answer().body().toStringUtf8() + "}");
+            JsonFields list = JsonFields.parse("{\"members\":" + response.answer().body().toStringUtf8() + "}");
             List<ClusterMember> members = list.objects("members").stream().map(RemoteCluster::member).toList();
             return Optional.of(new RemoteCluster(response.base(), MemberIds.parseHex(response.answer().header("X-Etcd-Cluster-ID")), members));
         } catch (IllegalArgumentException bad) {
@@ -30,7 +30,7 @@ record RemoteCluster(URI source, long clusterId, List<ClusterMember> members) {
         }
     }
 
-    private static ClusterMember member(JsonReader.Fields fields) {
+    private static ClusterMember member(JsonFields fields) {
         return new ClusterMember(fields.unsigned("id"), fields.texts("peerURLs"), fields.flag("isLearner"), fields.text("name"),
                 fields.texts("clientURLs"));
     }

@@ -1,7 +1,7 @@
 package io.tenon.runtime.member.bootstrap;
 
 import io.tenon.api.cluster.ClusterMember;
-import io.tenon.api.cluster.JsonReader;
+import io.tenon.api.cluster.JsonFields;
 import io.tenon.api.config.Compat;
 import io.tenon.runtime.member.peer.PeerAddresses;
 import io.tenon.spi.state.NewerClusterException;
@@ -46,7 +46,7 @@ record VersionCompatibility(Compat compat, BlockingPeerCalls peerCalls) {
     private static String version(BlockingPeerCalls.Response response) {
         String text = response.answer().body().toStringUtf8();
         try {
-            return JsonReader.object(text).text("etcdcluster");
+            return JsonFields.parse(text).text("etcdcluster");
         } catch (IllegalArgumentException unreadable) {
             return text;
         }

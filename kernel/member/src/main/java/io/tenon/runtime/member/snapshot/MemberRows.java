@@ -1,7 +1,7 @@
 package io.tenon.runtime.member.snapshot;
 
 import io.tenon.api.cluster.ClusterMember;
-import io.tenon.api.cluster.JsonReader;
+import io.tenon.api.cluster.JsonFields;
 import io.tenon.api.cluster.MemberIds;
 import io.tenon.api.cluster.MemberJson;
 import io.tenon.api.consensus.ConfState;
@@ -87,9 +87,9 @@ final class MemberRows {
             return members;
         }
         try {
-            Optional<JsonReader.Fields> nodes = JsonReader.object(tree).object("Root").flatMap(root -> child(root, "0"))
+            Optional<JsonFields> nodes = JsonFields.parse(tree).object("Root").flatMap(root -> child(root, "0"))
                     .flatMap(cluster -> child(cluster, "members")).flatMap(node -> node.object("Children"));
-            for (String id : nodes.map(JsonReader.Fields::names).orElse(List.of())) {
+            for (String id : nodes.map(JsonFields::names).orElse(List.of())) {
                 nodes.flatMap(all -> all.object(id)).flatMap(node -> member(id, node)).ifPresent(member -> members.put(member.id(), member));
             }
         } catch (IllegalArgumentException unreadable) {
@@ -98,15 +98,15 @@ final class MemberRows {
         return members;
     }
 
-    private static Optional<ClusterMember> member(String id, JsonReader.Fields node) {
-        return child(node, "raftAttributes").map(raft -> JsonReader.object(raft.text("Value"))).map(raft -> {
-            Optional<JsonReader.Fields> attributes = child(node, "attributes").map(value -> JsonReader.object(value.text("Value")));
+    private static Optional<ClusterMember> member(String id, JsonFields node) {
+        return child(node, "raftAttributes").map(raft -> JsonFields.parse(raft.text("Value"))).map(raft -> {
+            Optional<JsonFields> attributes = child(node, "attributes").map(value -> JsonFields.parse(value.text("Value")));
             return new ClusterMember(MemberIds.parseHex(id), raft.texts("peerURLs"), raft.flag("isLearner"),
                     attributes.map(fields -> fields.text("name")).orElse(""), attributes.map(fields -> fields.texts("clientURLs")).orElse(List.of()));
         });
     }
 
-    private static Optional<JsonReader.Fields> child(JsonReader.Fields node, String name) {
+    private static Optional<JsonFields> child(JsonFields node, String name) {
         return node.object("Children").flatMap(children -> children.object(name));
     }
 }
