@@ -4,20 +4,19 @@ import io.tenon.api.cluster.JsonFields;
 import io.tenon.api.cluster.MemberJson;
 import io.tenon.api.config.SmallTextFile;
 import io.tenon.api.disk.DurableFiles;
+import io.tenon.api.disk.SealedText;
 import io.tenon.membership.rules.DiskRecords;
 import io.tenon.membership.rules.Generations;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HexFormat;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -104,8 +103,6 @@ final class RecordFiles implements DiskRecords {
     }
 
     private static String withChecksum(String json) {
-        CRC32C crc = new CRC32C();
-        crc.update(json.getBytes(StandardCharsets.UTF_8));
-        return json + "\n" + HexFormat.of().toHexDigits((int) crc.getValue()) + "\n";
+        return json + "\n" + SealedText.UTF_8.checksum(json) + "\n";
     }
 }

@@ -2,13 +2,13 @@ package io.tenon.rollout.code;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.tenon.api.disk.SealedText;
 import io.tenon.rollout.record.JarValue;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.HexFormat;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -17,7 +17,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import java.util.zip.CRC32C;
 import org.osgi.framework.Version;
 
 /**
@@ -30,7 +29,6 @@ record AdoptedJars(SortedMap<String, Adoption> bundles) {
     private static final String HEADER = MAGIC + "1\n";
     private static final Pattern LINE = Pattern.compile("(\\S+) (\\S+) ([0-9a-f]{64}) ([0-9a-f]{64}|-)");
     private static final String NONE = "-";
-    private static final String CHECKSUM = "crc32c=";
     private static final int MAX_BYTES = 1 << 20;
 
     /**
@@ -56,10 +54,8 @@ record AdoptedJars(SortedMap<String, Adoption> bundles) {
         } catch (NoSuchFileException nothingAdopted) {
             return new AdoptedJars(new TreeMap<>());
         }
-        String body = text.substring(0, Math.max(0, text.lastIndexOf(CHECKSUM)));
-        if (!text.equals(sealed(body)) || !body.startsWith(MAGIC)) {
-            throw damaged(file);
-        } else if (!body.startsWith(HEADER)) {
+        String body = SealedText.ISO_8859_1.unseal(text).filter(intact -> intact.startsWith(MAGIC)).orElseThrow(() -> damaged(file));
+        if (!body.startsWith(HEADER)) {
             throw new IOException(file + " has the format of a later release; start that release again");
         }
         SortedMap<String, Adoption> bundles = new TreeMap<>();
@@ -86,17 +82,11 @@ record AdoptedJars(SortedMap<String, Adoption> bundles) {
         StringBuilder body = new StringBuilder(HEADER);
         bundles.forEach((bundle, adoption) ->
                 body.append(String.join(" ", bundle, adoption.highest().toString(), adoption.current(), adoption.previous().orElse(NONE))).append('\n'));
-        byte[] bytes = sealed(body.toString()).getBytes(ISO_8859_1);
+        byte[] bytes = SealedText.ISO_8859_1.seal(body.toString()).getBytes(ISO_8859_1);
         if (bytes.length > MAX_BYTES) {
             throw new IOException("the list of adopted jars would be larger than " + JarContent.mebibytes(MAX_BYTES));
         }
         return bytes;
-    }
-
-    private static String sealed(String body) {
-        CRC32C checksum = new CRC32C();
-        checksum.update(body.getBytes(ISO_8859_1));
-        return body + CHECKSUM + HexFormat.of().toHexDigits((int) checksum.getValue()) + "\n";
     }
 
     Optional<Adoption> find(String symbolicName) {

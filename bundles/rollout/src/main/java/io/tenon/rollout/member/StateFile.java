@@ -3,14 +3,13 @@ package io.tenon.rollout.member;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.tenon.api.disk.DurableFiles;
+import io.tenon.api.disk.SealedText;
 import io.tenon.rollout.record.RecordCodec;
 import io.tenon.rollout.record.SavedState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.HexFormat;
-import java.util.zip.CRC32C;
 
 /** The file with a member's {@link SavedState}. Format: {@code docs/formats/rollout.md}. All methods block on the disk. */
 public record StateFile(Path file) {
@@ -28,10 +27,8 @@ public record StateFile(Path file) {
         }
         try {
             String text = Files.size(file) > MAX_BYTES ? "" : new String(Files.readAllBytes(file), UTF_8);
-            String body = text.substring(0, Math.max(0, text.lastIndexOf("crc32c=")));
-            if (!body.startsWith(FIRST_LINE) || !text.equals(sealed(body))) {
-                throw new IOException("it is damaged, or has a newer format");
-            }
+            String body = SealedText.UTF_8.unseal(text).filter(intact -> intact.startsWith(FIRST_LINE))
+                    .orElseThrow(() -> new IOException("it is damaged, or has a newer format"));
             return RecordCodec.decode(body.substring(FIRST_LINE.length()), SavedState.class);
         } catch (IOException failure) {
             throw new IOException(file + " cannot be read: " + failure.getMessage() + ". Without that file, the member fetches the cluster's choices from the "
@@ -45,12 +42,6 @@ public record StateFile(Path file) {
             Files.createDirectories(file.getParent(), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
             DurableFiles.sync(file.getParent().getParent());
         }
-        DurableFiles.replace(file, sealed(FIRST_LINE + RecordCodec.encode(state) + "\n").getBytes(UTF_8));
-    }
-
-    private static String sealed(String body) {
-        CRC32C crc = new CRC32C();
-        crc.update(body.getBytes(UTF_8));
-        return body + "crc32c=" + HexFormat.of().toHexDigits((int) crc.getValue()) + "\n";
+        DurableFiles.replace(file, SealedText.UTF_8.seal(FIRST_LINE + RecordCodec.encode(state) + "\n").getBytes(UTF_8));
     }
 }

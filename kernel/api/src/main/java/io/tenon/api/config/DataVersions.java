@@ -1,12 +1,10 @@
 package io.tenon.api.config;
 
-import java.nio.charset.StandardCharsets;
+import io.tenon.api.disk.SealedText;
 import java.nio.file.Path;
-import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import java.util.zip.CRC32C;
 
 /**
  * The etcd versions recorded for a data directory. The store has them too, but cannot be opened before the node knows its own version; so the
@@ -21,7 +19,6 @@ public record DataVersions(Optional<String> played, Optional<String> cluster, Op
     public static final DataVersions NONE = new DataVersions(Optional.empty(), Optional.empty(), Optional.empty());
     private static final String FILE = "VERSIONS";
     private static final String FIRST_LINE = "tenon versions 1\n";
-    private static final String SUM = "crc32c=";
 
     /** Its place in a data directory. */
     public static Path file(Path dataDirectory) {
@@ -34,7 +31,7 @@ public record DataVersions(Optional<String> played, Optional<String> cluster, Op
         played.ifPresent(version -> body.append("played=").append(version).append('\n'));
         cluster.ifPresent(version -> body.append("cluster=").append(version).append('\n'));
         downgrade.ifPresent(version -> body.append("downgrade=").append(version).append('\n'));
-        return body + SUM + sum(body.toString()) + "\n";
+        return SealedText.UTF_8.seal(body.toString());
     }
 
     /**
@@ -43,19 +40,11 @@ public record DataVersions(Optional<String> played, Optional<String> cluster, Op
      * @throws IllegalArgumentException the text is damaged
      */
     public static DataVersions of(String text) {
-        int sumAt = text.lastIndexOf(SUM);
-        if (!text.startsWith(FIRST_LINE) || sumAt < 0 || !text.substring(sumAt).equals(SUM + sum(text.substring(0, sumAt)) + "\n")) {
-            throw new IllegalArgumentException("its checksum does not match");
-        }
-        Map<String, String> fields = text.substring(FIRST_LINE.length(), sumAt).lines().map(line -> line.split("=", 2))
+        String body = SealedText.UTF_8.unseal(text).filter(intact -> intact.startsWith(FIRST_LINE))
+                .orElseThrow(() -> new IllegalArgumentException("its checksum does not match"));
+        Map<String, String> fields = body.lines().skip(1).map(line -> line.split("=", 2))
                 .collect(Collectors.toMap(halves -> halves[0], halves -> halves[halves.length - 1]));
         return new DataVersions(Optional.ofNullable(fields.get("played")), Optional.ofNullable(fields.get("cluster")),
                 Optional.ofNullable(fields.get("downgrade")));
-    }
-
-    private static String sum(String text) {
-        CRC32C sum = new CRC32C();
-        sum.update(text.getBytes(StandardCharsets.UTF_8));
-        return HexFormat.of().toHexDigits((int) sum.getValue());
     }
 }

@@ -3,7 +3,7 @@ package io.tenon.runtime.plan;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.tenon.api.disk.DurableFiles;
-import io.tenon.runtime.member.storage.Manifest;
+import io.tenon.api.disk.SealedText;
 import io.tenon.runtime.plan.Choices.Choice;
 import io.tenon.runtime.plan.Choices.Fact;
 import java.io.IOException;
@@ -42,9 +42,8 @@ public record ChoiceStore(Path folder) {
         if (Files.notExists(file()) || !Files.isDirectory(folder)) {
             return Choices.NONE;
         }
-        String text = new String(Files.readAllBytes(file()), UTF_8);
-        String body = text.substring(0, Math.max(0, text.lastIndexOf("crc32c=")));
-        if (!body.startsWith(FIRST_LINE) || !text.equals(sealed(body))) {
+        String body = SealedText.UTF_8.unseal(new String(Files.readAllBytes(file()), UTF_8)).orElse("");
+        if (!body.startsWith(FIRST_LINE)) {
             throw new IOException(file() + " is damaged, or has a newer format. It has the kept choices of bundles and settings; "
                     + "\"tenon util choices reset --all --data-dir " + folder.resolve("../../..").normalize() + "\" discards them");
         }
@@ -63,10 +62,6 @@ public record ChoiceStore(Path folder) {
                         .collect(Collectors.joining()) + "\n";
     }
 
-    private static String sealed(String body) {
-        return body + "crc32c=" + Manifest.crc(body) + "\n";
-    }
-
     /** Stores a jar before an entry names it. Durable on return. */
     void add(BundleJar jar) throws IOException {
         Path arriving = created().resolve("arriving");
@@ -78,7 +73,8 @@ public record ChoiceStore(Path folder) {
     /** Replaces the entries in one step, and then deletes the jars that none of them names. Durable on return. */
     public void write(Choices choices) throws IOException {
         created();
-        DurableFiles.replace(file(), sealed(choices.all().stream().map(ChoiceStore::format).collect(Collectors.joining("", FIRST_LINE, ""))).getBytes(UTF_8));
+        String body = choices.all().stream().map(ChoiceStore::format).collect(Collectors.joining("", FIRST_LINE, ""));
+        DurableFiles.replace(file(), SealedText.UTF_8.seal(body).getBytes(UTF_8));
         try (var jars = Files.newDirectoryStream(folder, "*.jar")) {
             for (Path jar : jars) {
                 if (choices.all().stream().noneMatch(choice -> jar.getFileName().toString().equals(choice.value() + ".jar"))) {

@@ -3,7 +3,7 @@ package io.tenon.runtime.member.folder;
 import io.tenon.api.cluster.MemberIds;
 import io.tenon.api.config.ManagedDirectory;
 import io.tenon.api.disk.DurableFiles;
-import io.tenon.runtime.member.storage.Manifest;
+import io.tenon.api.disk.SealedText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -38,7 +38,7 @@ public final class ApplicantDisk {
     public long memberId() throws IOException {
         if (Files.exists(idFile) && Files.size(idFile) <= MAX_FILE_BYTES) {
             Matcher stored = ID.matcher(Files.readString(idFile, StandardCharsets.ISO_8859_1));
-            if (stored.matches() && stored.group(2).equals(Manifest.crc(stored.group(1)))) {
+            if (stored.matches() && stored.group(2).equals(SealedText.ISO_8859_1.checksum(stored.group(1)))) {
                 sync();
                 return MemberIds.parseHex(stored.group(1));
             }
@@ -50,7 +50,7 @@ public final class ApplicantDisk {
     public long newMemberId() throws IOException {
         long id = new SecureRandom().longs().filter(drawn -> drawn != 0).findFirst().orElseThrow();
         String hex = HexFormat.of().toHexDigits(id);
-        Files.writeString(idFile, hex + " " + Manifest.crc(hex) + "\n", StandardCharsets.ISO_8859_1);
+        Files.writeString(idFile, hex + " " + SealedText.ISO_8859_1.checksum(hex) + "\n", StandardCharsets.ISO_8859_1);
         sync();
         return id;
     }

@@ -1,6 +1,7 @@
 package io.tenon.runtime.member.storage;
 
 import com.google.protobuf.ByteString;
+import io.tenon.api.disk.SealedText;
 import io.tenon.spi.storage.Bucket;
 import java.io.IOException;
 import java.io.InputStream;
@@ -31,12 +32,11 @@ public record CheckRecord(StorePlace place, long revision, long epochMillis) {
     private static final int MAX_KEY_BYTES = 256;
     private static final int MAX_FILE_BYTES = 1024;
     private static final Pattern FORM = Pattern.compile("""
-            (tenon check 1
+            tenon check 1
             bucket=([A-Za-z0-9_]+)
             key=((?:[0-9a-f]{2})*)
             revision=([0-9]{1,19})
             time=([0-9]{1,19})
-            )crc32c=([0-9a-f]{8})
             """);
 
     /** Empty if the file is absent, unreadable, damaged or of another format: it only saves work. */
@@ -53,12 +53,10 @@ public record CheckRecord(StorePlace place, long revision, long epochMillis) {
     }
 
     private static CheckRecord parse(String content) throws IOException {
-        Matcher text = FORM.matcher(content);
-        if (!text.matches() || !Manifest.crc(text.group(1)).equals(text.group(6))) {
-            throw new IOException("the file has an unknown format or a wrong checksum");
-        }
-        Bucket bucket = Bucket.of(text.group(2)).orElseThrow(() -> new IOException("the file names an unknown bucket"));
-        return new CheckRecord(new StorePlace(bucket, ByteString.fromHex(text.group(3))), Long.parseLong(text.group(4)), Long.parseLong(text.group(5)));
+        Matcher text = SealedText.ISO_8859_1.unseal(content).map(FORM::matcher).filter(Matcher::matches)
+                .orElseThrow(() -> new IOException("the file has an unknown format or a wrong checksum"));
+        Bucket bucket = Bucket.of(text.group(1)).orElseThrow(() -> new IOException("the file names an unknown bucket"));
+        return new CheckRecord(new StorePlace(bucket, ByteString.fromHex(text.group(2))), Long.parseLong(text.group(3)), Long.parseLong(text.group(4)));
     }
 
     /**
@@ -69,7 +67,7 @@ public record CheckRecord(StorePlace place, long revision, long epochMillis) {
         ByteString key = place.key().substring(0, Math.min(MAX_KEY_BYTES, place.key().size()));
         String body = "tenon check 1\nbucket=" + place.bucket().bucketName() + "\nkey=" + HexFormat.of().formatHex(key.toByteArray())
                 + "\nrevision=" + revision + "\ntime=" + Math.max(0, epochMillis) + "\n";
-        byte[] bytes = (body + "crc32c=" + Manifest.crc(body) + "\n").getBytes(StandardCharsets.ISO_8859_1);
+        byte[] bytes = SealedText.ISO_8859_1.seal(body).getBytes(StandardCharsets.ISO_8859_1);
         if (!Files.exists(file)) {
             Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         }

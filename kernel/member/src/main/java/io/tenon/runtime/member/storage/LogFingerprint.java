@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.tenon.api.consensus.Entry;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.api.disk.DurableFiles;
+import io.tenon.api.disk.SealedText;
 import io.tenon.spi.log.LogIdentity;
 import java.io.IOException;
 import java.io.InputStream;
@@ -33,13 +34,12 @@ public record LogFingerprint(LogIdentity identity, LogMark entry, int checksum) 
     private static final Logger LOG = LoggerFactory.getLogger(LogFingerprint.class);
     private static final int MAX_FILE_BYTES = 1024;
     private static final Pattern FORM = Pattern.compile("""
-            (tenon fingerprint 1
+            tenon fingerprint 1
             member=([0-9a-f]{16})
             cluster=([0-9a-f]{16})
             term=([0-9]{1,18})
             index=([0-9]{1,18})
             data=([0-9a-f]{8})
-            )crc32c=([0-9a-f]{8})
             """);
 
     /** The fingerprint of a log from which no entry was applied yet. */
@@ -65,21 +65,21 @@ public record LogFingerprint(LogIdentity identity, LogMark entry, int checksum) 
         }
         Matcher text;
         try (InputStream bytes = Files.newInputStream(file)) {
-            text = FORM.matcher(new String(bytes.readNBytes(MAX_FILE_BYTES), StandardCharsets.ISO_8859_1));
+            text = FORM.matcher(SealedText.ISO_8859_1.unseal(new String(bytes.readNBytes(MAX_FILE_BYTES), StandardCharsets.ISO_8859_1)).orElse(""));
         }
-        if (!text.matches() || crc(ByteString.copyFromUtf8(text.group(1))) != HexFormat.fromHexDigits(text.group(7))) {
+        if (!text.matches()) {
             LOG.warn("the fingerprint of the log is damaged and is ignored file={}", file);
             return Optional.empty();
         }
-        return Optional.of(new LogFingerprint(new LogIdentity(HexFormat.fromHexDigitsToLong(text.group(2)), HexFormat.fromHexDigitsToLong(text.group(3))),
-                new LogMark(Long.parseLong(text.group(4)), Long.parseLong(text.group(5))), HexFormat.fromHexDigits(text.group(6))));
+        return Optional.of(new LogFingerprint(new LogIdentity(HexFormat.fromHexDigitsToLong(text.group(1)), HexFormat.fromHexDigitsToLong(text.group(2))),
+                new LogMark(Long.parseLong(text.group(3)), Long.parseLong(text.group(4))), HexFormat.fromHexDigits(text.group(5))));
     }
 
     /** Replaces the file in one step; durable on return. */
     public void write(Path directory) throws IOException {
         String body = String.format(Locale.ROOT, "tenon fingerprint 1\nmember=%016x\ncluster=%016x\nterm=%d\nindex=%d\ndata=%08x\n", identity.memberId(),
                 identity.clusterId(), entry.term(), entry.index(), checksum);
-        byte[] bytes = (body + "crc32c=" + HexFormat.of().toHexDigits(crc(ByteString.copyFromUtf8(body))) + "\n").getBytes(StandardCharsets.ISO_8859_1);
+        byte[] bytes = SealedText.ISO_8859_1.seal(body).getBytes(StandardCharsets.ISO_8859_1);
         DurableFiles.replace(directory.resolve(FILE), bytes, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
     }
 

@@ -1,15 +1,14 @@
 package io.tenon.runtime.member.storage;
 
 import io.tenon.api.disk.DurableFiles;
+import io.tenon.api.disk.SealedText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.zip.CRC32C;
 
 /**
  * Names the engine and the folder that hold this node's data. Only this file decides that; its atomic replacement is the commit point of a
@@ -50,13 +49,14 @@ public record Manifest(String engine, int formatVersion, long generation, Option
         if (!Files.exists(file)) {
             return Optional.empty();
         }
-        String text = new String(Files.readAllBytes(file), StandardCharsets.ISO_8859_1);
-        int crcLine = text.lastIndexOf("crc32c=");
-        if (!text.startsWith(FIRST_LINE + "\n") || crcLine < 0 || !text.substring(crcLine).strip().equals("crc32c=" + crc(text.substring(0, crcLine)))) {
+        // An operator may write this file by hand, so blank space at its end does not count.
+        String text = new String(Files.readAllBytes(file), StandardCharsets.ISO_8859_1).stripTrailing() + "\n";
+        Optional<String> body = SealedText.ISO_8859_1.unseal(text).filter(intact -> intact.startsWith(FIRST_LINE + "\n"));
+        if (body.isEmpty()) {
             throw new IOException(file + " is damaged: its checksum does not match. It names the storage engine and its folder; "
                     + "restore it from a backup, write a new one if the folders beside it leave only one choice, or run \"tenon util recover\" (docs/recovery.md)");
         }
-        return Optional.of(parse(file, text));
+        return Optional.of(parse(file, body.get()));
     }
 
     private static Manifest parse(Path file, String text) throws IOException {
@@ -85,19 +85,12 @@ public record Manifest(String engine, int formatVersion, long generation, Option
      */
     public void write(Path directory) throws IOException {
         String body = FIRST_LINE + "\n" + lines("") + previous.map(kept -> kept.store.lines("previous-") + "max-log-bytes=" + kept.maxLogBytes + "\n").orElse("");
-        byte[] bytes = (body + "crc32c=" + crc(body) + "\n").getBytes(StandardCharsets.ISO_8859_1);
+        byte[] bytes = SealedText.ISO_8859_1.seal(body).getBytes(StandardCharsets.ISO_8859_1);
         Path next = DurableFiles.writeReplacement(directory.resolve(FILE), bytes);
         try {
             DurableFiles.rename(next, directory.resolve(FILE));
         } catch (IOException failure) {
             throw new ManifestUndecidedException(directory.resolve(FILE), failure);
         }
-    }
-
-    /** The CRC-32C of a text of ASCII characters, in eight hexadecimal digits. */
-    public static String crc(String text) {
-        CRC32C crc = new CRC32C();
-        crc.update(text.getBytes(StandardCharsets.ISO_8859_1));
-        return HexFormat.of().toHexDigits((int) crc.getValue());
     }
 }
