@@ -22,6 +22,7 @@
   <dependencies>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-grpc</artifactId></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-json</artifactId></dependency>
+    <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-tls</artifactId></dependency>
     <!-- Taken into this jar, with Commons IO and Lang. -->
     <dependency><groupId>org.apache.commons</groupId><artifactId>commons-compress</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><scope>provided</scope></dependency>

@@ -156,6 +156,13 @@ class JwtTokensTest {
         assertEquals(TokenOptions.Kind.SIMPLE, TokenOptions.parse("simple,x=y").kind());
     }
 
+    @Test
+    void keyOfAnotherCurveIsRefused() throws IOException {
+        String flag = "jwt,sign-method=ES384,priv-key=" + file("ec.key");
+        assertEquals("auth: key for ES384 cannot be used: the method needs the curve P-384",
+                assertThrows(IllegalArgumentException.class, () -> tokens(flag)).getMessage());
+    }
+
     private JwtTokens tokens(String flag) {
         TokenOptions options = TokenOptions.parse(flag);
         return new JwtTokens(JwtKeys.of(options), options.ttl(), () -> nowSeconds, compat);

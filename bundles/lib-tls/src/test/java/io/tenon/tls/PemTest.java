@@ -46,6 +46,27 @@ class PemTest {
     }
 
     @Test
+    void bytesOutsideOfBlocksAreIgnored() throws IOException {
+        String parameters = Pem.format("EC PARAMETERS", Der.oid("1.3.132.0.35"));
+        Path file = Files.writeString(folder.resolve("key.pem"), "\u00ff\u00fe\0M\u00fcller\u00e4\n" + parameters + Files.readString(made.key()) + "\u00c3",
+                ISO_8859_1);
+        assertEquals(Pem.privateKey(made.key()), Pem.privateKey(file));
+    }
+
+    @Test
+    void labelDoesNotDecideTheFormOfAKey() throws IOException {
+        Path file = Files.writeString(folder.resolve("key.pem"), Files.readString(made.key()).replace("PRIVATE", "RSA PRIVATE"));
+        assertEquals(Pem.privateKey(made.key()), Pem.privateKey(file));
+    }
+
+    @Test
+    void certificateThatIsCommentedOutIsSkipped() throws IOException {
+        String certificate = Files.readString(made.certificate());
+        Path file = Files.writeString(folder.resolve("two.pem"), certificate.replaceAll("(?m)^", "# ") + certificate);
+        assertEquals(Pem.certificates(made.certificate()), Pem.certificates(file));
+    }
+
+    @Test
     void unusableFileGivesOneLineError() throws IOException {
         Path missing = folder.resolve("missing.pem");
         assertEquals("open " + missing + ": no such file or directory", complaint(missing));

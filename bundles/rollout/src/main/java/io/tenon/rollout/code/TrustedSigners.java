@@ -2,23 +2,18 @@ package io.tenon.rollout.code;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.config.SmallTextFile;
-import java.io.ByteArrayInputStream;
+import io.tenon.tls.Pem;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
 import java.security.PublicKey;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
-import java.security.spec.InvalidKeySpecException;
-import java.security.spec.X509EncodedKeySpec;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -30,10 +25,8 @@ import java.util.regex.Pattern;
 record TrustedSigners(Path file, Map<ByteString, String> names) {
     static final String FLAG = "--tenon-rollout-signers-file";
     private static final Pattern BEGIN = Pattern.compile("-----BEGIN (?:CERTIFICATE|PUBLIC KEY)-----");
-    private static final Pattern BLOCK = Pattern.compile("-----BEGIN (CERTIFICATE|PUBLIC KEY)-----([^-]*)-----END \\1-----");
     /** A key whose lines are commented out is withdrawn. A line of Base64 may begin with two slashes, so they hide only a line with a boundary. */
     private static final Pattern COMMENT = Pattern.compile("(?m)^[\\h\\ufeff]*(?:#|;|//(?=.*-----)).*$");
-    private static final List<String> KEY_ALGORITHMS = List.of("EC", "RSA", "EdDSA", "RSASSA-PSS");
     private static final int KEY_ID_DIGITS = 16;
     private static final String REMEDY = "; write certificates in PEM into it, as \"keytool -exportcert -rfc\" does";
 
@@ -41,40 +34,23 @@ record TrustedSigners(Path file, Map<ByteString, String> names) {
         Map<ByteString, String> names = new LinkedHashMap<>();
         try {
             String text = COMMENT.matcher(SmallTextFile.read(file)).replaceAll("");
-            Matcher block = BLOCK.matcher(text);
-            for (Matcher begin = BEGIN.matcher(text); begin.find();) {
-                if (!block.region(begin.start(), text.length()).lookingAt()) {
-                    throw new GeneralSecurityException("a block has no END line");
-                }
-                byte[] der = Base64.getDecoder().decode(block.group(2).replaceAll("[\\h\\v]", ""));
-                if (block.group(1).equals("CERTIFICATE")) {
-                    var certificate = (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(der));
-                    names.putIfAbsent(encoded(certificate.getPublicKey()), nameOf(certificate));
-                } else {
-                    PublicKey key = publicKey(der);
-                    names.putIfAbsent(encoded(key), idOf(key));
-                }
+            List<Pem.Block> blocks = Pem.blocks(text).stream().filter(block -> block.isCertificate() || block.label().equals("PUBLIC KEY")).toList();
+            if (blocks.size() != BEGIN.matcher(text).results().count()) {
+                throw new GeneralSecurityException("a block has no END line, or is not Base64");
+            }
+            for (Pem.Block block : blocks) {
+                PublicKey key = block.publicKey();
+                names.putIfAbsent(encoded(key), block.isCertificate() ? nameOf(block.certificate()) : idOf(key));
             }
         } catch (IOException unreadable) {
             throw new CodeRefusedException("cannot read " + FLAG + " " + unreadable.getMessage() + REMEDY, unreadable);
-        } catch (GeneralSecurityException | IllegalArgumentException malformed) {
+        } catch (GeneralSecurityException malformed) {
             throw new CodeRefusedException(FLAG + " " + file + " has a malformed certificate or key (" + malformed.getMessage() + ")" + REMEDY, malformed);
         }
         if (names.isEmpty()) {
             throw new CodeRefusedException(FLAG + " " + file + " has no certificate and no public key" + REMEDY);
         }
         return new TrustedSigners(file, names);
-    }
-
-    private static PublicKey publicKey(byte[] der) throws GeneralSecurityException {
-        for (String algorithm : KEY_ALGORITHMS) {
-            try {
-                return KeyFactory.getInstance(algorithm).generatePublic(new X509EncodedKeySpec(der));
-            } catch (InvalidKeySpecException other) {
-                // A key of another algorithm: try the next one.
-            }
-        }
-        throw new InvalidKeySpecException("a public key is none of " + String.join(", ", KEY_ALGORITHMS));
     }
 
     static ByteString encoded(PublicKey key) {
