@@ -2,7 +2,7 @@
 # uploads begin only if no destination has other content under a name of this version.
 : "${work:?}" "${LOOPBACK:?}"
 declare -A option
-unnamed_images=() missing_tags=() missing_chart='' missing_files=()
+missing_tags=() missing_chart='' missing_files=()
 
 require_clients() {
     require_programs jq ${option[image]:+skopeo} ${option[chart]:+helm}
@@ -74,9 +74,6 @@ plan_image() {
                     "published it, publish the folder of that attempt. Otherwise name another repository, or delete the tag. Note that" \
                     "\"skopeo delete\" also deletes all other tags of the same image"
             if printf '%s\n' "$published" "$version" | sort --version-sort --check=quiet; then
-                # Version 0.1.0 has only the shared tags, and an operator may have to go back to it.
-                inspect "${option[image]}:$tag-tenon$published" >"$work/manifest"
-                [ -s "$work/manifest" ] || unnamed_images+=("${option[image]}:$tag-tenon$published")
                 missing_tags+=("$tag")
             else
                 echo "${option[image]}:$tag stays at the newer version $published"
@@ -213,11 +210,6 @@ plan_files() {
 # The image comes before the chart that names it.
 upload_missing() {
     local tag entry destination path file plain=()
-    for entry in "${unnamed_images[@]}"; do
-        skopeo copy --quiet --all --preserve-digests --authfile "$work/registry-logins.json" --{src,dest}-tls-verify="$(needs_tls "$entry")" \
-            "docker://${entry%-tenon*}" "docker://$entry"
-        echo "Kept the earlier image as $entry"
-    done
     for tag in "${missing_tags[@]}"; do
         skopeo copy --quiet --all --preserve-digests --authfile "$work/registry-logins.json" "--dest-tls-verify=$(needs_tls "${option[image]}")" \
             "oci:$work/image:$tag" "docker://${option[image]}:$tag"

@@ -181,9 +181,5 @@ runAsUser: 65532
 
 clusterDomain: cluster.local
 fullnameOverride: ""
-# Whether the Services select pods also by the cluster's name, which two clusters in one release need. auto: if the release has several.
-selectByName: auto
 # The pods sleep instead of serving, so that tools can work on their volumes.
 maintenance: false
-# An init container removes the placeholder at member/snap/db, so that the image of Tenon 0.2.0 starts. See docs/upgrading.md.
-removePlaceholder: false

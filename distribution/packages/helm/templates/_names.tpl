@@ -10,31 +10,10 @@ app.kubernetes.io/name: tenon
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- end -}}
 
+{{/* Selects the members of this cluster. The selector of a StatefulSet cannot change, so it has only the labels above. */}}
 {{- define "tenon.podLabels" -}}
 {{ include "tenon.selector" . }}
 tenon.io/cluster: {{ include "tenon.name" . | quote }}
-{{- end -}}
-
-{{/*
-Selects the members of this cluster. Pods of an older chart lack the label tenon.io/cluster, and a Service that loses them takes away the
-names by which members reach each other. So the label is used only where it is needed: in a release with several clusters, once the pods have it.
-*/}}
-{{- define "tenon.memberSelector" -}}
-{{- $name := include "tenon.name" . -}}
-{{- $byName := eq (toString .Values.selectByName) "true" -}}
-{{- if not (kindIs "bool" .Values.selectByName) -}}
-  {{- if gt (len (.Release.tenonClusters | default dict)) 1 -}}
-    {{- $byName = true -}}
-    {{- range until (int .Values.replicaCount) -}}
-      {{- with lookup "v1" "Pod" $.Release.Namespace (printf "%s-%d" $name .) -}}
-        {{- $byName = and $byName (hasKey .metadata.labels "tenon.io/cluster") -}}
-      {{- end -}}
-    {{- end -}}
-  {{- else -}}
-    {{- $_ := set .Release "tenonSoleCluster" $name -}}
-  {{- end -}}
-{{- end -}}
-{{- include ($byName | ternary "tenon.podLabels" "tenon.selector") . -}}
 {{- end -}}
 
 {{- define "tenon.labels" -}}

@@ -33,21 +33,8 @@ spec:
     fsGroup: {{ int64 . }}
     {{- end }}
     fsGroupChangePolicy: OnRootMismatch
-  {{- if or .Values.removePlaceholder .Values.extraBundles.volume }}
-  initContainers:
-  {{- end }}
-  {{- if .Values.removePlaceholder }}
-    # Tenon 0.2.0 does not start while this file exists. A real database, which the engine bolt keeps there, is larger.
-    - name: remove-placeholder
-      image: {{ include "tenon.image" . | quote }}
-      imagePullPolicy: {{ .Values.image.pullPolicy }}
-      command: [sh, -ec, 'if [ -f "$0" ]; then find "$0" -size 106c -exec rm {} +; fi', /var/lib/etcd/data/member/snap/db]
-      securityContext: {{ toJson $container }}
-      resources: {{ toJson .Values.resources }}
-      volumeMounts:
-        - {name: data, mountPath: /var/lib/etcd}
-  {{- end }}
   {{- if .Values.extraBundles.volume }}
+  initContainers:
     # A node deploys only files of its own user, from a folder that no other user can write.
     - name: copy-bundles
       image: {{ include "tenon.image" . | quote }}
@@ -196,7 +183,7 @@ spec:
 
 {{/* The value affinity as JSON, with the chart's podAntiAffinity unless it has one. */}}
 {{- define "tenon.affinity" -}}
-{{- $term := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" (dict "matchLabels" (include "tenon.memberSelector" . | fromYaml)) -}}
+{{- $term := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" (dict "matchLabels" (include "tenon.podLabels" . | fromYaml)) -}}
 {{- $apart := dict "preferredDuringSchedulingIgnoredDuringExecution" (list (dict "weight" 100 "podAffinityTerm" $term)) -}}
 {{- if eq .Values.podAntiAffinity "required" -}}
 {{- $apart = dict "requiredDuringSchedulingIgnoredDuringExecution" (list $term) -}}

@@ -10,5 +10,5 @@ spec:
   maxUnavailable: 1
   selector:
     matchLabels:
-      {{- include "tenon.memberSelector" . | nindent 6 }}
+      {{- include "tenon.podLabels" . | nindent 6 }}
 {{- end }}

@@ -15,7 +15,7 @@ metadata:
 spec:
   selector:
     matchLabels:
-      {{- include "tenon.memberSelector" . | nindent 6 }}
+      {{- include "tenon.podLabels" . | nindent 6 }}
   podMetricsEndpoints:
     - port: metrics
 {{- end }}

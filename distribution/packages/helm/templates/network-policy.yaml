@@ -1,5 +1,5 @@
 {{- if (.Values.networkPolicy).enabled }}
-{{- $members := dict "podSelector" (dict "matchLabels" (include "tenon.memberSelector" . | fromYaml)) }}
+{{- $members := dict "podSelector" (dict "matchLabels" (include "tenon.podLabels" . | fromYaml)) }}
 {{- $setup := dict "podSelector" (dict "matchLabels" (dict "tenon.io/setup-of" (include "tenon.name" .))) }}
 # A rule without "from" admits everyone. Outgoing connections, such as those to DNS and to the backup's target, are not limited.
 apiVersion: networking.k8s.io/v1

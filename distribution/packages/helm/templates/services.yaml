@@ -12,7 +12,7 @@ metadata:
 spec:
   type: {{ (.Values.service).type | default "ClusterIP" }}
   selector:
-    {{- include "tenon.memberSelector" . | nindent 4 }}
+    {{- include "tenon.podLabels" . | nindent 4 }}
   ports:
     - {name: client, port: 2379, targetPort: client}
 ---
@@ -28,7 +28,7 @@ spec:
   clusterIP: None
   publishNotReadyAddresses: true
   selector:
-    {{- include "tenon.memberSelector" . | nindent 4 }}
+    {{- include "tenon.podLabels" . | nindent 4 }}
   ports:
     - {name: client, port: 2379, targetPort: client}
     - {name: peer, port: 2380, targetPort: peer}

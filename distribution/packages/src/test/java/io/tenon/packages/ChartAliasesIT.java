@@ -6,15 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.tenon.servers.CommandResult;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The chart as a dependency, once or several times in a release. */
 class ChartAliasesIT {
-    /** The labels of a pod from before {@code tenon.io/cluster}, and the immutable selector of its StatefulSet. */
-    private static final Map<String, String> OLDER_LABELS = Map.of("app.kubernetes.io/name", "tenon", "app.kubernetes.io/instance", "app");
+    /** The immutable selector of a StatefulSet. */
+    private static final Map<String, String> SET_SELECTOR = Map.of("app.kubernetes.io/name", "tenon", "app.kubernetes.io/instance", "app");
     private static final Map<String, String> SELECTORS = Map.of("Service", "spec.selector", "PodDisruptionBudget", "spec.selector.matchLabels",
             "PodMonitor", "spec.selector.matchLabels", "NetworkPolicy", "spec.podSelector.matchLabels");
 
@@ -33,21 +32,15 @@ class ChartAliasesIT {
             Object set = release.named("StatefulSet", Manifests.at(object, "metadata.name").toString().replace("-members", ""));
             assertEquals(Manifests.at(set, "spec.template.metadata.labels"), Manifests.at(object, path), kind);
             assertEquals(Manifests.at(set, "metadata.name"), ((Map<?, ?>) Manifests.at(object, path)).get("tenon.io/cluster"), kind);
-            assertEquals(OLDER_LABELS, Manifests.at(set, "spec.selector.matchLabels"));
+            assertEquals(SET_SELECTOR, Manifests.at(set, "spec.selector.matchLabels"));
         }));
         assertEquals(4, release.all("Service").size());
     }
 
     @Test
-    void soleClusterKeepsSelectingPodsOfAnOlderChart() throws IOException {
-        Manifests release = Manifests.parse(template(ParentChart.write(folder.resolve("app"), "a"), "a.fullnameOverride=a").ok());
-        assertEquals(List.of(OLDER_LABELS, OLDER_LABELS), release.all("Service").stream().map(service -> Manifests.at(service, "spec.selector")).toList());
-    }
-
-    @Test
-    void selectByNameFalseKeepsThePodsOfAnOlderChart() throws IOException {
-        Manifests release = Manifests.parse(template(ParentChart.write(folder.resolve("app"), "a", "b"), "b.fullnameOverride=b,b.selectByName=false").ok());
-        assertEquals(OLDER_LABELS, Manifests.at(release.named("Service", "b-members"), "spec.selector"));
+    void valuesOfThePreviousChartChangeNothing() {
+        Path chart = Path.of(Manifests.CHART);
+        assertEquals(template(chart, "replicaCount=3").ok(), template(chart, "replicaCount=3,selectByName=false,removePlaceholder=true").ok());
     }
 
     @Test
@@ -57,12 +50,10 @@ class ChartAliasesIT {
     }
 
     @Test
-    void clusterAtADeeperLevelMustSelectByName() throws IOException {
+    void clusterAtADeeperLevelSelectsByName() throws IOException {
         Path app = ParentChart.write(folder.resolve("app"), "a");
         ParentChart.write(app.resolve("charts/gateway"), "b");
-        CommandResult refused = template(app, "gateway.b.fullnameOverride=b");
-        assertTrue(refused.err().contains("Set selectByName=true for b"), refused.output());
-        Manifests release = Manifests.parse(template(app, "gateway.b.fullnameOverride=b,gateway.b.selectByName=true").ok());
+        Manifests release = Manifests.parse(template(app, "gateway.b.fullnameOverride=b").ok());
         release.all("Service").forEach(service -> assertTrue(((Map<?, ?>) Manifests.at(service, "spec.selector")).containsKey("tenon.io/cluster")));
     }
 }

@@ -118,7 +118,7 @@ class ChartIT {
         assertEquals(Manifests.parse("""
                 - ports: [{port: 2379}, {port: 2380}]
                   from:
-                    - podSelector: {matchLabels: {app.kubernetes.io/name: tenon, app.kubernetes.io/instance: tenon}}
+                    - podSelector: {matchLabels: {app.kubernetes.io/name: tenon, app.kubernetes.io/instance: tenon, tenon.io/cluster: tenon}}
                     - podSelector: {matchLabels: {tenon.io/setup-of: tenon}}
                 - {ports: [{port: 2379}], from: [{podSelector: {matchLabels: {app: apisix}}}]}
                 - {ports: [{port: 2381}]}

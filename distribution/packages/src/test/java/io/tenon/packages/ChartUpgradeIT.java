@@ -195,15 +195,4 @@ class ChartUpgradeIT {
         run("replicaCount=3", "RRR");
         assertFalse(upgrade("global.storageClass=fast").ok().contains("storageClassName"));
     }
-
-    @Test
-    void aliasSelectsByNameOnceAllItsPodsHaveTheLabel() throws IOException {
-        addPod("a-0", Map.of("labels", Map.of("app.kubernetes.io/name", "tenon")), "True");
-        addPod("a-1", Map.of("labels", Map.of("tenon.io/cluster", "a")), "True");
-        addPod("b-0", Map.of("labels", Map.of("tenon.io/cluster", "b")), "True");
-        Manifests release = Manifests.parse(upgrade(ParentChart.write(folder.resolve("app"), "a", "b").toString(), "a.fullnameOverride=a,b.fullnameOverride=b")
-                .ok());
-        assertFalse(((Map<?, ?>) Manifests.at(release.named("Service", "a-members"), "spec.selector")).containsKey("tenon.io/cluster"));
-        assertEquals("b", ((Map<?, ?>) Manifests.at(release.named("Service", "b-members"), "spec.selector")).get("tenon.io/cluster"));
-    }
 }

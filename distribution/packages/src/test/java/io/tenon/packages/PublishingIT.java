@@ -222,7 +222,6 @@ class PublishingIT {
         pushEmptyImage(image + ":v3.6.14", "99.0.0");
         List<String> printed = publish("--image " + image).ok().lines().toList();
         assertTrue(printed.contains("Uploaded " + image + ":v3.5.33") && !printed.contains("Uploaded " + image + ":v3.6.14"), printed.toString());
-        assertTrue(skopeo("inspect --config", image + ":v3.5.33-tenon0.0.1").contains("\"0.0.1\""));
         pushEmptyImage(image + ":v3.5.33-tenon" + VERSION, VERSION);
         assertFails("other content", publish("--image " + image));
     }
