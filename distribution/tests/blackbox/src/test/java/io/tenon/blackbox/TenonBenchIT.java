@@ -73,14 +73,6 @@ class TenonBenchIT {
     }
 
     @Test
-    void ordinaryLoadIsAnsweredWithTls() {
-        Path image = ServerKind.image().resolve("bin");
-        String said = CommandResult.of(image.resolve("tenon-bench").toString(), "ordinary", "--server", "tenon=" + image.resolve("tenon"), "--members", "1",
-                "--tls", "--puts", "20", "--reads", "20", "--windows", "1", "--warmup", "0").ok();
-        assertTrue(said.lines().anyMatch(line -> line.matches("\\| 0 to 1 \\| tenon .* \\| 0 \\|")), said);
-    }
-
-    @Test
     @Tag("long")
     void maintenanceUnderLoadHasNoFailures() {
         Path image = ServerKind.image().resolve("bin");
@@ -115,15 +107,6 @@ class TenonBenchIT {
         String said = CommandResult.of(image.resolve("tenon-bench").toString(), "restart", "--server", "tenon=" + image.resolve("tenon"), "--pods", "100",
                 "--nodes", "100", "--load", "0.01", "--seconds", "1", "--windows", "1", "--warmup-requests", "100", "--parts", "local,all").ok();
         assertEquals(2, said.lines().filter(line -> line.equals("| failures | 0 |")).count(), said);
-    }
-
-    @Test
-    @Tag("long")
-    void costsAreMeasuredWithAndWithoutTls() {
-        Path image = ServerKind.image().resolve("bin");
-        String said = CommandResult.of(image.resolve("tenon-bench").toString(), "costs", "--server", "tenon=" + image.resolve("tenon"), "--idle", "1",
-                "--seconds", "1", "--warmup", "0").ok();
-        assertTrue(said.lines().anyMatch(line -> line.matches("\\| tenon( \\| [0-9.,]+){8} \\|")), said);
     }
 
     @Test

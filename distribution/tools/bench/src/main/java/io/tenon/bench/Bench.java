@@ -8,11 +8,10 @@ import picocli.CommandLine.Command;
         resourceBundle = "tenon-version", version = "tenon-bench ${bundle:tenon.version}", sortOptions = false,
         description = "Loads an etcd v3 endpoint and reports throughput, latency percentiles and, with --pid, the server's CPU time.",
         subcommands = {PutCommand.class, RangeCommand.class, TxnPutCommand.class, TxnMixedCommand.class, StmCommand.class, WatchCommand.class,
-            KeepAliveCommand.class, EchoCommand.class, CompareServersCommand.class, FootprintCommand.class, EnginesCommand.class, CompareClustersCommand.class,
-            FailoverCommand.class, CatchUpCommand.class, StartTimeCommand.class, ColdCommand.class, OrdinaryCommand.class, KubernetesCommand.class,
-            ControlPlaneCommand.class, CostsCommand.class, UpdatesCommand.class, RollingCommand.class, BackupCostCommand.class, RecoveryCommand.class,
-            NoisyCommand.class, NoiseCommand.class, OverheadCommand.class, StatesCommand.class, RestartCommand.class, TrainCommand.class,
-            CertificatesCommand.class, ScrapeCommand.class, ReportCommand.class})
+            KeepAliveCommand.class, EchoCommand.class, FootprintCommand.class, EnginesCommand.class, CompareClustersCommand.class, StartTimeCommand.class,
+            ColdCommand.class, KubernetesCommand.class, ControlPlaneCommand.class, RollingCommand.class, BackupCostCommand.class, RecoveryCommand.class,
+            NoisyCommand.class, NoiseCommand.class, StatesCommand.class, RestartCommand.class, TrainCommand.class, CertificatesCommand.class,
+            ScrapeCommand.class, ReportCommand.class})
 public final class Bench {
 
     /** @param args as on the command line */

@@ -25,7 +25,6 @@ import java.util.stream.Stream;
 
 /** Members of the etcd family that form a cluster on loopback. They get nothing but etcd's flags. One thread. */
 final class ClusterUnderTest implements AutoCloseable {
-    static final long ELECTION_TIMEOUT_MILLIS = 1_000;
     private static final long PATIENCE_SECONDS = 120;
     private static final long LOOK_MILLIS = 20;
     private static final int MAX_COMPILING_SECONDS = 30;

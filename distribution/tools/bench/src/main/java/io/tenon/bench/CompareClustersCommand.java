@@ -12,7 +12,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code tenon-bench cluster}: runs loads on clusters of three, as {@link CompareServersCommand} does on one server. CPU time is of all members. */
+/** {@code tenon-bench cluster}: runs loads on clusters of three. CPU time is of all members. */
 @Command(name = "cluster", description = "Starts a cluster of three for each server and runs the same loads on each in turn; prints a table in Markdown.")
 final class CompareClustersCommand extends Preset {
     private static final int MEMBERS = 3;

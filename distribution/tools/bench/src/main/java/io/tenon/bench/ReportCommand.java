@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
 
 /** {@code tenon-bench report}: runs the usual comparisons one after the other and writes their tables to one page. */
 @Command(name = "report", mixinStandardHelpOptions = true, sortOptions = false,
-        description = "Runs the usual comparisons of servers in turn, which takes 50 minutes with one round, and writes their tables, with machine and "
+        description = "Runs the comparisons that the manual publishes, one after the other, and writes their tables, with machine and "
                 + "date, as one page in Markdown. Run nothing else on the machine meanwhile, and give this generator memory: TENON_BENCH_HEAP=4g.")
 final class ReportCommand implements Callable<Integer> {
     private static final List<Section> SECTIONS = List.of(
@@ -36,57 +36,25 @@ final class ReportCommand implements Callable<Integer> {
                     "start --tls --members 1 --idle 30 --rounds %1$d"),
             new Section("A restart on a core of its own", "225 requests of a control plane each second, with TLS. CPU is that of the restarted member.",
                     "restart --pods 1000 --nodes 500 --load 0.15 --compact-every 30 --windows 1 --warmup-requests 30000 --rounds %1$d"),
-            new Section("A restart on shared cores", "Three members of each server, and 450 requests of a control plane each second, with TLS.",
-                    "restart --shared-cores --parts all --seconds 60 --pods 3000 --nodes 1000 --load 0.3 --compact-every 30 --warmup-requests 20000 "
-                            + "--rounds %1$d"),
-            new Section("Three members: new and warm",
-                    "450 requests of a control plane each second, with TLS. The work is that of all members.",
-                    "states --states new,warm --pods 3000 --nodes 1000 --load 0.3 --warmup-requests 60000 --rounds %1$d"),
             new Section("Control plane, three members", "New clusters with 0.3 GB of pods and a fifth of the requests of 5,000 nodes. Lower is better.",
                     "control-plane --pods 30000 --load 0.2 --seconds 15 --compact-every 5 --rounds %1$d"),
-            new Section("Clusters of three", "CPU is that of all three members, which share the machine with the load.",
-                    "cluster --seconds 5 --warmup 4 --rounds %1$d"),
             new Section("A heavy client, three members", "The latencies of a quiet user, who calls a follower. The heavy client calls the leader.",
                     "noisy --tls --members 3 --follower --priority normal --seconds 8 --warmup 30 --loads small-puts,large-puts,none,lists --rounds %1$d"),
-            new Section("Cost of top, fairness and audit", "One client that is alone. The ratios are to a member without these bundles.",
-                    "overhead --turns 6 --warmup 6"),
-            new Section("Updates in a cluster", "The leader of three members updates each bundle, under 300 requests a second.",
-                    "rolling --procedure update --leader --warmup 30 --rounds %1$d"),
-            new Section("Failover", "From SIGKILL of the leader to the next acknowledged write.", "failover --kills 5 --rounds %1$d"),
             new Section("Starts", "From the start of the processes of a new cluster until every member has answered a linearizable read.",
                     "start --tls --rounds %1$d"),
             new Section("Memory and restart", "A million keys are put, listed with one request, and the server is started again.", "footprint"));
-    /** These run only if {@code --only} has a part of their title. */
-    private static final List<Section> DETAILED_SECTIONS = List.of(
-            new Section("One member", "The loads come one after the other, so the first rows have code that is still being compiled.",
-                    "compare --seconds 3 --warmup 2 --rounds %1$d"),
-            new Section("Clusters of three after their start", "New clusters get 100 puts and 200 linearizable reads a second. CPU is that of all members.",
-                    "ordinary --windows 10,20 --warmup 5 --rounds %1$d"),
-            new Section("Control plane, 1 GB", "One member, with half of the requests of 5,000 nodes. Lower is better.",
-                    "control-plane --members 1 --pods 100000 --load 0.5 --seconds 15 --compact-every 5 --rounds %1$d"),
-            new Section("A heavy client, one member", "The latencies of a quiet client beside another user.",
-                    "noisy --priority normal --seconds 8 --warmup 10 --rounds %1$d"),
-            new Section("A heavy client, same user", "One member. The heavy client has 32 connections, and another prefix.",
-                    "noisy --identities 1 --connections 32 --priority normal --seconds 8 --warmup 10 --rounds %1$d"),
-            new Section("A heavy client in top", "From the start of a load until the shell shows it first.", "noisy --top"),
-            new Section("First seconds after a start", "Puts of 64 clients.", "cold --seconds 10 --rounds %1$d"),
-            new Section("Ordinary load", "Clusters of three that have just started get 100 puts and 200 linearizable reads a second. CPU is that of all\n"
-                    + "members. A restart begins with SIGKILL of a follower and ends with its first answer.",
-                    "ordinary --windows 30,30,180,30 --restarts 3 --rounds %1$d"),
-            new Section("Idle, and TLS", "One member. The loads have 64 clients.", "costs"),
-            new Section("Updates of bundles", "One member under 200 puts a second.", "updates"));
     /**
      * These need a special command of the server, or up to half an hour for each round and much disk space. Each runs only if {@code --only} has its whole
      * title.
      */
     private static final List<Section> LARGE_SECTIONS = List.of(
-            new Section("Control plane, 10 GB", "The same load on ten times as many pods.",
+            new Section("Control plane, 10 GB", "One member with a million pods, and half of the requests of 5,000 nodes.",
                     "control-plane --members 1 --pods 1000000 --load 0.5 --seconds 30 --compact-every 10 --rounds %1$d"),
             new Section("Control plane, 10 GB in 2 GiB", "All requests of 5,000 nodes. The command of the server sets a memory limit of 2 GiB.",
                     "control-plane --members 1 --pods 1000000 --seconds 50 --compact-every 20 --rounds %1$d"),
             new Section("A warm member with TENON_TUNING=small", "The command of the server sets `TENON_TUNING=small`. The member has a core of its own, and TLS.",
                     "restart --parts warm --pods 1000 --nodes 500 --load 0.15 --compact-every 30 --warmup-requests 5000 --rounds %1$d"),
-            new Section("Control plane, 30 GB", "The same load on three million pods, and the operations that read the whole store.",
+            new Section("Control plane, 30 GB", "One member with three million pods, under load, and the operations that read the whole store.",
                     "control-plane --members 1 --pods 3000000 --load 0.5 --seconds 30 --compact-every 10 --maintenance --rounds %1$d"));
     private static final Section API_SERVER = new Section("kube-apiserver",
             "Clusters of three that have just started, with TLS. CPU is that of all members.", "kubernetes --seconds 20 --rounds %1$d");
@@ -153,10 +121,9 @@ final class ReportCommand implements Callable<Integer> {
 
     /** The section with the title of {@code --only}, or else all whose title contains it. */
     private List<Section> named(List<Section> usual) {
-        List<Section> small = Stream.concat(usual.stream(), DETAILED_SECTIONS.stream()).toList();
-        List<Section> all = Stream.concat(small.stream(), LARGE_SECTIONS.stream()).toList();
+        List<Section> all = Stream.concat(usual.stream(), LARGE_SECTIONS.stream()).toList();
         List<Section> named = all.stream().filter(section -> section.title.equals(only)).findFirst().map(List::of)
-                .orElseGet(() -> small.stream().filter(section -> section.title.contains(only)).toList());
+                .orElseGet(() -> usual.stream().filter(section -> section.title.contains(only)).toList());
         if (named.isEmpty() && !(etcdBenchmark.isPresent() && BY_ETCD.contains(only))) {
             throw new IllegalArgumentException("--only matches none of the sections: " + String.join("; ", all.stream().map(Section::title).toList()));
         }
@@ -165,7 +132,7 @@ final class ReportCommand implements Callable<Integer> {
 
     /** The command lines of all sections, without the servers. */
     static List<String> lines(int rounds) {
-        return Stream.of(SECTIONS, DETAILED_SECTIONS, LARGE_SECTIONS, List.of(API_SERVER, LINKS)).flatMap(List::stream).map(one -> one.line(rounds)).toList();
+        return Stream.of(SECTIONS, LARGE_SECTIONS, List.of(API_SERVER, LINKS)).flatMap(List::stream).map(one -> one.line(rounds)).toList();
     }
 
     private Optional<Path> apiServer() {
