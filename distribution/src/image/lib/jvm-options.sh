@@ -16,9 +16,9 @@ choose_version_options() {
 choose_tuning_options() {
     case ${TENON_TUNING:-default} in
         default) tuning_options= ;;
-        small | eager) tuning_options=$1/tuning-$TENON_TUNING.options ;;
+        small) tuning_options=$1/tuning-$TENON_TUNING.options ;;
         *)
-            printf 'tenon: TENON_TUNING=%s is unknown; the values are default, small and eager.\n' "$TENON_TUNING" >&2
+            printf 'tenon: TENON_TUNING=%s is unknown; the values are default and small.\n' "$TENON_TUNING" >&2
             exit 1
             ;;
     esac

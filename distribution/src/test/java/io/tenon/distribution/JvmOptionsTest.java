@@ -12,7 +12,6 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** How {@code bin/tenon} chooses among the files of JVM options. */
 class JvmOptionsTest {
@@ -30,11 +29,10 @@ class JvmOptionsTest {
         assertEquals(FOLDER.resolve("java-" + file + ".options").toString(), choose(version, "").ok());
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"small", "eager"})
-    void javaAcceptsTheOptionsOfATuning(String tuning) {
+    @Test
+    void javaAcceptsTheOptionsOfATuning() {
         List<String> command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin/java").toString()));
-        for (String file : choose(String.valueOf(Runtime.version().feature()), tuning).ok().split(" ", -1)) {
+        for (String file : choose(String.valueOf(Runtime.version().feature()), "small").ok().split(" ", -1)) {
             assertTrue(Files.isRegularFile(Path.of(file)), file);
             command.add("@" + file);
         }
@@ -47,6 +45,6 @@ class JvmOptionsTest {
     void unknownTuningIsRefusedWithTheKnownOnes() {
         CommandResult refused = choose("25", "../../conf/jvm");
         assertEquals(1, refused.exitCode());
-        assertTrue(refused.output().contains("TENON_TUNING=../../conf/jvm is unknown; the values are default, small and eager"), refused.output());
+        assertTrue(refused.output().contains("TENON_TUNING=../../conf/jvm is unknown; the values are default and small"), refused.output());
     }
 }
