@@ -104,7 +104,7 @@ write_addresses() {
             "$page" >"$work/page"
         cp "$work/page" "$page"
     done
-    sed -i 's|^\$ distribution/target/tenon/bin/|$ bin/|' README.md
+    sed -i 's|^\$ \./tenon |$ bin/tenon |' README.md
 }
 
 configure() {

@@ -22,6 +22,13 @@ find_jdk() (
     echo "${java%/bin/java}"
 )
 
+# Fails with a message unless Maven is installed.
+require_maven() {
+    command -v mvn >/dev/null && return
+    echo 'Maven is needed, and mvn is not on the PATH. Install it with "apt-get install maven", or from https://maven.apache.org.' >&2
+    return 1
+}
+
 # Builds one module and the modules that it depends on, without the linter. Maven prints only warnings and errors.
 #   $1: the module's folder
 #   $2: a path below that folder that no other module has; the tests of the other modules are not compiled (profile "dependency" in pom.xml)
@@ -29,10 +36,7 @@ find_jdk() (
 build_module() (
     module=$1 own_path=$2
     shift 2
-    if ! command -v mvn >/dev/null; then
-        echo "Maven is needed, and mvn is not on the PATH." >&2
-        exit 1
-    fi
+    require_maven || exit 1
     JAVA_HOME=$(find_jdk) || exit 1
     export JAVA_HOME
     cd "$root" || exit 1

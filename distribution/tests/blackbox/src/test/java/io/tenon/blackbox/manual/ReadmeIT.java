@@ -83,6 +83,8 @@ class ReadmeIT {
             assertEquals(404, statusOfV2(addresses));
             Terminal.compare(readme.take("Tenon"), UnaryOperator.identity(), runner);
             assertEquals(200, statusOfV2(addresses));
+            assertTrue(runner.apply(start.getLast() + " shell -c bundles").lines()
+                    .anyMatch(line -> line.matches(".* raft-prevote +\\S+ +active .*")), "the example leaves PreVote off");
             assertTrue(Files.readAllLines(folder.resolve("default.etcd/member/tenon/MANIFEST")).contains("engine=rocksdb"));
             Terminal.compare(readme.take("What it adds to etcd"), UnaryOperator.identity(), runner);
         }
@@ -103,8 +105,8 @@ class ReadmeIT {
             assertEquals(List.of("curl", "tar"), commands.stream().map(command -> command.split(" ", 2)[0]).toList());
             return Files.createSymbolicLink(folder.resolve("bin"), ServerKind.image().resolve("bin"));
         }
-        assertEquals(List.of("mvn -Dserver package"), commands);
-        return Files.createSymbolicLink(Files.createDirectories(folder.resolve("distribution/target")).resolve("tenon"), ServerKind.image());
+        assertEquals(List.of(), commands);
+        return Files.createSymbolicLink(folder.resolve("tenon"), SOURCES.resolve("tenon").toAbsolutePath());
     }
 
     @Test
