@@ -35,7 +35,7 @@
 
   <properties>
     <!-- The version of Tenon. Exported packages have versions of their own, which do not follow it. -->
-    <revision>0.4.0</revision>
+    <revision>0.5.0</revision>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Fixed, so that two builds of one commit give the same bytes. -->
     <project.build.outputTimestamp>2025-11-01T00:00:00Z</project.build.outputTimestamp>
@@ -443,6 +443,8 @@
                     <include>image/lib/*/*.jar</include>
                     <include>tenon/lib/**/*.jar</include>
                     <include>tenon/bundles/*/*.jar</include>
+                    <!-- The script "tenon" keeps the checksum of the sources that it has built, which may not be those of this build. -->
+                    <include>sources.cksum</include>
                   </includes>
                   <excludes><exclude>**/tenon-*.jar</exclude></excludes>
                 </fileset>

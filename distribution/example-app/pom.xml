@@ -11,7 +11,7 @@
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.compiler.release>17</maven.compiler.release>
-    <tenon.version>0.4.0</tenon.version>
+    <tenon.version>0.5.0</tenon.version>
     <!-- 4 brings JUnit 6, and 3.5 brings JUnit 5. -->
     <spring-boot.version>4.2.0</spring-boot.version>
   </properties>

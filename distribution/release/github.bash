@@ -47,7 +47,7 @@ upload_github() {
     if [ -z "$github_release" ]; then
         call_api github "${option[github]}/releases" "${json[@]}" "$(jq -n --arg version "$version" --arg docs "$project_url/blob/v$version/docs" '{
             tag_name: "v\($version)", name: "Tenon \($version)", draft: true,
-            body: "[Installing](\($docs)/installing.md) describes these files. Read [Upgrading](\($docs)/upgrading.md) before you upgrade."}')"
+            body: "[Installing](\($docs)/installing.md) describes these files. [Upgrading](\($docs)/upgrading.md) links the changelog."}')"
         github_release=$(<"$work/answer")
     fi
     for id in "${incomplete_assets[@]}"; do

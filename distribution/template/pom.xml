@@ -11,7 +11,7 @@
   <name>Template: a storage engine and a command</name>
 
   <properties>
-    <tenon.version>0.4.0</tenon.version>
+    <tenon.version>0.5.0</tenon.version>
     <!-- For bnd, which does not see a -Dtenon.version of the command line. -->
     <tenon.built>${tenon.version}</tenon.built>
     <maven.compiler.release>25</maven.compiler.release>

@@ -61,7 +61,7 @@ class PrepareIT {
         CommandResult.of("tar", "-C", folder.toString(), "-xzf", archive.toString()).ok();
         Path home = folder.resolve("tenon-" + VERSION);
         // LinkTest checks that links stay within these files, so a complete copy has working links.
-        for (String part : List.of("README.md", "CONTRIBUTING.md", "LICENSE", "docs")) {
+        for (String part : List.of("README.md", "CHANGELOG.md", "CONTRIBUTING.md", "LICENSE", "docs")) {
             CommandResult.of("diff", "--recursive", "--brief", "../" + part, home.resolve(part).toString()).ok();
         }
         assertTakesClasses(home, Map.of());

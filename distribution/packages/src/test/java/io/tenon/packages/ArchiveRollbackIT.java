@@ -1,8 +1,6 @@
 package io.tenon.packages;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -35,12 +33,13 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class ArchiveRollbackIT extends UpgradeStory {
     private static final List<String> ENGINES = List.of("mvstore", "rocksdb", "bolt");
-    private static final String SIGNERS_FLAG = "tenon-rollout-signers-file";
-    private static final String PATCH = "99.0.0";
+    /** The version of the fixes of bundles that the operator has deployed on the previous release. */
+    private static final String FIX = PreviousRelease.VERSION + ".fix1";
 
     @TempDir
     private Path folder;
     private final List<Host> hosts = new ArrayList<>();
+    private JarSigning key;
 
     private record Host(Path root, String clientUrl, ServerProcess member) {
     }
@@ -51,9 +50,6 @@ class ArchiveRollbackIT extends UpgradeStory {
      * @param zstd the version of the bundle, or an empty text if it does not run. The same holds for the other bundles.
      */
     private record Effects(String maxTxnOps, String watch, String zstd, String quotaBytes, String lease, String console) {
-        static Effects withoutChoices(String version) {
-            return new Effects("128", version, "", "0", version, version);
-        }
     }
 
     @BeforeEach
@@ -66,6 +62,8 @@ class ArchiveRollbackIT extends UpgradeStory {
                 openssl req -x509 $key -subj /CN=ca -keyout ca.key -out ca.crt
                 openssl req $key -subj /CN=root -keyout tls.key |
                     openssl x509 -req -CA ca.crt -CAkey ca.key -CAcreateserial -extfile <(echo subjectAltName=IP:127.0.0.1) -out tls.crt""");
+        key = JarSigning.newKey("test");
+        key.writeSignersFile(signersFile());
         Map<String, String> peerUrls = ENGINES.stream().collect(Collectors.toMap(engine -> engine, _ -> "https://127.0.0.1:" + FreePorts.next()));
         for (String engine : ENGINES) {
             Host host = host(engine, peerUrls);
@@ -83,6 +81,7 @@ class ArchiveRollbackIT extends UpgradeStory {
         List<String> command = new ArrayList<>(List.of(root + "/opt/tenon/bin/tenon", "--name=" + engine, "--data-dir=" + root + "/var/lib/tenon",
                 "--listen-client-urls=" + clientUrl, "--advertise-client-urls=" + clientUrl, "--listen-peer-urls=" + peerUrls.get(engine),
                 "--initial-advertise-peer-urls=" + peerUrls.get(engine), "--tenon-storage-engine=" + engine, "--tenon-backup-url=" + backupUrl(),
+                "--tenon-rollout-signers-file=" + signersFile(),
                 "--initial-cluster=" + ENGINES.stream().map(name -> name + "=" + peerUrls.get(name)).collect(Collectors.joining(","))));
         for (String side : List.of("--", "--peer-")) {
             command.addAll(List.of(side + "cert-file=" + folder + "/tls.crt", side + "key-file=" + folder + "/tls.key",
@@ -102,46 +101,45 @@ class ArchiveRollbackIT extends UpgradeStory {
         List<String> upgrade = blocks("Upgrading on hosts", 4);
         List<String> back = blocks("Going back on hosts", 2);
         try (WriteLoad load = new WriteLoad(arguments -> etcdctl(arguments.toArray(String[]::new)))) {
+            makeChoices();
+            assertChoicesHold("200", PreviousRelease.VERSION, FIX);
             deleteAndCompact("/before/");
             String status = run(upgrade.getFirst().replace("https://10.0.0.1:2379", hosts.getFirst().clientUrl()));
             String leader = find("\\| (https://\\S+) .* true \\|", status);
-            JarSigning key = JarSigning.newKey("test");
-            key.writeSignersFile(signersFile());
             changeEach(hosts.stream().sorted(Comparator.comparing(each -> each.clientUrl().equals(leader))).toList(), upgrade.subList(1, 3), load);
             assertAllRun(Packages.VERSION);
             assertHashesAgree(run(upgrade.getLast()));
             assertUndoneFromTheBin("/before/");
-            makeChoices(key);
-            assertChoicesHold();
+            assertChoicesHold("200", Packages.VERSION, Packages.VERSION);
+            rollOut("set max-txn-ops=300");
             deleteAndCompact("/upgraded/");
             // The previous release then has to recover from a base that this build has written.
             tenon("shell", "-c", "backup save").ok();
 
-            assertNewFlagIsRefused(hosts.getFirst());
             changeEach(hosts.subList(0, 1), back, load);
-            awaitTransports(hosts.get(1), Map.of("mvstore", "http", "bolt", "zstd"));
+            awaitTransports(hosts.get(1), Map.of("mvstore", "zstd", "bolt", "zstd"));
             changeEach(hosts.subList(1, 3), back, load);
             assertAllRun(PreviousRelease.VERSION);
-            hosts.forEach(host -> awaitEffects(host, Effects.withoutChoices(PreviousRelease.VERSION)));
+            assertChoicesHold("300", PreviousRelease.VERSION, PreviousRelease.VERSION);
             assertHashesAgree(run(upgrade.getLast()));
             assertUndoneFromTheBin("/upgraded/");
             load.assertNothingIsLost();
             assertEquals(List.of(), load.failures());
         }
         assertBackupRecovers(backupUrl(), "load/", folder + "/recovered.db");
-        assertSecondUpgradeRestoresChoices(upgrade);
+        assertSecondUpgradeKeepsChoices(upgrade);
     }
 
-    /** The previous release has left the files of the choices alone, so they count again without a command. The last rollout can be undone. */
-    private void assertSecondUpgradeRestoresChoices(List<String> upgrade) {
+    /** The last rollout can still be undone after two changes of the release. */
+    private void assertSecondUpgradeKeepsChoices(List<String> upgrade) {
         // The new load writes the same keys.
         etcdctl("del", "--prefix", "load/").ok();
         try (WriteLoad load = new WriteLoad(arguments -> etcdctl(arguments.toArray(String[]::new)))) {
             changeEach(hosts, upgrade.subList(1, 3), load);
             assertAllRun(Packages.VERSION);
-            assertChoicesHold();
+            assertChoicesHold("300", Packages.VERSION, Packages.VERSION);
             rollOut("undo");
-            awaitTransports(hosts.get(1), Map.of("mvstore", "http", "bolt", "http"));
+            assertChoicesHold("200", Packages.VERSION, Packages.VERSION);
             assertHashesAgree(run(upgrade.getLast()));
             load.assertNothingIsLost();
             assertEquals(List.of(), load.failures());
@@ -157,18 +155,18 @@ class ArchiveRollbackIT extends UpgradeStory {
         }
     }
 
-    private void makeChoices(JarSigning key) throws IOException {
+    private void makeChoices() throws IOException {
         rollOut("set max-txn-ops=200");
-        rollOut("deploy " + patch("watch", key));
+        rollOut("deploy " + patch("watch"));
         rollOut("start transport-zstd");
         tenon("shell", "-c", "config set quota-backend-bytes=1GiB --keep").ok();
-        tenon("shell", "-c", "update lease " + patch("lease", key) + " --keep").ok();
+        tenon("shell", "-c", "update lease " + patch("lease") + " --keep").ok();
         tenon("shell", "-c", "stop console --keep").ok();
     }
 
-    private Path patch(String bundle, JarSigning key) throws IOException {
-        Path shipped = hosts.getFirst().root().resolve("opt/tenon/bundles/3-state/tenon-" + bundle + "-" + Packages.VERSION + ".jar");
-        return key.signAs(shipped, PATCH, Files.createTempFile(folder, bundle, ".jar"));
+    private Path patch(String bundle) throws IOException {
+        Path shipped = hosts.getFirst().root().resolve("opt/tenon/bundles/3-state/tenon-" + bundle + "-" + PreviousRelease.VERSION + ".jar");
+        return key.signAs(shipped, FIX, Files.createTempFile(folder, bundle, ".jar"));
     }
 
     /** Each member first has to learn that the others are ready. */
@@ -178,10 +176,10 @@ class ArchiveRollbackIT extends UpgradeStory {
         tenon("shell", "-c", "rollout " + change + " --yes --observe 1s").ok();
     }
 
-    private void assertChoicesHold() {
-        String version = Packages.VERSION;
-        awaitEffects(hosts.getFirst(), new Effects("200", PATCH, version, "1073741824", PATCH, ""));
-        hosts.subList(1, 3).forEach(host -> awaitEffects(host, new Effects("200", PATCH, version, "0", version, version)));
+    /** @param fixed the version of the two bundles for which the operator has deployed a fix */
+    private void assertChoicesHold(String maxTxnOps, String version, String fixed) {
+        awaitEffects(hosts.getFirst(), new Effects(maxTxnOps, fixed, version, "1073741824", fixed, ""));
+        hosts.subList(1, 3).forEach(host -> awaitEffects(host, new Effects(maxTxnOps, fixed, version, "0", version, version)));
         awaitTransports(hosts.get(1), Map.of("mvstore", "zstd", "bolt", "zstd"));
     }
 
@@ -214,15 +212,6 @@ class ArchiveRollbackIT extends UpgradeStory {
                 .collect(Collectors.toMap(row -> row.get(key).getAsString(), row -> row.get(value).getAsString()));
     }
 
-    /** An operator changes only the link, and leaves a flag of this build in place. */
-    private void assertNewFlagIsRefused(Host host) {
-        host.member().stop();
-        linkPreviousRelease(host);
-        host.member().launch();
-        assertNotEquals(0, host.member().awaitExit());
-        assertTrue(host.member().log().contains("flag provided but not defined: -" + SIGNERS_FLAG), host.member()::log);
-    }
-
     private void linkPreviousRelease(Host host) {
         runOn(host, "ln -sfn /opt/tenon-" + PreviousRelease.VERSION + " /opt/tenon");
     }
@@ -242,12 +231,10 @@ class ArchiveRollbackIT extends UpgradeStory {
         }
     }
 
-    /** The operator sets the flag for signed jars with the upgrade, and removes it for the way back. */
     private void playSystemctl(Host host, String line) {
         ServerProcess member = host.member();
         if (line.equals("systemctl start tenon")) {
-            boolean isUpgraded = Files.exists(host.root().resolve("opt/tenon/lib/tenon-launcher-" + Packages.VERSION + ".jar"));
-            member.launch(isUpgraded ? List.of("--" + SIGNERS_FLAG + "=" + signersFile()) : List.of());
+            member.launch();
             member.awaitReady(ChartRelease.TIMEOUT);
             return;
         }

@@ -16,9 +16,9 @@ import java.util.Map;
  * {@code tenon.previous.checkout} names a checkout of that release to use instead, in which {@code mvn -Dcontainer -Detcdctl=FILE package} has run.
  */
 final class PreviousRelease {
-    static final String VERSION = "0.3.0";
+    static final String VERSION = "0.4.0";
 
-    private static final String COMMIT = "424c18bb";
+    private static final String COMMIT = "863b0cd7";
 
     private PreviousRelease() {
     }

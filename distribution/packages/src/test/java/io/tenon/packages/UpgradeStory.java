@@ -26,7 +26,7 @@ abstract class UpgradeStory {
 
     /** The code blocks of a section of the page. Fails if the section has more or fewer than the test runs. */
     static List<String> blocks(String heading, int count) throws IOException {
-        String section = find("(?s)\n### " + heading + "\n(.*?)\n##", Files.readString(Path.of("../../docs/upgrading.md")));
+        String section = find("(?s)\n### " + heading + "\n(.*?)(?:\n##|\\z)", Files.readString(Path.of("../../docs/upgrading.md")));
         List<String> blocks = BLOCK.matcher(section).results().map(block -> block.group(1)).toList();
         assertEquals(count, blocks.size(), heading);
         return blocks;

@@ -24,7 +24,7 @@ class LinkTest {
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
     private static final Pattern PAGE_NAME = Pattern.compile("\\bdocs/[\\w/-]+\\.md");
     /** What {@code distribution/src/assembly/image.xml} takes from the root. */
-    private static final Set<String> SHIPPED = Set.of("README.md", "CONTRIBUTING.md", "LICENSE", "docs");
+    private static final Set<String> SHIPPED = Set.of("README.md", "CHANGELOG.md", "CONTRIBUTING.md", "LICENSE", "docs");
 
     @Test
     void linksOfAllPagesResolve() throws IOException {

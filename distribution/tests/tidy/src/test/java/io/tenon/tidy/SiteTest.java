@@ -25,7 +25,7 @@ class SiteTest {
     private static final String BUILD = "../../release/site/build";
     private static final int NOT_INSTALLED = 77;
     private static final Map<String, String> MOVED = Map.of("../README.md", "quick-start.md", "../CONTRIBUTING.md", "contributing.md",
-            "adr/README.md", "adr/index.md");
+            "../CHANGELOG.md", "changelog.md", "adr/README.md", "adr/index.md");
     private static final Pattern LOCAL_LINK = Pattern.compile("(?:href|src)=\"(?![a-z]+:)([^\"]+)\"");
     private static final Pattern REMOTE_RESOURCE = Pattern.compile("<(?:link|script|img)[^>]*=\"(?:https?:)?//");
     private static final Pattern API_IMPORT = Pattern.compile("import (io\\.tenon\\.(?:api|spi|mapengine)\\.[\\w.]+);");

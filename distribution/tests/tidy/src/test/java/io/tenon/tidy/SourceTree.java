@@ -66,8 +66,8 @@ record SourceTree(Path root) {
     /** The pages for people: those in the root and all below {@code docs}. */
     List<Path> pages() throws IOException {
         try (Stream<Path> files = Files.walk(root.resolve("docs"))) {
-            return Stream.concat(Stream.of(root.resolve("README.md"), root.resolve("CONTRIBUTING.md")), files.filter(file -> file.toString().endsWith(".md")))
-                    .sorted().toList();
+            return Stream.concat(Stream.of("README.md", "CHANGELOG.md", "CONTRIBUTING.md").map(root::resolve),
+                    files.filter(file -> file.toString().endsWith(".md"))).sorted().toList();
         }
     }
 }

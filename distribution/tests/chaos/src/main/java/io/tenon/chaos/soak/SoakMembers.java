@@ -98,14 +98,14 @@ final class SoakMembers {
     void start(List<String> flags) {
         commonFlags.addAll(flags);
         for (MemberProcess member : cluster.members()) {
-            plan.upgradeFrom().ifPresentOrElse(old -> launch(member, old, List.of()), () -> launchCurrent(member));
+            plan.upgradeFrom().ifPresentOrElse(old -> launch(member, old), () -> launchCurrent(member));
         }
         awaitVoters();
     }
 
-    /** Starts a member with this build, and with the flags that version 0.3.0 lacks. */
+    /** Starts a member with this build. */
     void launchCurrent(MemberProcess member) {
-        launch(member, ServerKind.image(), List.of("--tenon-rollout-signers-file=" + signersFile));
+        launch(member, ServerKind.image());
     }
 
     /** Writes a copy of one of this build's bundles with another version, and signs it with the key that the members trust. */
@@ -115,9 +115,9 @@ final class SoakMembers {
         }
     }
 
-    private void launch(MemberProcess member, Path installation, List<String> flags) {
+    private void launch(MemberProcess member, Path installation) {
         SystemCommand.run("ln", "-sfn", installation.toAbsolutePath().toString(), member.logFile().resolveSibling(INSTALLATION).toString());
-        member.launch(Stream.concat(commonFlags.stream(), flags.stream()).toList());
+        member.launch(Stream.concat(commonFlags.stream(), Stream.of("--tenon-rollout-signers-file=" + signersFile)).toList());
     }
 
     /** Waits until all members serve, as the only members and as voters. */
