@@ -416,8 +416,6 @@
                     <include>bundles/tenon-*.jar</include>
                     <include>lib/tenon-*.jar</include>
                     <include>image/lib/*/tenon-*.jar</include>
-                    <include>tenon/lib/**/tenon-*.jar</include>
-                    <include>tenon/bundles/*/tenon-*.jar</include>
                   </includes>
                   <excludes>
                     <exclude>**/*-${project.version}.*</exclude>
@@ -441,12 +439,18 @@
                     <include>bundles/*.jar</include>
                     <include>lib/*.jar</include>
                     <include>image/lib/*/*.jar</include>
+                  </includes>
+                  <excludes><exclude>**/tenon-*.jar</exclude></excludes>
+                </fileset>
+                <fileset>
+                  <!-- The server loses all jars, because a bundle may also have been removed, or moved to another folder. -->
+                  <directory>${project.build.directory}</directory>
+                  <includes>
                     <include>tenon/lib/**/*.jar</include>
                     <include>tenon/bundles/*/*.jar</include>
                     <!-- The script "tenon" keeps the checksum of the sources that it has built, which may not be those of this build. -->
                     <include>sources.cksum</include>
                   </includes>
-                  <excludes><exclude>**/tenon-*.jar</exclude></excludes>
                 </fileset>
               </filesets>
             </configuration>
