@@ -22,6 +22,7 @@
   <modules>
     <module>lib-grpc</module>
     <module>lib-bolt</module>
+    <module>lib-storage</module>
     <module>lib-tls</module>
     <module>lib-http</module>
     <module>lib-bcrypt</module>

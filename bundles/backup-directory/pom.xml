@@ -19,4 +19,8 @@
     <bundle.name>io.tenon.backup.directory</bundle.name>
     <bundle.category>Undo and backup</bundle.category>
   </properties>
+
+  <dependencies>
+    <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-storage</artifactId></dependency>
+  </dependencies>
 </project>

@@ -21,6 +21,7 @@
   </properties>
 
   <dependencies>
+    <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-storage</artifactId></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-bolt</artifactId></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-lz4</artifactId></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-tls</artifactId></dependency>

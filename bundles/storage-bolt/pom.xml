@@ -24,6 +24,7 @@
   </properties>
 
   <dependencies>
+    <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-storage</artifactId></dependency>
     <dependency>
       <groupId>io.tenon</groupId>
       <artifactId>tenon-lib-bolt</artifactId>

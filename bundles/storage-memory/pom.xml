@@ -18,4 +18,8 @@
     <bundle.name>io.tenon.storage.memory</bundle.name>
     <bundle.category>Storage engines</bundle.category>
   </properties>
+
+  <dependencies>
+    <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-storage</artifactId></dependency>
+  </dependencies>
 </project>

@@ -6,7 +6,7 @@ built=$work/artifacts
 
 # The modules whose artifacts other projects use, with their dependencies and their parents.
 MAVEN_MODULES=(.:tenon kernel:tenon-kernel kernel/wire:tenon-wire kernel/api:tenon-api kernel/testkit:tenon-testkit kernel/servers:tenon-servers
-    distribution/libraries/embedded/api:tenon-embedded distribution/libraries/embedded/runtime:tenon-embedded-runtime)
+    bundles/lib-storage:tenon-lib-storage distribution/libraries/embedded/api:tenon-embedded distribution/libraries/embedded/runtime:tenon-embedded-runtime)
 
 # A clone has neither uncommitted changes nor files of earlier builds. Sets commit, commit_seconds and version. $1: the tag
 check_out() {

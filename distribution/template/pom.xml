@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!-- A bundle of one's own for Tenon. Copy this folder, change the names, and build it with "mvn package"; docs/extending.md tells the rest. It has no
-     parent on purpose: nothing but the contracts of kernel/api comes from Tenon. -->
+     parent on purpose: nothing but the contracts and the library for engines comes from Tenon. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
@@ -40,6 +40,13 @@
     <dependency>
       <groupId>io.tenon</groupId>
       <artifactId>tenon-api</artifactId>
+      <version>${tenon.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <!-- The code that storage engines share. The node has it too. -->
+    <dependency>
+      <groupId>io.tenon</groupId>
+      <artifactId>tenon-lib-storage</artifactId>
       <version>${tenon.version}</version>
       <scope>provided</scope>
     </dependency>

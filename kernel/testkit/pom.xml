@@ -19,6 +19,7 @@
   </properties>
 
   <dependencies>
+    <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-storage</artifactId></dependency>
     <dependency>
       <groupId>io.tenon</groupId>
       <artifactId>tenon-api</artifactId>

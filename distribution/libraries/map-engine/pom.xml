@@ -15,6 +15,7 @@
   <description>Makes a storage engine of an ordered map. Authors embed it in their bundle; no node loads it otherwise.</description>
 
   <dependencies>
+    <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-storage</artifactId></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-api</artifactId></dependency>
     <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.annotation.bundle</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.annotation.versioning</artifactId><scope>provided</scope></dependency>

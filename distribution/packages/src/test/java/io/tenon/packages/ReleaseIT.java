@@ -135,7 +135,7 @@ class ReleaseIT {
                 done
                 tar -tf downloads/*-sources.tar.gz "tenon-$1-sources/distribution/"{packages/compose/compose.yaml,template/pom.xml}
                 jq -e '["libc6", "etcdctl", "openjdk", "grpc-core"] - [.components[].name] == []' downloads/*-oci-$3.cdx.json
-                for name in api wire testkit servers embedded; do
+                for name in api wire lib-storage testkit servers embedded; do
                     unzip -Z1 "served/maven/$2/tenon-$name/$1/"*-sources.jar | grep -c 'java$'
                     unzip -Z1 "served/maven/$2/tenon-$name/$1/"*-javadoc.jar | grep -c 'io/tenon/.*html$'
                 done

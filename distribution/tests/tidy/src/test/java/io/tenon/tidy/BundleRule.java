@@ -19,9 +19,12 @@ final class BundleRule {
     /** Packages of library bundles, each with all below it. A new library is named here and in docs/adr. */
     private static final List<String> LIBRARIES = List.of("org.slf4j", "com.google.protobuf", "com.google.common", "com.google.rpc",
             "io.grpc", "io.netty", "io.perfmark", "at.favre.lib.crypto.bcrypt", "org.eclipse.jetty", "org.h2.mvstore", "org.apache.felix.service.command",
-            "io.tenon.bolt", "io.tenon.grpc", "io.tenon.http", "io.tenon.lz4", "io.tenon.tls", "org.rocksdb", "com.google.gson");
+            "io.tenon.bolt", "io.tenon.commands", "io.tenon.grpc", "io.tenon.http", "io.tenon.lz4", "io.tenon.tls", "org.rocksdb", "com.google.gson");
 
     private static final List<String> KERNEL = List.of("io.tenon.api", "io.tenon.spi", "io.tenon.wire");
+
+    /** The engines of authors import this package, so it is not named after its bundle. */
+    private static final String STORAGE_LIBRARY = "io.tenon.spi.storage.session";
 
     /** Packages of the JDK besides java.*, which is never imported. */
     private static final Set<String> JDK = ModuleLayer.boot().modules().stream()
@@ -65,7 +68,7 @@ final class BundleRule {
                     .forEach(own -> complaints.add("does not export " + own));
         }
         for (String imported : ManifestHeaders.names(manifest.getValue("Import-Package"))) {
-            if (library ? within(imported, "io.tenon") : !mayImport(imported)) {
+            if (!mayImport(imported) && (!library || within(imported, "io.tenon"))) {
                 complaints.add("imports " + imported);
             }
         }
@@ -83,7 +86,8 @@ final class BundleRule {
     }
 
     private static boolean isOwn(String module, String name, String own) {
-        return within(own, packageOf(module, name)) || module.equals("kernel/api") && within(own, "io.tenon.spi");
+        return within(own, packageOf(module, name)) || module.equals("kernel/api") && within(own, "io.tenon.spi") && !own.equals(STORAGE_LIBRARY)
+                || module.equals("bundles/lib-storage") && own.equals(STORAGE_LIBRARY);
     }
 
     /** The packages of Tenon's own libraries lack the prefix of the folder: {@code bundles/lib-bolt} has {@code io.tenon.bolt}. */

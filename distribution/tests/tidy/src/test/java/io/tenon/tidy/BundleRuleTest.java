@@ -45,9 +45,9 @@ class BundleRuleTest {
     }
 
     @Test
-    void libraryBundleMayImportAnythingButTenon() {
-        assertEquals(List.of("bundles/lib-x imports io.tenon.api"),
-                complaints("bundles/lib-x", named("io.tenon.lib.x", Map.of("Import-Package", "org.example,io.tenon.api"))));
+    void libraryMayImportAnythingButAnotherBundle() {
+        assertEquals(List.of("bundles/lib-x imports io.tenon.raft"),
+                complaints("bundles/lib-x", named("io.tenon.lib.x", Map.of("Import-Package", "org.example,io.tenon.api,io.tenon.raft"))));
     }
 
     @Test

@@ -115,4 +115,13 @@ public final class DurableFiles {
         /** @param entry a file, a symbolic link, or a directory that is empty by now */
         void delete(Path entry) throws IOException;
     }
+
+    /**
+     * The free bytes on the disk of a folder. A {@code FileStore} would need a line in the table of mounts, which the root of a chroot lacks.
+     *
+     * @throws IOException the folder does not exist
+     */
+    public static long usableBytes(Path folder) throws IOException {
+        return folder.toRealPath().toFile().getUsableSpace();
+    }
 }

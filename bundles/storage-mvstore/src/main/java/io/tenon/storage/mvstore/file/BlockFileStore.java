@@ -1,6 +1,6 @@
 package io.tenon.storage.mvstore.file;
 
-import io.tenon.spi.storage.EarlySync;
+import io.tenon.spi.storage.session.EarlySync;
 import io.tenon.spi.storage.session.StoreDisk;
 import java.io.IOException;
 import java.lang.invoke.MethodHandles;

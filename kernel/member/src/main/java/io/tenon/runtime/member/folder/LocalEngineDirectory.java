@@ -7,7 +7,6 @@ import io.tenon.runtime.member.storage.GradualDeletion;
 import io.tenon.runtime.member.storage.LogFingerprint;
 import io.tenon.runtime.member.storage.Manifest;
 import io.tenon.spi.history.HistoryKeeper;
-import io.tenon.spi.storage.session.DiskSpace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -112,6 +111,6 @@ public final class LocalEngineDirectory implements EngineDirectory {
 
     @Override
     public long freeBytes() throws IOException {
-        return DiskSpace.of(data.engines()).usableBytes();
+        return DurableFiles.usableBytes(data.engines());
     }
 }

@@ -1,5 +1,6 @@
 package io.tenon.runtime.member.swap;
 
+import io.tenon.api.disk.DurableFiles;
 import io.tenon.api.swap.PreviousStore;
 import io.tenon.api.swap.SwapRefusedException;
 import io.tenon.runtime.member.NodeParts;
@@ -12,7 +13,6 @@ import io.tenon.runtime.member.storage.StorePlace;
 import io.tenon.spi.storage.EngineCorruptException;
 import io.tenon.spi.storage.EngineView;
 import io.tenon.spi.storage.StorageEngine;
-import io.tenon.spi.storage.session.DiskSpace;
 import java.io.File;
 import java.io.IOException;
 import java.time.Duration;
@@ -76,7 +76,7 @@ public final class EngineTrial {
     Manifest.Previous begin(Manifest serving) throws IOException {
         beganNanos = node.host().nowNanos();
         return generations.previous().orElse(new Manifest.Previous(serving.withPrevious(Optional.empty()),
-                logBytes() + Math.min(MAX_LOG_GROWTH_BYTES, DiskSpace.of(node.logFolder()).usableBytes() / 2)));
+                logBytes() + Math.min(MAX_LOG_GROWTH_BYTES, DurableFiles.usableBytes(node.logFolder()) / 2)));
     }
 
     private long logBytes() {

@@ -1,5 +1,6 @@
-package io.tenon.spi.storage;
+package io.tenon.spi.storage.session;
 
+import io.tenon.spi.storage.Aside;
 import java.io.IOException;
 
 /**

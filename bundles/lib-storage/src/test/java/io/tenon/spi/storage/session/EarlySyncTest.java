@@ -1,4 +1,4 @@
-package io.tenon.spi.storage;
+package io.tenon.spi.storage.session;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
