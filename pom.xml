@@ -156,6 +156,7 @@
       <dependency><groupId>io.tenon</groupId><artifactId>tenon-backup-directory</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-grpc</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-bolt</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-commands</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-storage</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-tls</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-bcrypt</artifactId><version>${project.version}</version></dependency>

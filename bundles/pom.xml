@@ -22,6 +22,7 @@
   <modules>
     <module>lib-grpc</module>
     <module>lib-bolt</module>
+    <module>lib-commands</module>
     <module>lib-storage</module>
     <module>lib-tls</module>
     <module>lib-http</module>

@@ -22,6 +22,7 @@
   </properties>
 
   <dependencies>
+    <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-commands</artifactId></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-http</artifactId></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-tls</artifactId></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-json</artifactId></dependency>

@@ -20,6 +20,7 @@
   </properties>
 
   <dependencies>
+    <dependency><groupId>io.tenon</groupId><artifactId>tenon-api</artifactId></dependency>
     <!-- Netty. -->
     <dependency>
       <groupId>io.tenon</groupId>

@@ -18,4 +18,8 @@
     <bundle.name>io.tenon.top</bundle.name>
     <bundle.category>Administration</bundle.category>
   </properties>
+
+  <dependencies>
+    <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-commands</artifactId></dependency>
+  </dependencies>
 </project>

@@ -20,6 +20,7 @@
   </properties>
 
   <dependencies>
+    <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-http</artifactId></dependency>
     <!-- Unpacked into this jar, so the image has no jar of it. -->
     <dependency>
       <groupId>com.github.luben</groupId>

@@ -20,6 +20,7 @@
   </properties>
 
   <dependencies>
+    <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-commands</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-launcher</artifactId></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-classpath</artifactId></dependency>
     <dependency>

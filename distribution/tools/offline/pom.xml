@@ -20,6 +20,7 @@
   </properties>
 
   <dependencies>
+    <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-commands</artifactId></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-storage</artifactId></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-api</artifactId></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-wire</artifactId></dependency>

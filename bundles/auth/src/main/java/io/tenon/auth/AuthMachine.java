@@ -14,7 +14,6 @@ import io.tenon.api.auth.Admission;
 import io.tenon.api.auth.Auth;
 import io.tenon.api.auth.Demand;
 import io.tenon.api.auth.Gate;
-import io.tenon.api.config.AuthChoice;
 import io.tenon.api.config.Compat;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.loop.ExpiryClock;

@@ -1,6 +1,5 @@
 package io.tenon.auth;
 
-import io.tenon.api.config.TokenOptions;
 import io.tenon.tls.Pem;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,8 +1,6 @@
 package io.tenon.auth;
 
-import io.tenon.api.config.AuthChoice;
 import io.tenon.api.config.SmallTextFile;
-import io.tenon.api.config.TokenOptions;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;

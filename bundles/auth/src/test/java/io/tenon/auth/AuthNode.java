@@ -11,7 +11,6 @@ import io.tenon.api.auth.Admission;
 import io.tenon.api.auth.Auth;
 import io.tenon.api.auth.Demand;
 import io.tenon.api.auth.Gate;
-import io.tenon.api.config.AuthChoice;
 import io.tenon.api.config.Compat;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.testkit.state.ImmediateProposals;

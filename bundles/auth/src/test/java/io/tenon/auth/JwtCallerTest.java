@@ -10,7 +10,6 @@ import io.tenon.api.auth.Admission;
 import io.tenon.api.auth.Demand;
 import io.tenon.api.auth.Demand.Freshness;
 import io.tenon.api.config.Compat;
-import io.tenon.api.config.TokenOptions;
 import io.tenon.testkit.state.MemoryTables;
 import io.tenon.testkit.state.RecordedReply;
 import io.tenon.wire.etcdserverpb.AuthRoleAddRequest;

@@ -2,7 +2,6 @@ package io.tenon.auth;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.tenon.api.config.AuthChoice;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.api.maintenance.DatabaseSnapshot;
-import io.tenon.api.text.Times;
 import io.tenon.backup.archive.Recovery;
 import io.tenon.bolt.BoltSource;
 import io.tenon.bolt.BoltWriter;
+import io.tenon.commands.Times;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -11,7 +11,6 @@ import io.tenon.api.cluster.Cluster;
 import io.tenon.api.cluster.ClusterMember;
 import io.tenon.api.cluster.MemberIds;
 import io.tenon.api.config.Compat;
-import io.tenon.api.config.MembershipChoice;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.consensus.ConfChange;
 import io.tenon.api.consensus.ConfState;

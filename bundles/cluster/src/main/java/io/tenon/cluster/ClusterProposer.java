@@ -4,7 +4,6 @@ import io.tenon.api.Refusals;
 import io.tenon.api.Reply;
 import io.tenon.api.cluster.ClusterMember;
 import io.tenon.api.config.Compat;
-import io.tenon.api.config.MembershipChoice;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.api.proposal.Proposals;

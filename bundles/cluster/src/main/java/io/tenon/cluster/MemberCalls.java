@@ -9,7 +9,6 @@ import io.tenon.api.cluster.Cluster;
 import io.tenon.api.cluster.ClusterMember;
 import io.tenon.api.cluster.MemberIds;
 import io.tenon.api.cluster.MemberJson;
-import io.tenon.api.config.MembershipChoice;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.consensus.ConfChange.Kind;
 import io.tenon.api.consensus.ConfChange.Step;

@@ -1,10 +1,10 @@
 package io.tenon.console;
 
-import io.tenon.api.config.ConsoleChoice;
 import io.tenon.api.config.UrlAddress;
 import io.tenon.api.metrics.MetricSource;
 import io.tenon.api.status.BundleFaults;
 import io.tenon.console.http.Caller;
+import io.tenon.console.http.ConsoleChoice;
 import io.tenon.console.http.ConsolePort;
 import io.tenon.console.http.ConsolePort.Mode;
 import io.tenon.console.http.WebFiles;

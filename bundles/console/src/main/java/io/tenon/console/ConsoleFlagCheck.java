@@ -1,7 +1,7 @@
 package io.tenon.console;
 
-import io.tenon.api.config.ConsoleChoice;
 import io.tenon.api.config.NodeConfig;
+import io.tenon.console.http.ConsoleChoice;
 import io.tenon.spi.node.FlagCheck;
 
 /** Refuses a port that would carry passwords without TLS, before the node starts. */

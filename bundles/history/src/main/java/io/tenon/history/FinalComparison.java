@@ -1,10 +1,10 @@
 package io.tenon.history;
 
 import com.google.protobuf.ByteString;
-import io.tenon.api.history.KeyPattern;
 import io.tenon.api.history.RestoreItem;
 import io.tenon.api.history.RestoreItem.Detail;
 import io.tenon.api.history.RestoreItem.Outcome;
+import io.tenon.commands.KeyPattern;
 import io.tenon.history.KeyTrace.Kept;
 import io.tenon.spi.history.KeyInterpreter.KeyReader;
 import io.tenon.spi.history.UndoTask;

@@ -3,7 +3,7 @@ package io.tenon.history;
 import com.google.protobuf.ByteString;
 import io.tenon.api.Refusal;
 import io.tenon.api.StatusCode;
-import io.tenon.api.history.KeyPattern;
+import io.tenon.commands.KeyPattern;
 import io.tenon.spi.history.KeyInterpreter;
 import io.tenon.wire.mvccpb.KeyValue;
 import java.util.ArrayList;

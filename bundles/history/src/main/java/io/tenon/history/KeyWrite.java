@@ -1,9 +1,9 @@
 package io.tenon.history;
 
 import com.google.protobuf.ByteString;
-import io.tenon.api.history.KeyPattern;
 import io.tenon.api.history.RestoreItem;
 import io.tenon.api.history.RestoreItem.Outcome;
+import io.tenon.commands.KeyPattern;
 import io.tenon.spi.history.RestorePlan;
 import io.tenon.spi.history.RestorePlan.Role;
 import io.tenon.wire.etcdserverpb.Compare;

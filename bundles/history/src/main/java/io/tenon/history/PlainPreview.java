@@ -1,9 +1,9 @@
 package io.tenon.history;
 
 import com.google.protobuf.ByteString;
-import io.tenon.api.history.KeyPattern;
 import io.tenon.api.history.RestoreItem;
 import io.tenon.api.history.RestoreListener;
+import io.tenon.commands.KeyPattern;
 import io.tenon.wire.mvccpb.KeyValue;
 import java.util.ArrayList;
 import java.util.EnumMap;

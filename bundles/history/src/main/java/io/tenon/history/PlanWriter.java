@@ -1,7 +1,6 @@
 package io.tenon.history;
 
 import com.google.protobuf.ByteString;
-import io.tenon.api.history.KeyPattern;
 import io.tenon.api.history.RestoreItem;
 import io.tenon.api.history.RestoreItem.Outcome;
 import io.tenon.api.history.RestoreListener;
@@ -9,6 +8,7 @@ import io.tenon.api.history.RestoreOptions.Leased;
 import io.tenon.api.history.RestoreRequest.Leaseless;
 import io.tenon.api.history.RestoreRequest.Mode;
 import io.tenon.api.history.RestoreResult;
+import io.tenon.commands.KeyPattern;
 import io.tenon.history.KeyRestorer.Existing;
 import io.tenon.history.KeyRestorer.Written;
 import io.tenon.spi.history.KeyInterpreter;

@@ -2,10 +2,10 @@ package io.tenon.history;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.Refusals;
-import io.tenon.api.history.KeyPattern;
 import io.tenon.api.history.UndoRequest.Revisions;
 import io.tenon.api.kv.KeyHistory;
 import io.tenon.api.kv.KeyPrefix;
+import io.tenon.commands.KeyPattern;
 import io.tenon.history.DeletedGroups.Group;
 import io.tenon.spi.history.KeyInterpreter;
 import io.tenon.spi.history.KeyInterpreter.Phase;

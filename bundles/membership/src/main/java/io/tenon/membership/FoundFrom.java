@@ -2,7 +2,7 @@ package io.tenon.membership;
 
 import io.tenon.api.config.BadFlagException;
 import io.tenon.api.config.NodeConfig;
-import io.tenon.api.config.PeersChoice;
+import io.tenon.membership.rules.PeersChoice;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;

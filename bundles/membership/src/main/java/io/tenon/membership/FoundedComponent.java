@@ -1,8 +1,8 @@
 package io.tenon.membership;
 
 import io.tenon.api.config.NodeConfig;
-import io.tenon.api.config.PeersChoice;
 import io.tenon.membership.rules.ClusterEvidence;
+import io.tenon.membership.rules.PeersChoice;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;

@@ -1,8 +1,8 @@
 package io.tenon.membership;
 
-import io.tenon.api.config.PeersChoice;
 import io.tenon.membership.rules.MemberRounds;
 import io.tenon.membership.rules.Notice;
+import io.tenon.membership.rules.PeersChoice;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

@@ -1,9 +1,9 @@
 package io.tenon.membership;
 
-import io.tenon.api.config.PeersChoice;
 import io.tenon.api.config.SmallTextFile;
 import io.tenon.api.config.UrlAddress;
 import io.tenon.membership.rules.PeerList;
+import io.tenon.membership.rules.PeersChoice;
 import io.tenon.tls.DnsResolver;
 import java.io.IOException;
 import java.net.Inet6Address;

@@ -1,7 +1,7 @@
 package io.tenon.membership;
 
 import io.tenon.api.config.NodeConfig;
-import io.tenon.api.config.PeersChoice;
+import io.tenon.membership.rules.PeersChoice;
 import io.tenon.spi.node.FlagCheck;
 
 /** Refuses a list of peers that cannot be read, or that contradicts {@code --tenon-cluster-size}, and unusable flags of {@link FoundFrom}. */

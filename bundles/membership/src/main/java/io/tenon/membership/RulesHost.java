@@ -1,8 +1,8 @@
 package io.tenon.membership;
 
 import io.tenon.api.config.NodeConfig;
-import io.tenon.api.config.PeersChoice;
 import io.tenon.membership.rules.PeerList;
+import io.tenon.membership.rules.PeersChoice;
 import io.tenon.membership.rules.Surroundings;
 import io.tenon.spi.transport.PeerCalls;
 import io.tenon.tls.DnsResolver;

@@ -2,9 +2,9 @@ package io.tenon.membership;
 
 import io.tenon.api.Reply;
 import io.tenon.api.config.NodeConfig;
-import io.tenon.api.config.PeersChoice;
 import io.tenon.api.disk.DurableFiles;
 import io.tenon.membership.rules.PeerList;
+import io.tenon.membership.rules.PeersChoice;
 import io.tenon.spi.node.StartCheck;
 import io.tenon.tls.DnsResolver;
 import java.io.IOException;

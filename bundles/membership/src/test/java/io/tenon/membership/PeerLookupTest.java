@@ -2,8 +2,8 @@ package io.tenon.membership;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.tenon.api.config.PeersChoice;
 import io.tenon.membership.rules.PeerList;
+import io.tenon.membership.rules.PeersChoice;
 import io.tenon.testkit.FakeDnsServer;
 import java.io.IOException;
 import java.net.URI;

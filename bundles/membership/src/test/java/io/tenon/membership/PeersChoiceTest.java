@@ -8,7 +8,7 @@ import io.tenon.api.config.BadFlagException;
 import io.tenon.api.config.DeclaredFlags;
 import io.tenon.api.config.Flags;
 import io.tenon.api.config.NodeConfig;
-import io.tenon.api.config.PeersChoice;
+import io.tenon.membership.rules.PeersChoice;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

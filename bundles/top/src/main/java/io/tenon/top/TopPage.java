@@ -7,7 +7,7 @@ import io.tenon.api.call.LoadReports.Query;
 import io.tenon.api.call.LoadReports.Source;
 import io.tenon.api.call.LoadReports.View;
 import io.tenon.api.contract.Contracts;
-import io.tenon.api.text.Times;
+import io.tenon.commands.Times;
 import io.tenon.spi.console.PageSource;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,7 +1,6 @@
 package io.tenon.edge.json;
 
 import io.tenon.api.config.NodeConfig;
-import io.tenon.api.config.ProfilesChoice;
 import io.tenon.http.GetHandler;
 import io.tenon.http.HttpResponses;
 import io.tenon.http.RequestExecutor;
@@ -72,7 +71,7 @@ public final class ProfilesHandler extends GetHandler {
     @Override
     protected void get(Request request, Response response, Callback callback) {
         String path = Request.getPathInContext(request);
-        if (!ProfilesChoice.of(config.flags()).enabled()) {
+        if (!config.isOn("enable-pprof")) {
             HttpResponses.notFound(response, callback);
             return;
         }

@@ -6,7 +6,6 @@ import io.tenon.api.Refusal;
 import io.tenon.api.Refusals;
 import io.tenon.api.RefusedException;
 import io.tenon.api.call.ClientCall;
-import io.tenon.api.config.ConsoleChoice;
 import io.tenon.api.status.BundleFaults;
 import io.tenon.api.swap.SwapRefusedException;
 import io.tenon.http.HttpResponses;

@@ -1,7 +1,7 @@
 package io.tenon.console.http;
 
 import com.google.protobuf.ByteString;
-import io.tenon.api.history.KeyPattern;
+import io.tenon.commands.KeyPattern;
 import java.util.HexFormat;
 
 /**

@@ -1,7 +1,7 @@
 package io.tenon.listener.http;
 
-import io.tenon.api.http.BrowserRule;
 import io.tenon.grpc.call.CertificateName;
+import io.tenon.http.BrowserRule;
 import io.tenon.http.HttpResponses;
 import java.util.Objects;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.tenon.listener.http;
 
-import io.tenon.api.http.CleanPath;
 import io.tenon.api.request.RequestMemory;
+import io.tenon.http.CleanPath;
 import io.tenon.http.HttpResponses;
 import io.tenon.http.JettySetup;
 import io.tenon.http.LargeHeads;

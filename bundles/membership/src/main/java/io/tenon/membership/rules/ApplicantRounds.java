@@ -5,7 +5,6 @@ import io.tenon.api.Reply;
 import io.tenon.api.cluster.ClusterMember;
 import io.tenon.api.cluster.MemberIds;
 import io.tenon.api.cluster.NodeIdentity;
-import io.tenon.api.config.PeersChoice;
 import io.tenon.spi.discovery.Applicant;
 import io.tenon.spi.transport.PeerAnswer;
 import io.tenon.spi.transport.PeerRequest;

@@ -1,7 +1,6 @@
 package io.tenon.membership.rules;
 
 import io.tenon.api.cluster.MemberIds;
-import io.tenon.api.config.PeersChoice;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

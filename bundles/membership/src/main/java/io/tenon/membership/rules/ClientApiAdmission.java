@@ -6,7 +6,6 @@ import io.tenon.api.cluster.ClusterMember;
 import io.tenon.api.cluster.JsonFields;
 import io.tenon.api.cluster.MemberIds;
 import io.tenon.api.cluster.NodeIdentity;
-import io.tenon.api.config.PeersChoice;
 import io.tenon.spi.transport.PeerAnswer;
 import io.tenon.spi.transport.PeerRequest;
 import java.net.URI;

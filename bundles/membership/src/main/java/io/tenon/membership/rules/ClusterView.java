@@ -1,7 +1,6 @@
 package io.tenon.membership.rules;
 
 import io.tenon.api.cluster.ClusterMember;
-import io.tenon.api.config.PeersChoice;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;

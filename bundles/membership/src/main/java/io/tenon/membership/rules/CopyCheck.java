@@ -2,7 +2,6 @@ package io.tenon.membership.rules;
 
 import io.tenon.api.cluster.ClusterMember;
 import io.tenon.api.cluster.MemberIds;
-import io.tenon.api.config.PeersChoice;
 import io.tenon.spi.transport.PeerAddress;
 import java.time.Duration;
 import java.util.Collections;

@@ -4,7 +4,6 @@ import io.tenon.api.Refusals;
 import io.tenon.api.Reply;
 import io.tenon.api.cluster.ClusterMember;
 import io.tenon.api.cluster.MemberIds;
-import io.tenon.api.config.PeersChoice;
 import io.tenon.api.consensus.ConsensusStatus;
 import io.tenon.spi.transport.PeerAddress;
 import io.tenon.spi.transport.PeerAnswer;

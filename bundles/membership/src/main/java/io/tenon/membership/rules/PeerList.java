@@ -1,6 +1,5 @@
 package io.tenon.membership.rules;
 
-import io.tenon.api.config.PeersChoice;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;

@@ -2,7 +2,6 @@ package io.tenon.membership.rules;
 
 import io.tenon.api.Reply;
 import io.tenon.api.cluster.ClusterMember;
-import io.tenon.api.config.PeersChoice;
 import io.tenon.membership.rules.PeerState.StopPhase;
 import java.time.Duration;
 import java.util.List;

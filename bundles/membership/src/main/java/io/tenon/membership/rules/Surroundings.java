@@ -1,6 +1,5 @@
 package io.tenon.membership.rules;
 
-import io.tenon.api.config.MembershipChoice;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.spi.transport.PeerCalls;
 import java.net.URI;
@@ -23,7 +22,7 @@ public record Surroundings(Settings settings, Supplier<PeerList> list, PeerCalls
         public static Settings of(NodeConfig config) {
             return new Settings(config.name(), config.urls().initialAdvertisePeer().stream().map(URI::toString).distinct().sorted().toList(),
                     config.bootstrap().token(), config.bootstrap().state() == NodeConfig.Bootstrap.State.NEW,
-                    MembershipChoice.of(config.flags()).maxLearners());
+                    config.number("max-learners"));
         }
     }
 

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.tenon.api.Reply;
 import io.tenon.api.cluster.ClusterMember;
 import io.tenon.api.cluster.MemberIds;
-import io.tenon.api.config.PeersChoice;
 import io.tenon.spi.transport.PeerAnswer;
 import io.tenon.spi.transport.PeerRequest;
 import java.net.URI;

@@ -2,12 +2,12 @@ package io.tenon.shell.command;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.Slot;
-import io.tenon.api.history.KeyPattern;
 import io.tenon.api.history.KeyRecovery;
 import io.tenon.api.history.PurgeRequest;
 import io.tenon.api.history.PurgeResult;
 import io.tenon.api.history.RestoreRequest.Mode;
 import io.tenon.api.swap.EngineSwaps;
+import io.tenon.commands.KeyPattern;
 import io.tenon.shell.text.Cell;
 import io.tenon.shell.text.Report;
 import java.util.List;

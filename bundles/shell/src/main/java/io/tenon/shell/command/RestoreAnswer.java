@@ -2,12 +2,12 @@ package io.tenon.shell.command;
 
 import io.tenon.api.history.RestoreItem;
 import io.tenon.api.history.RestoreItem.Outcome;
-import io.tenon.api.history.RestoreListing;
 import io.tenon.api.history.RestoreOrigin;
 import io.tenon.api.history.RestoreRequest.Leaseless;
 import io.tenon.api.history.RestoreRequest.Mode;
 import io.tenon.api.history.RestoreResult;
 import io.tenon.api.history.UndoResult;
+import io.tenon.commands.RestoreListing;
 import io.tenon.shell.text.AmountFormat;
 import io.tenon.shell.text.Cell;
 import io.tenon.shell.text.Report;

@@ -2,10 +2,10 @@ package io.tenon.shell.command;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.Slot;
-import io.tenon.api.history.KeyPattern;
 import io.tenon.api.history.KeyRecovery;
 import io.tenon.api.history.RestoreRequest;
-import io.tenon.api.text.Times;
+import io.tenon.commands.KeyPattern;
+import io.tenon.commands.Times;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneId;

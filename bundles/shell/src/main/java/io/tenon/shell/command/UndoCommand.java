@@ -2,11 +2,11 @@ package io.tenon.shell.command;
 
 import io.tenon.api.Slot;
 import io.tenon.api.history.DeletedGroup;
-import io.tenon.api.history.KeyPattern;
 import io.tenon.api.history.KeyRecovery;
 import io.tenon.api.history.UndoRequest;
 import io.tenon.api.history.UndoRequest.Revisions;
-import io.tenon.api.text.Times;
+import io.tenon.commands.KeyPattern;
+import io.tenon.commands.Times;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;

@@ -5,7 +5,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonPrimitive;
 import com.google.protobuf.ByteString;
-import io.tenon.api.history.KeyPattern;
+import io.tenon.commands.KeyPattern;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;

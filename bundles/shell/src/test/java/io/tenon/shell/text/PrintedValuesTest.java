@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.tenon.api.text.Durations;
 import io.tenon.api.text.Sizes;
-import io.tenon.api.text.Times;
+import io.tenon.commands.Times;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;

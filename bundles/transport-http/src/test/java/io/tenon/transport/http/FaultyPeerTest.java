@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.api.config.Compat;
-import io.tenon.api.config.PeerTimeouts;
+import io.tenon.http.PeerTimeouts;
 import io.tenon.spi.transport.LocalMember;
 import io.tenon.testkit.transport.RecordingInbox;
 import io.tenon.tls.Tls;

@@ -4,11 +4,11 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.tenon.api.config.SocketChoice;
 import io.tenon.api.request.RequestMemory;
 import io.tenon.servers.FreePorts;
 import io.tenon.tls.Tls;
 import io.tenon.transport.http.server.PeerPort;
+import io.tenon.transport.http.server.SocketChoice;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.SocketException;

@@ -2,7 +2,6 @@ package io.tenon.transport.http;
 
 import io.tenon.api.NodeControl;
 import io.tenon.api.config.Compat;
-import io.tenon.api.config.SocketChoice;
 import io.tenon.api.request.RequestMemory;
 import io.tenon.servers.FreePorts;
 import io.tenon.spi.transport.LocalMember;
@@ -15,6 +14,7 @@ import io.tenon.tls.Tls;
 import io.tenon.transport.http.client.HttpCalls;
 import io.tenon.transport.http.client.PeerDialer;
 import io.tenon.transport.http.server.PeerPort;
+import io.tenon.transport.http.server.SocketChoice;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -26,8 +26,6 @@ class OptionalBundlesTest {
     private static final List<String> HOSTS = List.of("kernel/launcher/src/main/", "kernel/member/src/main/", "kernel/runtime/src/main/",
             "distribution/server/cli/src/main/", "distribution/server/classpath/src/main/");
     private static final String API = "kernel/api/src/main/";
-    /** Each of these types serves one optional bundle, and stays only because released jars of that bundle use it. Do not add to this list. */
-    private static final Set<String> RELEASED_EXCEPTIONS = Set.of("ConsoleChoice.java", "PeersChoice.java");
     /**
      * Text of {@code kernel/api} that is not searched: Javadoc, the messages for a provider that is absent or too old, and etcd's log format that has the name
      * of a bundle.
@@ -85,7 +83,7 @@ class OptionalBundlesTest {
             String path = tree.root().relativize(source).toString();
             if (HOSTS.stream().anyMatch(path::startsWith)) {
                 sources.put(path, Files.readString(source));
-            } else if (path.startsWith(API) && !RELEASED_EXCEPTIONS.contains(source.getFileName().toString())) {
+            } else if (path.startsWith(API)) {
                 sources.put(path, EXPLANATION.matcher(Files.readString(source)).replaceAll(""));
             }
         }

@@ -105,7 +105,7 @@ public enum FlagKind {
     }
 
     /** A boolean of checked flags; false if it is missing. */
-    static boolean isOn(Map<String, String> flags, String name) {
+    public static boolean isOn(Map<String, String> flags, String name) {
         return TRUE.contains(flags.getOrDefault(name, ""));
     }
 
@@ -167,7 +167,7 @@ public enum FlagKind {
     }
 
     /** Why a value cannot be read; the caller knows which flag it was for. */
-    static final class Malformed extends Exception {
+    public static final class Malformed extends Exception {
         Malformed(String reason) {
             super(reason);
         }

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 
 /** The flags as given, each readable in its notation, completed by the defaults of one etcd version. */
-record FlagValues(Map<String, Flag> table, Map<String, String> given) {
+public record FlagValues(Map<String, Flag> table, Map<String, String> given) {
 
     /** @throws BadFlagException if there is no such flag, or its value cannot be read, or asks for what is not there */
     static FlagValues read(Map<String, String> given, Compat compat) {
@@ -42,7 +42,7 @@ record FlagValues(Map<String, Flag> table, Map<String, String> given) {
     }
 
     /** @param flags as in {@link NodeConfig#flags()} */
-    static FlagValues checked(Map<String, String> flags) {
+    public static FlagValues checked(Map<String, String> flags) {
         return new FlagValues(FlagTable.of(Flags.compat(flags)), flags);
     }
 
@@ -72,7 +72,7 @@ record FlagValues(Map<String, Flag> table, Map<String, String> given) {
     }
 
     /** The value of a flag under its newest name, given under any. */
-    String text(String name) {
+    public String text(String name) {
         for (String each : List.of(name, FlagTable.EXPERIMENTAL + name)) {
             if (given.containsKey(each)) {
                 return given.get(each);
@@ -85,11 +85,11 @@ record FlagValues(Map<String, Flag> table, Map<String, String> given) {
         return flag.defaultValue();
     }
 
-    boolean bool(String name) {
+    public boolean bool(String name) {
         return read(name, FlagKind::bool);
     }
 
-    long number(String name) {
+    public long number(String name) {
         return read(name, FlagKind::number);
     }
 
@@ -109,7 +109,7 @@ record FlagValues(Map<String, Flag> table, Map<String, String> given) {
     }
 
     /** For a flag whose value 0 means its default, as in etcd. */
-    long numberOrDefault(String name) {
+    public long numberOrDefault(String name) {
         long number = number(name);
         return number == 0 ? defaults().number(name) : number;
     }
@@ -124,7 +124,7 @@ record FlagValues(Map<String, Flag> table, Map<String, String> given) {
         return new FlagValues(table, Map.of());
     }
 
-    List<URI> urls(String name) {
+    public List<URI> urls(String name) {
         return read(name, UrlList::parse);
     }
 

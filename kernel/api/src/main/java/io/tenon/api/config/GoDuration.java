@@ -9,19 +9,19 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Durations as Go writes and reads them: {@code 1h30m}, {@code 100ms}, {@code 1.5h}, {@code -5s}, {@code 0}. */
-final class GoDuration {
+public final class GoDuration {
 
     private static final Pattern PART = Pattern.compile("([0-9]+\\.?[0-9]*|\\.[0-9]+)(ns|us|µs|μs|ms|s|m|h)");
     private static final Map<String, Long> NANOS = Map.of("ns", 1L, "us", 1_000L, "µs", 1_000L, "μs", 1_000L, "ms", 1_000_000L,
             "s", 1_000_000_000L, "m", 60_000_000_000L, "h", 3_600_000_000_000L);
     /** 146 years. Longer durations become this, so that times in nanoseconds can be added and compared. */
-    static final Duration LONGEST = Duration.ofNanos(Long.MAX_VALUE / 2);
+    public static final Duration LONGEST = Duration.ofNanos(Long.MAX_VALUE / 2);
 
     private GoDuration() {
     }
 
     /** For checked flags; negative values become zero. */
-    static Duration ofChecked(String value) {
+    public static Duration ofChecked(String value) {
         try {
             Duration duration = parse(value);
             return duration.isNegative() ? Duration.ZERO : duration;
@@ -30,7 +30,7 @@ final class GoDuration {
         }
     }
 
-    static Duration parse(String value) throws Malformed {
+    public static Duration parse(String value) throws Malformed {
         boolean negative = value.startsWith("-");
         String parts = negative || value.startsWith("+") ? value.substring(1) : value;
         if (parts.equals("0")) {
@@ -62,7 +62,7 @@ final class GoDuration {
         return new BigDecimal(number).multiply(BigDecimal.valueOf(unitNanos)).setScale(0, RoundingMode.DOWN).longValueExact();
     }
 
-    static Duration atMostLongest(Duration duration) {
+    public static Duration atMostLongest(Duration duration) {
         return duration.compareTo(LONGEST) > 0 ? LONGEST : duration;
     }
 }

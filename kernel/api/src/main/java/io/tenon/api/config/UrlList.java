@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Parses and checks lists of URLs. The lists are sorted and without duplicates, as etcd does before it shows or hashes them. */
-final class UrlList {
+public final class UrlList {
 
     private static final Pattern IPV4 = Pattern.compile("((25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])(\\.(?!$)|$)){4}");
 
@@ -21,7 +21,7 @@ final class UrlList {
     }
 
     /** Parses comma-separated URLs. */
-    static List<URI> parse(String value) throws Malformed {
+    public static List<URI> parse(String value) throws Malformed {
         var urls = new TreeSet<String>();
         for (String each : value.split(",", -1)) {
             urls.add(checked(UrlAddress.withBareIpv4(each.strip())));

@@ -1,6 +1,6 @@
 package io.tenon.api.history;
 
-import io.tenon.api.text.Times;
+import io.tenon.commands.Times;
 import java.time.Instant;
 import java.time.ZonedDateTime;
 import java.util.Optional;

@@ -47,12 +47,6 @@ class FlagNotationTest {
     }
 
     @Test
-    void numbersOfAuthFlagsFollowGosNotation() {
-        AuthChoice choice = AuthChoice.of(Map.of("auth-token-ttl", "18446744073709551615", "bcrypt-cost", "0x0a"));
-        assertEquals(new AuthChoice("simple", GoDuration.LONGEST, 10), choice);
-    }
-
-    @Test
     void booleansFollowGosNotation() throws Malformed {
         for (String yes : List.of("1", "t", "T", "true", "TRUE", "True")) {
             assertTrue(FlagKind.bool(yes));

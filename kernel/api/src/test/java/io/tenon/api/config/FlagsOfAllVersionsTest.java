@@ -39,7 +39,7 @@ class FlagsOfAllVersionsTest {
             for (String[] check : new String[][] {{"feature-gates", "InitialCorruptCheck=true"}, {"experimental-initial-corrupt-check", "true"}}) {
                 assertEquals(new CorruptionChecks(true, Duration.ZERO, Duration.ZERO), CorruptionChecks.of(parse(version, check[0], check[1]).flags()));
             }
-            assertEquals(3, MembershipChoice.of(parse(version, "max-learners", "3").flags()).maxLearners());
+            assertEquals(3, parse(version, "max-learners", "3").number("max-learners"));
         }
     }
 

@@ -131,17 +131,11 @@ class FlagsTest {
                 new Place("4s", config -> config.watches().progressNotifyInterval(), Duration.ofSeconds(4)));
         places.put("discovery-srv", new Place("d.org", config -> BirthChoice.of(config.flags()).srvDomain(), "d.org"));
         places.put("discovery-srv-name", new Place("blue", config -> BirthChoice.of(config.flags()).srvSuffix(), "blue"));
-        places.put("strict-reconfig-check",
-                new Place("F", config -> MembershipChoice.of(config.flags()), new MembershipChoice(false, 1, Duration.ofSeconds(5))));
         places.put("pre-vote", new Place("F", config -> ElectionChoice.of(config.flags()), new ElectionChoice(false, true)));
         places.put("unsafe-no-fsync", new Place("true", config -> config.storage().sync(), false));
         places.put("tenon-compat", new Place("3.5", config -> config.compat(), Compat.V3_5));
         places.put("tenon-storage-engine", new Place("memory", config -> config.storage().engine(), "memory"));
         places.put("tenon-cache-bytes", new Place("13", config -> config.storage().cacheBytes(), 13L));
-        places.put("auth-token", new Place("jwt,sign-method=ES256,ttl=10m", config -> TokenOptions.parse(AuthChoice.of(config.flags()).token()),
-                new TokenOptions(TokenOptions.Kind.JWT, Map.of("sign-method", "ES256"), Duration.ofMinutes(10))));
-        places.put("auth-token-ttl", new Place("4", config -> AuthChoice.of(config.flags()).tokenTtl(), Duration.ofSeconds(4)));
-        places.put("bcrypt-cost", new Place("99", config -> AuthChoice.of(config.flags()).bcryptCost(), 99L));
         places.put("log-level", new Place("warn", config -> LogChoice.of(config.flags()).level(), LogChoice.Level.WARN));
         places.put("logger", new Place("zap", config -> config.flags().get("logger"), "zap"));
         places.put("log-outputs",
@@ -149,7 +143,6 @@ class FlagsTest {
     }
 
     private static void clientPortPlaces(Map<String, Place> places) {
-        places.put("enable-pprof", new Place("1", config -> ProfilesChoice.of(config.flags()).enabled(), true));
         places.put("listen-client-http-urls",
                 new Place("http://127.0.0.1:5", config -> ClientPortChoice.of(config.flags()).http(), urls("http://127.0.0.1:5")));
         places.put("listen-metrics-urls", new Place("http://127.0.0.1:6", config -> ClientPortChoice.of(config.flags()).metrics(), urls("http://127.0.0.1:6")));
@@ -157,13 +150,6 @@ class FlagsTest {
 
     private static void newPlaces(Map<String, Place> places) {
         places.put("initial-election-tick-advance", new Place("false", config -> ElectionChoice.of(config.flags()), new ElectionChoice(true, false)));
-        places.put("socket-reuse-port", new Place("true", config -> SocketChoice.of(config.flags()), new SocketChoice(true)));
-        places.put("socket-reuse-address", new Place("true", config -> SocketChoice.of(config.flags()), new SocketChoice(false)));
-        places.put("raft-read-timeout", new Place("7s", config -> PeerTimeouts.of(config.flags()).read(), Duration.ofSeconds(7)));
-        places.put("raft-write-timeout", new Place("1s", config -> PeerTimeouts.of(config.flags()).write(), Duration.ofSeconds(5)));
-        places.put("max-learners", new Place("3", config -> MembershipChoice.of(config.flags()).maxLearners(), 3L));
-        places.put("downgrade-check-time", new Place("1m", config -> MembershipChoice.of(config.flags()).downgradeCheck(), Duration.ofMinutes(1)));
-        places.put("experimental-downgrade-check-time", places.get("downgrade-check-time"));
         places.put("experimental-warning-apply-duration", new Place("1s", config -> SlowWarnings.of(config.flags()).apply(), Duration.ofSeconds(1)));
         places.put("warning-unary-request-duration", new Place("2s", config -> SlowWarnings.of(config.flags()).call(), Duration.ofSeconds(2)));
         places.put("experimental-bootstrap-defrag-threshold-megabytes",

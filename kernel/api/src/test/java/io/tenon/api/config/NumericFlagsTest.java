@@ -13,10 +13,9 @@ class NumericFlagsTest {
 
     @Test
     void zeroMeansTheDefaultOfTheVersion() {
-        NodeConfig config = Flags.parse(Map.of("snapshot-count", "0", "experimental-snapshot-catchup-entries", "0", "auth-token-ttl", "0"));
+        NodeConfig config = Flags.parse(Map.of("snapshot-count", "0", "experimental-snapshot-catchup-entries", "0"));
         assertEquals(100_000, config.storage().snapshotCount());
         assertEquals(5_000, config.storage().snapshotCatchUpEntries());
-        assertEquals(Duration.ofMinutes(5), AuthChoice.of(config.flags()).tokenTtl());
         assertEquals(10_000, Flags.parse(Map.of("snapshot-count", "0", "tenon-compat", "3.6")).storage().snapshotCount());
     }
 

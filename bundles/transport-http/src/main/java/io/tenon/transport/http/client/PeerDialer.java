@@ -1,9 +1,9 @@
 package io.tenon.transport.http.client;
 
 import io.tenon.api.config.ClientPortChoice;
-import io.tenon.api.config.PeerTimeouts;
 import io.tenon.api.config.SocketFile;
 import io.tenon.api.config.UrlAddress;
+import io.tenon.http.PeerTimeouts;
 import io.tenon.tls.HostDialer;
 import io.tenon.tls.Tls;
 import java.io.IOException;

@@ -4,13 +4,12 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.tenon.api.config.ClientPortChoice;
 import io.tenon.api.config.SharedFiles;
-import io.tenon.api.config.SocketChoice;
 import io.tenon.api.config.SocketFile;
 import io.tenon.api.config.UrlAddress;
-import io.tenon.api.http.BrowserRule;
-import io.tenon.api.http.CleanPath;
 import io.tenon.api.request.RequestMemory;
 import io.tenon.grpc.port.FileDescriptorLimit;
+import io.tenon.http.BrowserRule;
+import io.tenon.http.CleanPath;
 import io.tenon.http.HeadMemory;
 import io.tenon.http.JettySetup;
 import io.tenon.http.LargeHeads;

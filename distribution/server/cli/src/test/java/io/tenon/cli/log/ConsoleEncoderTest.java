@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.LoggingEvent;
-import io.tenon.api.text.Times;
+import io.tenon.commands.Times;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;

@@ -1,7 +1,7 @@
 package io.tenon.offline.recover;
 
 import io.tenon.api.config.BadFlagException;
-import io.tenon.api.text.Times;
+import io.tenon.commands.Times;
 import io.tenon.offline.choices.KeptChoicesCommand;
 import io.tenon.offline.command.OutputFormat;
 import io.tenon.offline.recover.Decision.Chosen;

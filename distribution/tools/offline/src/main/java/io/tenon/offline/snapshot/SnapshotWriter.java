@@ -1,9 +1,9 @@
 package io.tenon.offline.snapshot;
 
 import io.tenon.api.maintenance.SnapshotTrailer;
+import io.tenon.commands.OutputFile;
 import io.tenon.offline.command.ProgressLine;
 import io.tenon.spi.command.CommandException;
-import io.tenon.spi.command.OutputFile;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;

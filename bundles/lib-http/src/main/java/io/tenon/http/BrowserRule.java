@@ -1,4 +1,4 @@
-package io.tenon.api.http;
+package io.tenon.http;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,9 +1,9 @@
-package io.tenon.api.http;
+package io.tenon.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.tenon.api.http.BrowserRule.Asked;
-import io.tenon.api.http.BrowserRule.Verdict;
+import io.tenon.http.BrowserRule.Asked;
+import io.tenon.http.BrowserRule.Verdict;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;

@@ -1,4 +1,4 @@
-package io.tenon.api.http;
+package io.tenon.http;
 
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;

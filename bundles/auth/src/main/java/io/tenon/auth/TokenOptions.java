@@ -1,5 +1,7 @@
-package io.tenon.api.config;
+package io.tenon.auth;
 
+import io.tenon.api.config.FlagKind;
+import io.tenon.api.config.GoDuration;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

@@ -1,6 +1,9 @@
-package io.tenon.api.config;
+package io.tenon.console.http;
 
+import io.tenon.api.config.BadFlagException;
 import io.tenon.api.config.FlagKind.Malformed;
+import io.tenon.api.config.UrlAddress;
+import io.tenon.api.config.UrlList;
 import java.net.InetAddress;
 import java.net.URI;
 import java.nio.file.Path;

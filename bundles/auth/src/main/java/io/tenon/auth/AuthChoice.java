@@ -1,5 +1,8 @@
-package io.tenon.api.config;
+package io.tenon.auth;
 
+import io.tenon.api.config.FlagValues;
+import io.tenon.api.config.GoDuration;
+import io.tenon.api.config.NodeConfig;
 import java.time.Duration;
 import java.util.Map;
 

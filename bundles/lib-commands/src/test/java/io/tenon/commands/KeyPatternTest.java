@@ -1,4 +1,4 @@
-package io.tenon.api.history;
+package io.tenon.commands;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;

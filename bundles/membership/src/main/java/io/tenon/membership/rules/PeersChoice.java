@@ -1,5 +1,10 @@
-package io.tenon.api.config;
+package io.tenon.membership.rules;
 
+import io.tenon.api.config.BadFlagException;
+import io.tenon.api.config.FlagValues;
+import io.tenon.api.config.ManagedDirectory;
+import io.tenon.api.config.NodeConfig;
+import io.tenon.api.config.UrlAddress;
 import java.net.Inet6Address;
 import java.net.URI;
 import java.nio.file.Path;
@@ -15,8 +20,7 @@ import java.util.regex.Pattern;
 
 /**
  * {@code --tenon-peers} and {@code --tenon-cluster-size}: where the members of a cluster with managed membership should run (ADR 52). Peer URLs are compared
- * in the form of {@link #normalize}. The bundle {@code membership} declares these flags. The kernel does not read them; this type is here
- * because released jars of that bundle use it.
+ * in the form of {@link #normalize}.
  *
  * @param size number of peers in a complete list; 0 if every list that can be read is complete
  * @param own  this member's first advertised peer URL, which gives the scheme and the port to entries that have none

@@ -1,7 +1,9 @@
-package io.tenon.api.history;
+package io.tenon.commands;
 
 import com.google.protobuf.ByteString;
+import io.tenon.api.history.RestoreItem;
 import io.tenon.api.history.RestoreItem.Outcome;
+import io.tenon.api.history.RestoreListener;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;

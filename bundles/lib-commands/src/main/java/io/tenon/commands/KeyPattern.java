@@ -1,4 +1,4 @@
-package io.tenon.api.history;
+package io.tenon.commands;
 
 import com.google.protobuf.ByteString;
 import java.io.ByteArrayOutputStream;

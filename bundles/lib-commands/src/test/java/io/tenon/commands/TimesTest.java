@@ -1,4 +1,4 @@
-package io.tenon.api.text;
+package io.tenon.commands;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

@@ -1,5 +1,7 @@
-package io.tenon.api.text;
+package io.tenon.commands;
 
+import io.tenon.api.text.Amounts;
+import io.tenon.api.text.Durations;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDate;

@@ -1,4 +1,4 @@
-package io.tenon.api.http;
+package io.tenon.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

@@ -1,6 +1,7 @@
-package io.tenon.api.history;
+package io.tenon.commands;
 
 import com.google.protobuf.ByteString;
+import io.tenon.api.history.RestoreOptions;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;

@@ -1,10 +1,11 @@
-package io.tenon.api.config;
+package io.tenon.console.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.tenon.api.config.BadFlagException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,5 +1,7 @@
-package io.tenon.api.config;
+package io.tenon.http;
 
+import io.tenon.api.config.GoDuration;
+import io.tenon.api.config.NodeConfig;
 import java.time.Duration;
 import java.util.Map;
 

@@ -1,6 +1,7 @@
-package io.tenon.spi.command;
+package io.tenon.commands;
 
 import io.tenon.api.disk.DurableFiles;
+import io.tenon.spi.command.CommandException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;

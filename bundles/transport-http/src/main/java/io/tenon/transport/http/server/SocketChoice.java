@@ -1,5 +1,7 @@
-package io.tenon.api.config;
+package io.tenon.transport.http.server;
 
+import io.tenon.api.config.FlagKind;
+import io.tenon.api.config.NodeConfig;
 import java.util.Map;
 
 /**
