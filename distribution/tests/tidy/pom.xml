@@ -36,6 +36,20 @@
       </exclusions>
     </dependency>
     <dependency>
+      <!-- Read too, as a user of contracts. -->
+      <groupId>io.tenon</groupId>
+      <artifactId>tenon-embedded-host</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <groupId>io.tenon</groupId>
       <artifactId>tenon-servers</artifactId>
       <scope>test</scope>
