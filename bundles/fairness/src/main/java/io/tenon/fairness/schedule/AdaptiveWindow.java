@@ -232,7 +232,7 @@ final class AdaptiveWindow {
         }
 
         boolean isOld(long nowNanos) {
-            return nowNanos - adjustedNanos > FairScheduler.CONTENTION_TIME.toNanos();
+            return nowNanos - adjustedNanos > Contention.TIME.toNanos();
         }
 
         /** @param headroom the allowed delay divided by that of a call that ran beside this cost */

@@ -1,13 +1,13 @@
 package io.tenon.fairness.schedule;
 
+import static io.tenon.fairness.schedule.Invariants.check;
+
 import io.tenon.api.call.CallOutcome;
 import io.tenon.fairness.schedule.LaneQueue.Exit;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -16,28 +16,18 @@ import java.util.stream.Stream;
  * contention every call runs at once. With it, light flows still do, and the others share the lane's window by cost. The lighter flow may be that of
  * another member, which is asked during a {@link Flood}.
  *
+ * <p>The scheduler has the tree of flows, and finds the lighter ones. Each lane's {@link Contention} says how long such a finding holds, and its
+ * {@link LaneQueue} orders the calls meanwhile.
+ *
  * <p>A state machine without clock, thread or I/O. One thread at a time calls it, with a time that does not go back.
  */
 final class FairScheduler {
-    /** While a call waits, {@link #tick} is due at this interval. */
-    static final Duration TICK = Duration.ofMillis(50);
-    /** Contention outlasts the call that has shown it by this time, which covers the pauses of a client that renews a lock every few seconds. */
-    static final Duration CONTENTION_TIME = Duration.ofSeconds(5);
-    /** A flow with further open calls shows the contention again soon. This short time limits the effect of a load that begins unevenly. */
-    private static final Duration BUSY_CONTENTION_TIME = Duration.ofSeconds(1);
-    /** During a flood, the peers are asked at this interval. It bounds the time for which a client that arrives at a peer is unprotected. */
-    static final Duration QUESTION_INTERVAL = Duration.ofMillis(100);
-    /** The interval after a peer has reported contention. Its answer holds until two further ones are overdue. */
-    static final Duration CONTENDED_QUESTION_INTERVAL = Duration.ofSeconds(1);
-    static final Duration PEER_CONTENTION_TIME = CONTENDED_QUESTION_INTERVAL.multipliedBy(3);
     private static final long SWEEP_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final Flow root = new Flow();
     private final List<LaneQueue> queues;
     private final long maxWaitingBytes;
     private final Consumer<Flood> floods;
-    /** By lane. */
-    private final long[] nextQuestionNanos = new long[Lane.COUNT];
     private long sweptNanos;
 
     /** The state for the metrics. */
@@ -50,7 +40,6 @@ final class FairScheduler {
      */
     FairScheduler(long maxWaitingBytes, Consumer<Runnable> decisions, Consumer<Flood> floods, long nowNanos) {
         this.floods = floods;
-        Arrays.fill(nextQuestionNanos, nowNanos);
         this.maxWaitingBytes = maxWaitingBytes;
         queues = Stream.of(Lane.values()).map(lane -> new LaneQueue(lane, root, decisions, nowNanos)).toList();
         sweptNanos = nowNanos;
@@ -83,7 +72,7 @@ final class FairScheduler {
         if (elapsedNanos >= SWEEP_NANOS) {
             sweptNanos = nowNanos;
             root.sweep();
-            if (elapsedNanos >= CONTENTION_TIME.toNanos()) {
+            if (elapsedNanos >= Contention.TIME.toNanos()) {
                 // A flow outlives one sweep, and this member has been idle for too long to report it to a peer.
                 root.sweep();
             }
@@ -92,8 +81,7 @@ final class FairScheduler {
 
     private void findFlood(ScheduledCall call, long nowNanos) {
         long demand = call.share().clientDemand();
-        if (demand >= Flood.MIN_DEMAND && nowNanos - nextQuestionNanos[call.lane.ordinal()] >= 0) {
-            nextQuestionNanos[call.lane.ordinal()] = nowNanos + QUESTION_INTERVAL.toNanos();
+        if (demand >= Flood.MIN_DEMAND && contention(call.lane).beginQuestion(nowNanos)) {
             floods.accept(new Flood(call.lane, call.key.client(), call.key.prefix(), demand));
         }
     }
@@ -105,19 +93,18 @@ final class FairScheduler {
     void onPeerFlood(Flood flood, long nowNanos) {
         sweep(nowNanos);
         if (root.hasClientLighterThan(flood, nowNanos)) {
-            queue(flood.lane()).contendUntil(nowNanos + PEER_CONTENTION_TIME.toNanos());
+            contention(flood.lane()).onHeavierPeer(nowNanos);
         }
     }
 
     /** True if this member serves a flow that a flood in the lane delays. The answers of peers do not count, or two members would confirm each other. */
     boolean hasLighterFlow(Lane lane, long nowNanos) {
-        return queue(lane).hasLighterFlow(nowNanos);
+        return contention(lane).isForOwnFlow(nowNanos);
     }
 
     /** A peer has answered that it serves a lighter flow. */
     void onPeerContention(Lane lane, long nowNanos) {
-        nextQuestionNanos[lane.ordinal()] = nowNanos + CONTENDED_QUESTION_INTERVAL.toNanos();
-        queue(lane).contendForPeerUntil(nowNanos + PEER_CONTENTION_TIME.toNanos());
+        contention(lane).onLighterPeer(nowNanos);
     }
 
     /** The call has made a piece of its answer, and uses nothing until it is resumed. */
@@ -170,12 +157,13 @@ final class FairScheduler {
         }
         for (LaneQueue queue : queues) {
             if (served.hasHeavierSibling(queue.lane(), call.key, nowNanos)) {
-                queue.contendUntil(nowNanos + (served.hasCalls() ? BUSY_CONTENTION_TIME : CONTENTION_TIME).toNanos());
+                queue.contention().onLighterFlow(served, nowNanos);
                 queue.onLightCall(call, nowNanos);
             }
         }
     }
 
+    /** Due at the interval {@link LaneQueue#TICK} while a call waits. */
     void tick(long nowNanos) {
         queues.forEach(queue -> queue.tick(nowNanos));
     }
@@ -211,19 +199,16 @@ final class FairScheduler {
         check(waitingBytes() <= maxWaitingBytes, "%d bytes wait, with a limit of %d", waitingBytes(), maxWaitingBytes);
     }
 
-    /** @param violation a format for the two numbers */
-    static void check(boolean invariant, String violation, long first, long second) {
-        if (!invariant) {
-            throw new IllegalStateException(String.format(Locale.ROOT, violation, first, second));
-        }
-    }
-
     private long waitingBytes() {
         long bytes = 0;
         for (LaneQueue queue : queues) {
             bytes += queue.member().waitingBytes();
         }
         return bytes;
+    }
+
+    private Contention contention(Lane lane) {
+        return queue(lane).contention();
     }
 
     private LaneQueue queue(Lane lane) {

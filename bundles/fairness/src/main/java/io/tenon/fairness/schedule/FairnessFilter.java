@@ -118,7 +118,7 @@ final class FairnessFilter implements CallFilter, MetricSource {
             scheduler.flush(clockNanos.getAsLong());
         } else if (!ticking) {
             ticking = true;
-            var _ = timer.schedule(this::tick, FairScheduler.TICK.toNanos(), TimeUnit.NANOSECONDS);
+            var _ = timer.schedule(this::tick, LaneQueue.TICK.toNanos(), TimeUnit.NANOSECONDS);
         }
     }
 

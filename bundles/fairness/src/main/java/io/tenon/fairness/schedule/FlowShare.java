@@ -1,6 +1,6 @@
 package io.tenon.fairness.schedule;
 
-import static io.tenon.fairness.schedule.FairScheduler.check;
+import static io.tenon.fairness.schedule.Invariants.check;
 
 import io.tenon.fairness.schedule.Flow.Level;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.tenon.fairness.schedule;
 
-import static io.tenon.fairness.schedule.FairScheduler.check;
+import static io.tenon.fairness.schedule.Invariants.check;
 
 import io.tenon.api.Refusal;
 import io.tenon.api.Refusals;
@@ -13,7 +13,7 @@ import java.util.SequencedSet;
 import java.util.function.Consumer;
 
 /**
- * The calls that wait or run in one lane. Owned by the {@link FairScheduler}.
+ * The calls that wait or run in one lane. Used by one thread at a time.
  *
  * <pre>
  * phase of a call  event; the first row that applies counts                                           leads to
@@ -33,6 +33,8 @@ import java.util.function.Consumer;
  * <p>A piece of a long answer is never due, and is never refused.
  */
 final class LaneQueue {
+    /** While a call waits, {@link #tick} is due at this interval. */
+    static final Duration TICK = Duration.ofMillis(50);
     /** A call that runs longer waits for a leader, a lock or memory. A read leaves the window, because it may depend on a call that waits here. */
     private static final long MIN_STALL_NANOS = Duration.ofMillis(250).toNanos();
     /** The time between two scans of the queue, for each call in it. A scan holds the lock, and must not take more of the time as the queue grows. */
@@ -48,6 +50,7 @@ final class LaneQueue {
     private final Lane lane;
     private final FlowShare member;
     private final AdaptiveWindow window;
+    private final Contention contention;
     private final Consumer<Runnable> decisions;
     /** Both in the order in which the calls were added. */
     private final SequencedSet<ScheduledCall> waiting = new LinkedHashSet<>();
@@ -65,10 +68,6 @@ final class LaneQueue {
     private long restUntilNanos;
     /** The work of long writes since the last rest. Only a tick may end a rest, so rests that would be shorter are taken together. */
     private long unrestedNanos;
-    /** The end of the contention for a flow of this member. Only {@link #flush} moves it back. */
-    private long contendedUntilNanos;
-    /** The same for a flow of a peer. The lane has contention until the later of the two times. */
-    private long peerContendedUntilNanos;
     /** The last tick that found a stalled call in the window. A call that waited then is admitted when it is due. */
     private long lastStallNanos;
     /** The last answer to a running call that was not light. */
@@ -100,10 +99,9 @@ final class LaneQueue {
         this.decisions = decisions;
         member = root.share(lane);
         window = new AdaptiveWindow(lane, nowNanos);
+        contention = new Contention(nowNanos);
         restUntilNanos = nowNanos;
         answeredNanos = nowNanos;
-        contendedUntilNanos = nowNanos;
-        peerContendedUntilNanos = nowNanos;
         lastStallNanos = nowNanos - 1;
         scannedNanos = nowNanos;
         tickedNanos = nowNanos;
@@ -117,30 +115,14 @@ final class LaneQueue {
         return member;
     }
 
-    /** The window holds at least until then, for a flow of this member. */
-    void contendUntil(long untilNanos) {
-        if (untilNanos - contendedUntilNanos > 0) {
-            contendedUntilNanos = untilNanos;
-        }
-    }
-
-    /** The same for a flow of another member. */
-    void contendForPeerUntil(long untilNanos) {
-        peerContendedUntilNanos = untilNanos;
-    }
-
-    boolean hasLighterFlow(long nowNanos) {
-        return contendedUntilNanos - nowNanos > 0;
-    }
-
-    private boolean isContended(long nowNanos) {
-        return hasLighterFlow(nowNanos) || peerContendedUntilNanos - nowNanos > 0;
+    Contention contention() {
+        return contention;
     }
 
     /** The light flows of a peer are not measured here. They wait about as long as the calls of this lane, so the own limit stands for them. */
     private long limit(long nowNanos) {
         // While the light limit delays calls, it must not keep a probe from renewing the base time.
-        boolean ownOnly = peerContendedUntilNanos - nowNanos > 0 || (!waiting.isEmpty() && window.isProbing(nowNanos));
+        boolean ownOnly = contention.isForPeer(nowNanos) || (!waiting.isEmpty() && window.isProbing(nowNanos));
         long limit = Math.max(window.ownLimit(nowNanos), ownOnly ? 0 : window.lightLimit(nowNanos));
         // Writes that a change of the leader has lost would otherwise fill the window until they time out.
         long silentNanos = lane == Lane.WRITE && !inWindow.isEmpty() ? Math.min(nowNanos - inWindow.getFirst().sinceNanos, nowNanos - answeredNanos) : 0;
@@ -165,7 +147,7 @@ final class LaneQueue {
     void restAfter(ScheduledCall write, long nowNanos) {
         long workNanos = write.share().usualWorkNanos();
         unrestedNanos += workNanos >= AdaptiveWindow.SLOW_NANOS && limit(nowNanos) < workNanos / ScheduledCall.WORK_NANOS_PER_UNIT ? workNanos : 0;
-        if (unrestedNanos >= FairScheduler.TICK.toNanos()) {
+        if (unrestedNanos >= TICK.toNanos()) {
             resting = write.share();
             restUntilNanos = nowNanos + Math.min(unrestedNanos, MAX_REST_NANOS);
             unrestedNanos = 0;
@@ -184,7 +166,7 @@ final class LaneQueue {
         FlowShare share = call.share();
         share.addDemand(call.cost(), nowNanos);
         share.vote(call);
-        if ((waiting.isEmpty() && !isContended(nowNanos)) || isLateAnswer(call)) {
+        if ((waiting.isEmpty() && !contention.lasts(nowNanos)) || isLateAnswer(call)) {
             run(call, Phase.UNLIMITED);
         } else if (share.isLight(call.cost(), nowNanos)) {
             call.phase = Phase.LIGHT;
@@ -236,14 +218,14 @@ final class LaneQueue {
     /** Starts waiting calls in their fair order: until the window is full, or all of them if the contention has ended. */
     void dispatch(long nowNanos) {
         while (!waiting.isEmpty()) {
-            if (isContended(nowNanos) && (inWindowCost >= limit(nowNanos) || isResting(waiting.getFirst().share(), nowNanos))) {
+            if (contention.lasts(nowNanos) && (inWindowCost >= limit(nowNanos) || isResting(waiting.getFirst().share(), nowNanos))) {
                 return;
             }
             ScheduledCall call = takeTurn();
             if (isAbandoned(call)) {
                 refuse(call, Refusals.REQUEST_CANCELED, nowNanos);
             } else {
-                start(call, isContended(nowNanos) ? Phase.IN_WINDOW : Phase.UNLIMITED, nowNanos);
+                start(call, contention.lasts(nowNanos) ? Phase.IN_WINDOW : Phase.UNLIMITED, nowNanos);
             }
         }
     }
@@ -321,13 +303,12 @@ final class LaneQueue {
 
     /** Starts all waiting calls. */
     void flush(long nowNanos) {
-        contendedUntilNanos = nowNanos;
-        peerContendedUntilNanos = nowNanos;
+        contention.end(nowNanos);
         dispatch(nowNanos);
     }
 
     Status status(long nowNanos) {
-        return new Status(lane, isContended(nowNanos), waiting.size(), limit(nowNanos), window.targetNanos(), refusedCalls, waits);
+        return new Status(lane, contention.lasts(nowNanos), waiting.size(), limit(nowNanos), window.targetNanos(), refusedCalls, waits);
     }
 
     void checkInvariants(long nowNanos) {

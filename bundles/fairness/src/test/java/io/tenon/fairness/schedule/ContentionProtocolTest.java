@@ -128,14 +128,14 @@ class ContentionProtocolTest {
         first.scheduler.end(first.begin(client("local", 3), "/leases/c"), CallOutcome.answered(1, 0), nowNanos);
         assertFalse(first.delaysFlood());
         second.serve(client("quiet", 2), "/leases/b");
-        nowNanos += FairScheduler.QUESTION_INTERVAL.toNanos();
+        nowNanos += Contention.QUESTION_INTERVAL.toNanos();
         assertTrue(first.delaysFlood());
     }
 
     @Test
     void onlyFloodOfPeerAndNoQueryBeginsContention() {
         second.serve(client("quiet", 2), "/leases/b");
-        assertFalse(second.scheduler.hasLighterFlow(Lane.WRITE, nowNanos + FairScheduler.CONTENTION_TIME.toNanos()));
+        assertFalse(second.scheduler.hasLighterFlow(Lane.WRITE, nowNanos + Contention.TIME.toNanos()));
         assertFalse(second.scheduler.hasLighterFlow(Lane.WRITE, nowNanos));
         assertTrue(first.delaysFlood());
         assertTrue(second.scheduler.hasLighterFlow(Lane.WRITE, nowNanos));
@@ -145,7 +145,7 @@ class ContentionProtocolTest {
     void contendedPeerIsAskedLessOften() {
         second.serve(client("quiet", 2), "/leases/b");
         assertTrue(first.delaysFlood());
-        nowNanos += FairScheduler.QUESTION_INTERVAL.toNanos();
+        nowNanos += Contention.QUESTION_INTERVAL.toNanos();
         assertTrue(first.delaysFlood());
         assertEquals(1, questions);
     }
@@ -180,7 +180,7 @@ class ContentionProtocolTest {
     @Test
     void earlierClientOfIdlePeerDelaysNothing() {
         second.serve(client("quiet", 2), "/leases/b");
-        nowNanos += FairScheduler.CONTENTION_TIME.toNanos();
+        nowNanos += Contention.TIME.toNanos();
         assertFalse(first.delaysFlood());
     }
 
@@ -191,7 +191,7 @@ class ContentionProtocolTest {
         List<Boolean> delayed = List.of(first.delaysFlood(), second.delaysFlood());
         assertEquals(List.of(true, true), delayed);
         for (int seconds = 0; seconds < 10; seconds++) {
-            nowNanos += FairScheduler.CONTENDED_QUESTION_INTERVAL.toNanos();
+            nowNanos += Contention.CONTENDED_QUESTION_INTERVAL.toNanos();
             delayed = List.of(first.delaysFlood(), second.delaysFlood());
         }
         assertEquals(List.of(false, false), delayed);

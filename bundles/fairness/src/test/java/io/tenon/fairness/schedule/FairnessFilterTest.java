@@ -248,7 +248,7 @@ class FairnessFilterTest {
     @Test
     void queueEmptiesWhenContentionEnds() {
         fill(Kind.WRITE);
-        nowNanos.addAndGet(FairScheduler.CONTENTION_TIME.toNanos());
+        nowNanos.addAndGet(Contention.TIME.toNanos());
         send(HEAVY, Kind.WRITE).answer();
         assertEquals(0, metric("contended[lane, write]"));
         assertEquals(0, metric("waiting_calls[lane, write]"));

@@ -182,7 +182,7 @@ final class SimulatedLoad {
         if (++ticks % TICKS_PER_CHECK == 0) {
             scheduler.checkInvariants(clock());
         }
-        after(FairScheduler.TICK.toNanos(), this::tick);
+        after(LaneQueue.TICK.toNanos(), this::tick);
     }
 
     private void after(long nanos, Runnable action) {
