@@ -4,6 +4,8 @@ import io.tenon.api.config.BadFlagException;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleException;
 
@@ -33,7 +35,7 @@ record BundleStarter(Duration limit, DeployClock clock) {
 
     /** A check of flags holds no lock of the framework, so its thread is left behind if it hangs. */
     void check(Runnable flagCheck) throws BundleException {
-        run(new FutureTask<>(flagCheck, null), limit, _ -> new BundleException("the check of its flags takes longer than " + limit.toMillis() + " ms"));
+        run(_ -> flagCheck.run(), limit, _ -> new BundleException("the check of its flags takes longer than " + limit.toMillis() + " ms"));
     }
 
     /** Starts the version that ran before a failed update. */
@@ -42,14 +44,21 @@ record BundleStarter(Duration limit, DeployClock clock) {
     }
 
     private void start(Bundle bundle, Duration timeout) throws BundleException {
-        FutureTask<Void> start = new FutureTask<>(() -> {
+        Work start = isOverdue -> {
             // A search resolves the bundle. Felix aborts a start that has to resolve it while another thread does so, such as a reader of its entries.
             bundle.findEntries("/", "META-INF", false);
-            bundle.start(Bundle.START_TRANSIENT);
-            return null;
-        });
+            // A search that waits for Felix's global lock swallows the interrupt. The start would wait again, and later run a version that nothing checks.
+            if (!isOverdue.getAsBoolean()) {
+                bundle.start(Bundle.START_TRANSIENT);
+            }
+        };
         run(start, timeout,
                 thread -> endsWithin(thread, timeout) ? new BundleException("its start takes longer than " + timeout.toMillis() + " ms") : new StuckException());
+    }
+
+    private interface Work {
+        /** @param isOverdue becomes true before the thread is interrupted */
+        void run(BooleanSupplier isOverdue) throws BundleException;
     }
 
     /** Gives the failure for a thread that took too long and was interrupted. */
@@ -57,10 +66,16 @@ record BundleStarter(Duration limit, DeployClock clock) {
         BundleException failure(Thread thread) throws InterruptedException;
     }
 
-    private void run(FutureTask<Void> task, Duration timeout, Overdue overdue) throws BundleException {
+    private void run(Work work, Duration timeout, Overdue overdue) throws BundleException {
+        var isOverdue = new AtomicBoolean();
+        FutureTask<Void> task = new FutureTask<>(() -> {
+            work.run(isOverdue::get);
+            return null;
+        });
         Thread thread = Thread.ofPlatform().daemon().name("tenon-deploy-start").start(task);
         try {
             if (!endsWithin(thread, timeout)) {
+                isOverdue.set(true);
                 thread.interrupt();
                 throw overdue.failure(thread);
             }
