@@ -47,6 +47,8 @@ import org.osgi.framework.launch.Framework;
 import org.osgi.framework.startlevel.BundleStartLevel;
 import org.osgi.framework.startlevel.FrameworkStartLevel;
 import org.osgi.framework.wiring.BundleRevision;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * The framework with the image's bundles. Levels 1 to 4 are the node and must all start; level 5 are tools, which start after the
@@ -199,17 +201,24 @@ record FrameworkLauncher(Framework framework, ClassPathConnector connector, Stop
     void startToolsAfter(CompletableFuture<Void> serving) {
         serving.thenRunAsync(() -> { }, CompletableFuture.delayedExecutor(TOOLS_PAUSE.toMillis(), TimeUnit.MILLISECONDS))
                 .completeOnTimeout(null, TOOLS_WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS)
-                .thenRunAsync(this::resolveTools).handle((_, _) -> null).thenRun(this::startTools);
+                .thenRunAsync(this::resolveTools).exceptionally(this::reportUnresolved).thenRun(this::startTools);
     }
 
     /**
      * Felix aborts a start that has to resolve its bundle while another thread resolves it, as each reader of the bundle's entries does. This fails if a
-     * bundle is removed or the framework stops meanwhile. That needs no report: each start then resolves its bundle, and reports what is missing.
+     * bundle is removed or the framework stops meanwhile. Each start then resolves its bundle, and reports what is missing.
      */
     private void resolveTools() {
         // A search resolves a bundle. FrameworkWiring would call the listeners of plugins under the global lock, which could deadlock.
         List.of(framework.getBundleContext().getBundles()).stream().filter(bundle -> bundle.getBundleId() > 0 && !isOfNode(bundle))
                 .filter(tool -> tool.adapt(BundleStartLevel.class).isPersistentlyStarted()).forEach(tool -> tool.findEntries("/", "META-INF", false));
+    }
+
+    /** A framework that stops starts no tools, so the failure has no effect then. */
+    private Void reportUnresolved(Throwable failure) {
+        LoggerFactory.getLogger(FrameworkLauncher.class).atLevel(framework.getState() == Bundle.ACTIVE ? Level.WARN : Level.DEBUG)
+                .log("the tools were not resolved before their start reason=\"{}\"", String.valueOf(failure.getCause()));
+        return null;
     }
 
     /** Not while the framework stops: it would take up the new level after that, and start all bundles again. */
