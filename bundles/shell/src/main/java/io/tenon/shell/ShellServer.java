@@ -3,7 +3,6 @@ package io.tenon.shell;
 import io.tenon.api.Slot;
 import io.tenon.api.call.ClientCalls;
 import io.tenon.api.config.NodeConfig;
-import io.tenon.shell.client.StoppedShell;
 import io.tenon.shell.command.Command;
 import io.tenon.shell.command.CommandRegistry;
 import java.io.Closeable;
@@ -21,11 +20,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Function;
 import jdk.net.ExtendedSocketOptions;
 import org.apache.felix.service.command.CommandProcessor;
 import org.osgi.framework.BundleContext;
-import org.osgi.framework.Constants;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
@@ -56,34 +53,22 @@ public final class ShellServer {
     private final String name;
     private final Optional<Path> socket;
     private final Map<SocketChannel, OpenSession> sessions = new ConcurrentHashMap<>();
-    private volatile Optional<Closeable> server = Optional.empty();
+    private volatile Optional<ServerSocketChannel> server = Optional.empty();
     /** The number of sessions so far. Owned by the accepting thread. */
     private long lastSession;
 
     private record OpenSession(ShellSession session, Thread thread) {
     }
 
-    /**
-     * @param socket empty if the shell is switched off
-     * @param lock   the file that clients test while they cannot connect; with it, the socket is an {@link OnDemandSocket}
-     */
-    record Entrance(String memberName, Optional<Path> socket, Optional<Path> lock) {
-
-        /** @param properties those of the framework */
-        static Entrance of(String memberName, Path dataDirectory, Function<String, Optional<String>> properties) {
-            Optional<String> asked = properties.apply(ShellSocket.PROPERTY);
-            // The launcher of a server holds this lock; an embedded member has none. Beside the marker, a client takes a missing socket for a stopped shell.
-            Optional<Path> lock = properties.apply(Constants.FRAMEWORK_STORAGE).map(cache -> Path.of(cache + ".lock"))
-                    .filter(file -> asked.isEmpty() && Files.exists(file) && Files.notExists(dataDirectory.resolve(StoppedShell.MARKER)));
-            return new Entrance(memberName, ShellSocket.of(asked, dataDirectory), lock);
-        }
+    /** @param socket empty if the shell is switched off */
+    record Entrance(String memberName, Optional<Path> socket) {
     }
 
     @Activate
     public ShellServer(BundleContext bundles, @Reference CommandProcessor processor, @Reference NodeConfig config,
                        @Reference(target = Slot.TARGET) ClientCalls calls) {
         this(processor, CommandRegistry.of(bundles), calls,
-                Entrance.of(config.name(), config.dataDirectory(), property -> Optional.ofNullable(bundles.getProperty(property))));
+                new Entrance(config.name(), ShellSocket.of(Optional.ofNullable(bundles.getProperty(ShellSocket.PROPERTY)), config.dataDirectory())));
     }
 
     /** Opens the socket; if that fails, the node runs without a shell. */
@@ -93,35 +78,19 @@ public final class ShellServer {
         this.calls = calls;
         name = entrance.memberName();
         socket = entrance.socket();
-        socket.ifPresent(path -> open(path, entrance.lock()));
+        socket.ifPresent(this::open);
     }
 
-    private void open(Path path, Optional<Path> lock) {
+    private void open(Path path) {
         try {
-            // Also for a socket on demand, so that a path that is too long is reported at the start.
             ServerSocketChannel channel = ShellSocket.bind(path);
             server = Optional.of(channel);
             String owner = Files.getOwner(path).getName();
-            Optional<OnDemandSocket> onDemand = lock.flatMap(ShellServer::probes).map(probes -> new OnDemandSocket(path, probes));
-            onDemand.ifPresent(demanded -> server = Optional.of(demanded));
-            Thread.ofPlatform().daemon().name("tenon-shell-server").start(() -> {
-                onDemand.ifPresentOrElse(demanded -> demanded.serve(channel, client -> welcome(client, owner)), () -> accept(channel, owner));
-                // A connection may have been accepted while the server was being closed.
-                sessions.forEach(ShellServer::disconnect);
-            });
+            Thread.ofPlatform().daemon().name("tenon-shell-server").start(() -> accept(channel, owner));
             LOG.info("shell is reached by bin/tenon shell socket=\"{}\"", path);
         } catch (IOException | RuntimeException failure) {
-            LOG.warn("no shell on this node, set {} to a shorter path or to \"off\" socket=\"{}\" reason=\"{}\"", ShellSocket.PROPERTY, path,
+            LOG.warn("no shell on this node, set {} to another path or to \"off\" socket=\"{}\" reason=\"{}\"", ShellSocket.PROPERTY, path,
                     failure.getMessage());
-        }
-    }
-
-    private static Optional<LockProbes> probes(Path lock) {
-        try {
-            return Optional.of(new LockProbes(lock));
-        } catch (IOException unavailable) {
-            LOG.warn("the shell's socket stays in the data directory, and some programs cannot copy it reason=\"{}\"", unavailable.getMessage());
-            return Optional.empty();
         }
     }
 
@@ -136,6 +105,8 @@ public final class ShellServer {
                 LockSupport.parkNanos(AFTER_FAILURE.toNanos());
             }
         }
+        // A connection may have been accepted while the server was being closed.
+        sessions.forEach(ShellServer::disconnect);
     }
 
     /** A failure of one connection ends only that connection. */
@@ -254,7 +225,7 @@ public final class ShellServer {
             return asked.isPresent() ? asked.filter(path -> !path.equals(OFF)).map(Path::of) : Optional.of(usual);
         }
 
-        /** Creates the folder, replaces any file at the path, and lets only the owner connect. */
+        /** Creates the folder, and lets only the owner connect. Replaces what a killed node has left at the path, which also frees an inode. */
         static ServerSocketChannel bind(Path socket) throws IOException {
             Path folder = socket.toAbsolutePath().getParent();
             if (!Files.isDirectory(folder)) {

@@ -1,6 +1,5 @@
 package io.tenon.shell;
 
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,7 +8,6 @@ import io.tenon.api.Refusals;
 import io.tenon.api.Reply;
 import io.tenon.api.call.ClientCall;
 import io.tenon.api.call.EndedCall;
-import io.tenon.servers.Await;
 import io.tenon.shell.ShellServer.PeerCredentials;
 import io.tenon.shell.ShellServer.ShellSocket;
 import io.tenon.shell.command.AddedCommand;
@@ -25,16 +23,13 @@ import java.lang.reflect.Proxy;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,7 +38,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.apache.felix.gogo.runtime.CommandProcessorImpl;
 import org.apache.felix.gogo.runtime.threadio.ThreadIOImpl;
 import org.apache.felix.service.command.CommandProcessor;
@@ -54,7 +48,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.osgi.framework.Constants;
 
 /** With the real Gogo, outside a framework. */
 class ShellServerTest {
@@ -64,7 +57,6 @@ class ShellServerTest {
     private CommandProcessorImpl processor;
     private Path socket;
     private ShellServer server;
-    private Optional<Path> lock = Optional.empty();
     private final FilterChain calls = new FilterChain();
     private final Mover mover = new Mover();
     private final AddedCommand added = new AddedCommand(mover, Map.of("tenon.command.name", "move"));
@@ -133,7 +125,7 @@ class ShellServerTest {
 
     private ShellServer server(CommandProcessor processor, Optional<Path> socket) {
         return new ShellServer(processor, new CommandRegistry(() -> List.of(new Greeting(), new Settings(), added)), calls,
-                new ShellServer.Entrance("m1", socket, lock));
+                new ShellServer.Entrance("m1", socket));
     }
 
     /** Completes the words after {@code greet}. */
@@ -480,59 +472,17 @@ class ShellServerTest {
         }
     }
 
-    private void restartOnDemand() throws IOException {
+    /** A killed node of 0.4.0 leaves one. */
+    @Test
+    void emptyFileIsReplacedByTheSocket() throws Exception {
         server.close();
-        lock = Optional.of(Files.write(directory.resolve("felix-0.lock"), new byte[0]));
+        Files.createFile(socket);
         server = server(processor, Optional.of(socket));
-        Await.until("a file in the place of the socket", () -> Files.isRegularFile(socket));
-    }
-
-    /** As the clients of all releases do it. */
-    private Optional<SocketChannel> connectOrProbe() {
-        try {
-            return Optional.of(connect());
-        } catch (IOException noSocket) {
-            assertDoesNotThrow(() -> FileChannel.open(lock.orElseThrow(), StandardOpenOption.WRITE).close());
-            return Optional.empty();
-        }
-    }
-
-    @Test
-    void socketExistsOnlyWhileAClientConnects() throws Exception {
-        restartOnDemand();
-        for (int round = 0; round < 3; round++) {
-            try (SocketChannel channel = Await.value("a connection", this::connectOrProbe, Optional::isPresent).orElseThrow()) {
-                assertEquals("hello you\n|0", ask(channel, "greet you"));
-                assertEquals(0, Files.readAllBytes(socket).length);
-            }
+        try (SocketChannel channel = connect()) {
+            assertEquals("hello you\n|0", ask(channel, "greet you"));
         }
         server.close();
-        assertFalse(Files.exists(socket));
-    }
-
-    @Test
-    void readingTheLockIsNoProbe() throws IOException {
-        Path file = Files.createFile(directory.resolve("felix-0.lock"));
-        try (LockProbes probes = new LockProbes(file)) {
-            Files.copy(file, directory.resolve("copy"));
-            assertFalse(probes.clear());
-            FileChannel.open(file, StandardOpenOption.WRITE).close();
-            assertTrue(probes.clear());
-        }
-    }
-
-    @Test
-    void socketIsPermanentWhereClientsDoNotProbe() throws IOException {
-        Path tenon = Files.createDirectories(directory.resolve("member/tenon"));
-        Map<String, String> properties = new HashMap<>(Map.of(Constants.FRAMEWORK_STORAGE, tenon.resolve("felix-0").toString()));
-        Supplier<Optional<Path>> probed = () -> ShellServer.Entrance.of("m1", directory, name -> Optional.ofNullable(properties.get(name))).lock();
-        assertEquals(Optional.empty(), probed.get(), "an embedded member");
-        assertEquals(Optional.of(Files.createFile(tenon.resolve("felix-0.lock"))), probed.get());
-        properties.put(ShellSocket.PROPERTY, "/run/x");
-        assertEquals(Optional.empty(), probed.get(), "a path of the operator");
-        properties.remove(ShellSocket.PROPERTY);
-        Files.createFile(tenon.resolve("shell-stopped"));
-        assertEquals(Optional.empty(), probed.get(), "a kept stop");
+        assertFalse(Files.exists(socket), "the directory of a stopped node has no socket");
     }
 
     @Test

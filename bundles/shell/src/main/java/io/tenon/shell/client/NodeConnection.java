@@ -49,8 +49,7 @@ public final class NodeConnection implements AutoCloseable {
     }
 
     /**
-     * Connects to a node, which opens its shell shortly after it has begun to serve. So this retries while a process uses the data directory. The test of
-     * the lock also makes the node create its socket (ADR 95).
+     * Connects to a node, which opens its shell shortly after it has begun to serve. So this retries while a process uses the data directory.
      *
      * @throws IOException if no node answers in time, or if no process uses the data directory
      */
@@ -93,7 +92,10 @@ public final class NodeConnection implements AutoCloseable {
         return false;
     }
 
-    /** Synchronized, because the JDK refuses two attempts of one process at the same time. */
+    /**
+     * Synchronized, because the JDK refuses two attempts of one process at the same time. During a rolling upgrade, a member of 0.4.0 creates its socket only
+     * when a client opens the lock for writing.
+     */
     private static synchronized boolean isHeld(Path lock) throws IOException {
         try (FileChannel channel = FileChannel.open(lock, StandardOpenOption.WRITE); var mine = channel.tryLock()) {
             return mine == null;

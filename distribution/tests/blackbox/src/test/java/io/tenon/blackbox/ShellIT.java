@@ -189,13 +189,6 @@ class ShellIT {
         assertEquals("rwx------", PosixFilePermissions.toString(Files.getPosixFilePermissions(socket.getParent())));
     }
 
-    /** Python's copytree opens every entry, and fails on a socket. */
-    @Test
-    void socketIsGoneWhenTheShellHasAnswered() {
-        SERVER.shell().runProgram("status").ok();
-        assertTrue(Files.isRegularFile(SERVER.dataDirectory().resolve("member/tenon/shell/socket")));
-    }
-
     /** Ctrl-D lists the completions, so each Ctrl-C arrives while the shell is busy. */
     @Test
     void ctrlCDiscardsExactlyOneLine() throws Exception {
