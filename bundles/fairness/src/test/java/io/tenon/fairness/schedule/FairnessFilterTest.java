@@ -139,8 +139,9 @@ class FairnessFilterTest {
 
     @Test
     void readsDoNotWaitWithoutLeader() {
-        RecordedReply<CallPermit> write = fill(Kind.WRITE).getLast();
         List<RecordedReply<CallPermit>> reads = List.of(fill(Kind.GET).getLast(), fill(Kind.LIST).getLast());
+        // Filling a lane moves the clock. After that, a tick would start a write that had waited, in order to keep the least rate.
+        RecordedReply<CallPermit> write = fill(Kind.WRITE).getLast();
         hasLeader.set(false);
         reads.forEach(RecordedReply::answer);
         assertFalse(write.done());
